@@ -2976,29 +2976,6 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      - record: postgres:failed_machine:postgres_standby_missing
-        expr: >-
-          label_replace(
-            group by (namespace, env, environment, team, scope, failed_machine) (
-              last_over_time(ha_failed_machine_info{service="postgres",exported_service=""}[5m])
-            )
-            and on (namespace, env, environment, team, failed_machine) (
-              count by (namespace, env, environment, team, failed_machine) (
-                group by (namespace, env, environment, team, scope, failed_machine) (
-                  last_over_time(ha_failed_machine_info{service="postgres",exported_service=""}[5m])
-                )
-              ) > 1
-            )
-            and on (namespace, env, environment, team, scope) (
-              count by (namespace, env, environment, team, scope) (
-                group by (namespace, env, environment, team, scope, failed_machine) (
-                  last_over_time(ha_failed_machine_info{service="postgres",exported_service=""}[5m])
-                )
-              ) == 1
-            ),
-            "pg_cluster", "$1", "scope", "(.+)"
-          )
-
       # Candidates on the leader's site, if it should have more than one member or if members of other sites are eligible.
       # The leader's Patroni cluster may span two sites with one member on each. Replicas of a standby cluster do not count.
       - alert: PostgresStandbyMissing
@@ -3055,8 +3032,8 @@ groups:
               topk by (namespace, env, environment, team, pg_cluster) (
                 1,
                 (
-                  postgres:failed_machine:postgres_standby_missing
-                  and present_over_time(postgres:failed_machine:postgres_standby_missing[89s])
+                  postgres:failed_machine:postgres_no_failover_candidate
+                  and present_over_time(postgres:failed_machine:postgres_no_failover_candidate[89s])
                 )
                 or on (namespace, env, environment, team, pg_cluster)
                   group by (namespace, env, environment, team, pg_cluster) (postgres_ha_expected_members)

@@ -1050,53 +1050,6 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # A node's own series do not name its master, so the rules add that label. Two sites may use one address.
-      - alert: RedisAofWriteFailing
-        expr: >-
-          (
-            max by (namespace, env, environment, team, master_name, node) (
-              (redis_sentinel_persistence_aof_write_ok and present_over_time(redis_sentinel_persistence_aof_write_ok[89s]))
-              * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
-                topk by (namespace, env, environment, team, job, instance, node) (1, redis_sentinel_node_up >= bool 0)
-            ) == 0
-          )
-          unless (
-            max by (namespace, env, environment, team, master_name, node) (
-              redis_sentinel_persistence_aof_enabled
-              * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
-                topk by (namespace, env, environment, team, job, instance, node) (1, redis_sentinel_node_up >= bool 0)
-            ) == 0
-          )
-          unless on (namespace, env, environment, team, master_name) (
-            ALERTS{alertname=~"RedisNoMaster|RedisWriteRouteDown|RedisSplitBrain",alertstate="firing"}
-            unless on (namespace, env, environment, team, master_name)
-              ALERTS{alertname="RedisAofWriteFailing",alertstate="firing"}
-          )
-        for: 90s
-        keep_firing_for: 1m
-        labels:
-          severity: critical
-          priority: P1
-          component: redis
-          site: all
-        annotations:
-          summary: >-
-            {{ $labels.master_name }}/{{ $labels.node }}: cannot write its append-only file{{ range printf "group by
-            (deployment)
-            (redis_sentinel_deployment_info{master_name=%q,deployment!=%q,namespace=%q,env=%q,environment=%q,team=%q})"
-            $labels.master_name $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query }}
-            (deployment {{ .Labels.deployment }}){{ end }}
-          description: >-
-            The node refuses writes and even PING. Usually the disk is full. A replica would lose in a restart what it has
-            received since. Free space on the disk that CONFIG GET dir names, but delete none of its data files.{{ with query
-            "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks" }}runbooks/RedisAofWriteFailing.md{{ end }}
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisAofWriteFailing.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health?var-scope={{ $labels.master_name }}{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
       # A failover causes a few of these errors for up to a minute, which is shorter than the alerts wait. Errors count only
       # while they continue, so that short bursts do not add up to a lasting failure. A node's own series do not name its
       # master, so the rules add that label. Two sites may use one address.
@@ -1300,6 +1253,56 @@ groups:
   - name: redis-sentinel-normal-2
     interval: 15s
     rules:
+      # A node's own series do not name its master, so the rules add that label. Two sites may use one address.
+      - record: redis:aof_off
+        expr: >-
+          max by (namespace, env, environment, team, master_name, node) (
+            redis_sentinel_persistence_aof_enabled
+            * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
+              topk by (namespace, env, environment, team, job, instance, node) (1, redis_sentinel_node_up >= bool 0)
+          ) == 0
+
+      # A node's own series do not name its master, so the rules add that label. Two sites may use one address.
+      - alert: RedisAofWriteFailing
+        expr: >-
+          (
+            max by (namespace, env, environment, team, master_name, node) (
+              (redis_sentinel_persistence_aof_write_ok and present_over_time(redis_sentinel_persistence_aof_write_ok[89s]))
+              * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
+                topk by (namespace, env, environment, team, job, instance, node) (1, redis_sentinel_node_up >= bool 0)
+            ) == 0
+          )
+          unless redis:aof_off
+          unless on (namespace, env, environment, team, master_name) (
+            ALERTS{alertname=~"RedisNoMaster|RedisWriteRouteDown|RedisSplitBrain",alertstate="firing"}
+            unless on (namespace, env, environment, team, master_name)
+              ALERTS{alertname="RedisAofWriteFailing",alertstate="firing"}
+          )
+        for: 90s
+        keep_firing_for: 1m
+        labels:
+          severity: critical
+          priority: P1
+          component: redis
+          site: all
+        annotations:
+          summary: >-
+            {{ $labels.master_name }}/{{ $labels.node }}: cannot write its append-only file{{ range printf "group by
+            (deployment)
+            (redis_sentinel_deployment_info{master_name=%q,deployment!=%q,namespace=%q,env=%q,environment=%q,team=%q})"
+            $labels.master_name $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query }}
+            (deployment {{ .Labels.deployment }}){{ end }}
+          description: >-
+            The node refuses writes and even PING. Usually the disk is full. A replica would lose in a restart what it has
+            received since. Free space on the disk that CONFIG GET dir names, but delete none of its data files.{{ with query
+            "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks" }}runbooks/RedisAofWriteFailing.md{{ end }}
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisAofWriteFailing.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health?var-scope={{ $labels.master_name }}{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
       - record: redis:loss_timestamp_seconds
         expr: >-
           max by (namespace, env, environment, team, scope) (
@@ -1433,15 +1436,6 @@ groups:
             {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover?var-scope={{ $labels.master_name }}{{ end }}
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
-      # A node's own series do not name its master, so the rules add that label. Two sites may use one address.
-      - record: redis:aof_off
-        expr: >-
-          max by (namespace, env, environment, team, master_name, node) (
-            redis_sentinel_persistence_aof_enabled
-            * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
-              topk by (namespace, env, environment, team, job, instance, node) (1, redis_sentinel_node_up >= bool 0)
-          ) == 0
 
       # A node's own series do not name its master, so the rules add that label. Two sites may use one address. Thresholds:
       # redis:snapshot_patience_seconds = 7200.
@@ -1661,100 +1655,6 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # Exporters that were lost with their site, or are behind a broken link, are a detail of that alert for a day.
-      - record: redis:exporters_out_of_reach
-        expr: >-
-          count by (namespace, env, environment, team, job, instance) (
-            label_replace(up{job="redis-sentinel"}, "exporter_host", "$1", "instance", "(.+):[0-9]+")
-            and on (namespace, env, environment, team, exporter_host) (
-              label_replace(last_over_time(site_observer_info[1d]), "exporter_host", "$1", "instance", "(.+):[0-9]+")
-              and on (namespace, env, environment, team, target_site)
-                ALERTS{alertname=~"SiteLost|SiteLinkDown|SiteStandbyNotReady"}
-              unless on (namespace, env, environment, team, target_site) (
-                site_observer_info and present_over_time(site_observer_info[89s])
-              )
-            )
-          )
-
-      # Each environment needs an exporter if it has a target in this job, or had an exporter in any job within the last day.
-      # An exporter whose labels have changed is not missing. It is missing if its target is down, or if its address was in
-      # several environments at once. Another program's target in this job does not replace an exporter. Thresholds:
-      # redis:shared_address_seconds = 900.
-      - alert: RedisNoExporter
-        expr: >-
-          (
-            (
-              group by (namespace, env, environment, team) (
-                (
-                  last_over_time(redis_sentinel_answering_sentinels[1d])
-                  or last_over_time(redis_sentinel_replication_lag_objective_bytes[1d])
-                )
-                unless on (job, instance) (
-                  (redis_sentinel_answering_sentinels or redis_sentinel_replication_lag_objective_bytes)
-                  unless on (job, instance) (
-                    up == 0
-                    or (
-                      (
-                        300
-                        * count_over_time(
-                          (count by (job, instance) (group by (namespace, env, environment, team, job, instance) (redis_sentinel_answering_sentinels)) > 1)[1d:5m]
-                        )
-                      ) > 900
-                    )
-                  )
-                )
-              )
-              unless on (namespace, env, environment, team) (
-                redis_sentinel_answering_sentinels or redis_sentinel_replication_lag_objective_bytes
-                or (
-                  sentinel_exporter_build_info{job="redis-sentinel"}
-                  and on (namespace, env, environment, team, job, instance) (
-                    last_over_time(redis_sentinel_answering_sentinels[1d])
-                    or last_over_time(redis_sentinel_replication_lag_objective_bytes[1d])
-                  )
-                )
-              )
-            )
-            or (
-              group by (namespace, env, environment, team) (up{job="redis-sentinel"})
-              unless on (namespace, env, environment, team) (
-                up{job="redis-sentinel"} == 1 or redis_sentinel_answering_sentinels
-                or redis_sentinel_replication_lag_objective_bytes
-              )
-            )
-            or (
-              absent(up{job="redis-sentinel"})
-              unless on () (
-                last_over_time(redis_sentinel_answering_sentinels[1d])
-                or last_over_time(redis_sentinel_replication_lag_objective_bytes[1d])
-              )
-            )
-          )
-          unless (
-            sum by (namespace, env, environment, team) (redis:exporters_out_of_reach)
-            == count by (namespace, env, environment, team) (up{job="redis-sentinel"})
-          )
-        for: 90s
-        keep_firing_for: 2m
-        labels:
-          severity: critical
-          priority: P1
-          component: redis
-          site: all
-          job: redis-sentinel
-        annotations:
-          summary: "redis-sentinel: no exporter responds"
-          description: >-
-            Prometheus cannot scrape any exporter of this kind, or has no target for it. Redis is not monitored, and no other
-            alert of this rule file can fire. Start the exporter, which also serves the runbook.{{ with query
-            "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks" }}runbooks/RedisNoExporter.md{{ end }}
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisNoExporter.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-ha-overview{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
       # The proven loss of the last change of master. The next change replaces it in the exporter's series. Thresholds:
       # redis:event_window_seconds = 3600.
       - record: redis:lost_seconds:low
@@ -1943,6 +1843,100 @@ groups:
   - name: redis-sentinel-normal-3
     interval: 15s
     rules:
+      # Exporters that were lost with their site, or are behind a broken link, are a detail of that alert for a day.
+      - record: redis:exporters_out_of_reach
+        expr: >-
+          count by (namespace, env, environment, team, job, instance) (
+            label_replace(up{job="redis-sentinel"}, "exporter_host", "$1", "instance", "(.+):[0-9]+")
+            and on (namespace, env, environment, team, exporter_host) (
+              label_replace(last_over_time(site_observer_info[1d]), "exporter_host", "$1", "instance", "(.+):[0-9]+")
+              and on (namespace, env, environment, team, target_site)
+                ALERTS{alertname=~"SiteLost|SiteLinkDown|SiteStandbyNotReady"}
+              unless on (namespace, env, environment, team, target_site) (
+                site_observer_info and present_over_time(site_observer_info[89s])
+              )
+            )
+          )
+
+      # Each environment needs an exporter if it has a target in this job, or had an exporter in any job within the last day.
+      # An exporter whose labels have changed is not missing. It is missing if its target is down, or if its address was in
+      # several environments at once. Another program's target in this job does not replace an exporter. Thresholds:
+      # redis:shared_address_seconds = 900.
+      - alert: RedisNoExporter
+        expr: >-
+          (
+            (
+              group by (namespace, env, environment, team) (
+                (
+                  last_over_time(redis_sentinel_answering_sentinels[1d])
+                  or last_over_time(redis_sentinel_replication_lag_objective_bytes[1d])
+                )
+                unless on (job, instance) (
+                  (redis_sentinel_answering_sentinels or redis_sentinel_replication_lag_objective_bytes)
+                  unless on (job, instance) (
+                    up == 0
+                    or (
+                      (
+                        300
+                        * count_over_time(
+                          (count by (job, instance) (group by (namespace, env, environment, team, job, instance) (redis_sentinel_answering_sentinels)) > 1)[1d:5m]
+                        )
+                      ) > 900
+                    )
+                  )
+                )
+              )
+              unless on (namespace, env, environment, team) (
+                redis_sentinel_answering_sentinels or redis_sentinel_replication_lag_objective_bytes
+                or (
+                  sentinel_exporter_build_info{job="redis-sentinel"}
+                  and on (namespace, env, environment, team, job, instance) (
+                    last_over_time(redis_sentinel_answering_sentinels[1d])
+                    or last_over_time(redis_sentinel_replication_lag_objective_bytes[1d])
+                  )
+                )
+              )
+            )
+            or (
+              group by (namespace, env, environment, team) (up{job="redis-sentinel"})
+              unless on (namespace, env, environment, team) (
+                up{job="redis-sentinel"} == 1 or redis_sentinel_answering_sentinels
+                or redis_sentinel_replication_lag_objective_bytes
+              )
+            )
+            or (
+              absent(up{job="redis-sentinel"})
+              unless on () (
+                last_over_time(redis_sentinel_answering_sentinels[1d])
+                or last_over_time(redis_sentinel_replication_lag_objective_bytes[1d])
+              )
+            )
+          )
+          unless (
+            sum by (namespace, env, environment, team) (redis:exporters_out_of_reach)
+            == count by (namespace, env, environment, team) (up{job="redis-sentinel"})
+          )
+        for: 90s
+        keep_firing_for: 2m
+        labels:
+          severity: critical
+          priority: P1
+          component: redis
+          site: all
+          job: redis-sentinel
+        annotations:
+          summary: "redis-sentinel: no exporter responds"
+          description: >-
+            Prometheus cannot scrape any exporter of this kind, or has no target for it. Redis is not monitored, and no other
+            alert of this rule file can fire. Start the exporter, which also serves the runbook.{{ with query
+            "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks" }}runbooks/RedisNoExporter.md{{ end }}
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisNoExporter.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-ha-overview{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
       # Thresholds: redis:fails_often_ratio = 0.025.
       - alert: ServiceFailsOften
         expr: >-
@@ -2571,29 +2565,6 @@ groups:
             redis_sentinel_reachable_sentinels and present_over_time(redis_sentinel_reachable_sentinels[89s])
           )
 
-      - record: redis:failed_machine:redis_sentinel_missing
-        expr: >-
-          label_replace(
-            group by (namespace, env, environment, team, scope, failed_machine) (
-              last_over_time(ha_failed_machine_info{service="redis",exported_service=""}[5m])
-            )
-            and on (namespace, env, environment, team, failed_machine) (
-              count by (namespace, env, environment, team, failed_machine) (
-                group by (namespace, env, environment, team, scope, failed_machine) (
-                  last_over_time(ha_failed_machine_info{service="redis",exported_service=""}[5m])
-                )
-              ) > 1
-            )
-            and on (namespace, env, environment, team, scope) (
-              count by (namespace, env, environment, team, scope) (
-                group by (namespace, env, environment, team, scope, failed_machine) (
-                  last_over_time(ha_failed_machine_info{service="redis",exported_service=""}[5m])
-                )
-              ) == 1
-            ),
-            "master_name", "$1", "scope", "(.+)"
-          )
-
       # The exporter that reaches more Sentinels takes precedence.
       - alert: RedisSentinelMissing
         expr: >-
@@ -2612,8 +2583,8 @@ groups:
             topk by (namespace, env, environment, team, master_name) (
               1,
               (
-                redis:failed_machine:redis_sentinel_missing
-                and present_over_time(redis:failed_machine:redis_sentinel_missing[89s])
+                redis:failed_machine:redis_failover_not_possible
+                and present_over_time(redis:failed_machine:redis_failover_not_possible[89s])
               )
               or on (namespace, env, environment, team, master_name)
                 group by (namespace, env, environment, team, master_name) (
@@ -2701,8 +2672,8 @@ groups:
             topk by (namespace, env, environment, team, master_name) (
               1,
               (
-                redis:failed_machine:redis_sentinel_missing
-                and present_over_time(redis:failed_machine:redis_sentinel_missing[89s])
+                redis:failed_machine:redis_failover_not_possible
+                and present_over_time(redis:failed_machine:redis_failover_not_possible[89s])
               )
               or on (namespace, env, environment, team, master_name)
                 group by (namespace, env, environment, team, master_name) (
@@ -2907,26 +2878,6 @@ groups:
             )
           )
 
-      - record: redis:failed_machine:redis_weakened
-        expr: >-
-          group by (namespace, env, environment, team, scope, failed_machine) (
-            last_over_time(ha_failed_machine_info{service="redis",exported_service=""}[5m])
-          )
-          and on (namespace, env, environment, team, failed_machine) (
-            count by (namespace, env, environment, team, failed_machine) (
-              group by (namespace, env, environment, team, scope, failed_machine) (
-                last_over_time(ha_failed_machine_info{service="redis",exported_service=""}[5m])
-              )
-            ) > 1
-          )
-          and on (namespace, env, environment, team, scope) (
-            count by (namespace, env, environment, team, scope) (
-              group by (namespace, env, environment, team, scope, failed_machine) (
-                last_over_time(ha_failed_machine_info{service="redis",exported_service=""}[5m])
-              )
-            ) == 1
-          )
-
       # Most causes have an alert of their own, which inhibits this one.
       - alert: RedisWeakened
         expr: >-
@@ -2942,7 +2893,7 @@ groups:
             * on (namespace, env, environment, team, scope) group_left (failed_machine)
               topk by (namespace, env, environment, team, scope) (
                 1,
-                redis:failed_machine:redis_weakened
+                redis:failed_machine:redis_failover_not_possible
                 or on (namespace, env, environment, team, scope)
                   group by (namespace, env, environment, team, scope) (redis:new_weakness:fresh)
               )
@@ -2982,29 +2933,6 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      - record: redis:failed_machine:redis_ghost_sentinel
-        expr: >-
-          label_replace(
-            group by (namespace, env, environment, team, scope, failed_machine) (
-              last_over_time(ha_failed_machine_info{service="redis",exported_service=""}[5m])
-            )
-            and on (namespace, env, environment, team, failed_machine) (
-              count by (namespace, env, environment, team, failed_machine) (
-                group by (namespace, env, environment, team, scope, failed_machine) (
-                  last_over_time(ha_failed_machine_info{service="redis",exported_service=""}[5m])
-                )
-              ) > 1
-            )
-            and on (namespace, env, environment, team, scope) (
-              count by (namespace, env, environment, team, scope) (
-                group by (namespace, env, environment, team, scope, failed_machine) (
-                  last_over_time(ha_failed_machine_info{service="redis",exported_service=""}[5m])
-                )
-              ) == 1
-            ),
-            "master_name", "$1", "scope", "(.+)"
-          )
-
       # RedisSentinelMissing reports a Sentinel that is still expected. The same holds for replicas.
       - alert: RedisGhostSentinel
         expr: >-
@@ -3015,7 +2943,7 @@ groups:
           * on (namespace, env, environment, team, master_name) group_left (failed_machine)
             topk by (namespace, env, environment, team, master_name) (
               1,
-              redis:failed_machine:redis_ghost_sentinel
+              redis:failed_machine:redis_failover_not_possible
               or on (namespace, env, environment, team, master_name)
                 group by (namespace, env, environment, team, master_name) (redis_sentinel_ghost_sentinels)
             )
@@ -3061,7 +2989,7 @@ groups:
           * on (namespace, env, environment, team, master_name) group_left (failed_machine)
             topk by (namespace, env, environment, team, master_name) (
               1,
-              redis:failed_machine:redis_ghost_sentinel
+              redis:failed_machine:redis_failover_not_possible
               or on (namespace, env, environment, team, master_name)
                 group by (namespace, env, environment, team, master_name) (
                   redis_sentinel_ghost_replicas or redis_sentinel_unknown_replicas
@@ -3653,9 +3581,6 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-  - name: redis-sentinel-slow-2
-    interval: 1m
-    rules:
       # The remaining time is that at the last handshake, so a connection that outlives a renewal raises no alert.
       # Thresholds: redis:certificate_warning_seconds = 1209600, redis:certificate_warning_ratio = 0.16.
       - alert: ServerCertificateExpiring

@@ -1362,6 +1362,5 @@ RULES: list[Rule] = [
         dashboard=FAILOVER, of="pg_cluster"),
 ]
 RULES = with_failed_machine(RULES, "postgres", "5m", {
-    "PostgresNoFailoverCandidate": "postgres_ha_expected_members"})
-RULES = with_failed_machine(RULES, "postgres", "5m", {
+    "PostgresNoFailoverCandidate": "postgres_ha_expected_members",
     "PostgresStandbyMissing": "postgres_ha_expected_members"})

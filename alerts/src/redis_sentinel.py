@@ -478,13 +478,14 @@ RULES: list[Rule] = [
             cannot be met. Lower the value on every Sentinel, or raise objectives.rto (SENTINEL_OBJECTIVES_RTO).""",
         dashboard=FAILOVER, of="master_name"),
 
+    record("redis:aof_off", f"{_by_node('redis_sentinel_persistence_aof_enabled')} == 0"),
     alert(
         "RedisAofWriteFailing", P1, for_="90s",
         when="a node has been unable to write its append-only file for 90 s",
         expr=f"""
             (
               {_by_node('fresh(redis_sentinel_persistence_aof_write_ok)')} == 0
-              unless on (master_name, node) {_by_node('redis_sentinel_persistence_aof_enabled')} == 0
+              unless on (master_name, node) redis:aof_off
             )""",
         summary="{{ $labels.master_name }}/{{ $labels.node }}: cannot write its append-only file",
         description="""
@@ -644,7 +645,6 @@ RULES: list[Rule] = [
         dashboard=FAILOVER, of="master_name"),
 
     define("redis:promised_persistence", "max by (master_name, kind) (redis_sentinel_expected_persistence) == 1"),
-    record("redis:aof_off", f"{_by_node('redis_sentinel_persistence_aof_enabled')} == 0"),
     record(
         "redis:unsaved_changes:stale",
         expr=f"""
@@ -1041,13 +1041,10 @@ RULES = [_with_deployment(rule) for rule in RULES]
 RULES = with_failed_machine(RULES, "redis", "5m", {
     "RedisNoMaster": 'ha_rto_objective_seconds{service="redis"}'})
 RULES = with_failed_machine(RULES, "redis", "5m", {
-    "RedisFailoverNotPossible": "redis_sentinel_failover_possible"})
-RULES = with_failed_machine(RULES, "redis", "5m", {
+    "RedisFailoverNotPossible": "redis_sentinel_failover_possible",
     "RedisSentinelMissing": "redis:missing_sentinels:fresh",
-    "RedisReplicaMissing": "redis:missing_replicas"})
-RULES = with_failed_machine(RULES, "redis", "5m", {
-    "RedisWeakened": "redis:new_weakness:fresh"})
-RULES = with_failed_machine(RULES, "redis", "5m", {
+    "RedisReplicaMissing": "redis:missing_replicas",
+    "RedisWeakened": "redis:new_weakness:fresh",
     "RedisGhostSentinel": "redis_sentinel_ghost_sentinels",
     "RedisReplicaListWrong": "redis_sentinel_ghost_replicas or redis_sentinel_unknown_replicas"})
 RULES = with_failed_machine(RULES, "redis", "65m", {

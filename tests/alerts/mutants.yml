@@ -505,7 +505,7 @@
 - {rule: RedisAofWriteFailing, name: no freshness guard,
    old: "fresh(", new: "("}
 - {rule: RedisAofWriteFailing, name: without its replication set, old: "group_left (master_name)", new: "group_left ()"}
-- {rule: RedisAofWriteFailing, name: of an AOF that is off,
+- {rule: "redis:aof_off", alert: RedisAofWriteFailing, name: of an AOF that is off,
    old: "aof_enabled", new: "aof_rewriting"}
 - {rule: RedisRdbFailing, name: minimum over observers, old: "(max by", new: "(min by"}
 - {rule: RedisRdbFailing, name: for too short, old: "for: 5m", new: "for: 4m"}
