@@ -85,6 +85,7 @@ checks(alerts alerts packaging/examples tests/alerts tests/golden tests/released
 checks(alerts_and_metrics basic COMMAND ${idle} ${tests}/alerts/check)
 checks(alerts_and_causes basic COMMAND ${tests}/alerts/causes_test)
 checks(alerts_and_healthy_cases basic COMMAND ${tests}/alerts/healthy_cases_test)
+checks(alerts_size basic COMMAND ${tests}/alerts/size_test)
 checks(month_rules alerts tests/alerts tests/month COMMAND ${idle} ${tests}/month/rules)
 checks(sentinelctl_commands programs COMMAND ${tests}/exporters/sentinelctl/commands_test ${PROJECT_BINARY_DIR})
 checks(coverage_gaps programs COMMAND ${tests}/common/coverage_test ${PROJECT_BINARY_DIR})
