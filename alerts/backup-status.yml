@@ -21,6 +21,7 @@ groups:
             )
           )
 
+      # The newest good backup grows older with each such run, and the rotation may delete it.
       - alert: BackupFailed
         expr: "(backup:last_run_success and present_over_time(backup:last_run_success[89s])) == 0"
         keep_firing_for: 1m
@@ -85,7 +86,7 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # Independent of the schedule and of the past. BackupFailed and BackupNeverSucceeded take precedence.
+      # There is nothing to restore, whatever the schedule says. BackupFailed and BackupNeverSucceeded take precedence.
       - alert: BackupNoneLeft
         expr: >-
           max by (namespace, env, environment, team, backup) (backup_restorable) == 0
@@ -117,7 +118,8 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # BackupFailed and BackupNoneLeft take precedence, so that one backup pages once.
+      # A restore would lose more than planned. BackupFailed and BackupNoneLeft take precedence, so that one backup pages
+      # once.
       - alert: BackupMissed
         expr: >-
           time() - max by (namespace, env, environment, team, backup) (backup_deadline_timestamp_seconds) > 0
@@ -146,6 +148,7 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
+      # There is nothing to restore. BackupFailed takes precedence if a run has reported its failure.
       - alert: BackupNeverSucceeded
         expr: >-
           time() - max by (namespace, env, environment, team, backup) (backup_deadline_timestamp_seconds) > 0
@@ -173,7 +176,7 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # BackupNoneLeft takes precedence if no backup has the WAL that it needs.
+      # A restore cannot get past the gap. BackupNoneLeft takes precedence if no backup has the WAL that it needs.
       - alert: BackupWalGap
         expr: >-
           max by (namespace, env, environment, team, backup) (backup_wal_missing_segments) > 0
@@ -200,8 +203,8 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # An idle server archives nothing, even with archive_timeout. Thresholds: backup:wal_wait_seconds = 900,
-      # backup:wal_waiting_segments = 2.
+      # A restore would end at that segment. An idle server archives nothing, even with archive_timeout. Thresholds:
+      # backup:wal_wait_seconds = 900, backup:wal_waiting_segments = 2.
       - alert: BackupWalOld
         expr: >-
           (
@@ -241,6 +244,7 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
+      # Rules that do not find the exporter's labels can miss an outage.
       - alert: ExporterLabelsRenamed
         expr: >-
           group by (namespace, env, environment, team, job) (

@@ -35,7 +35,8 @@ groups:
             pihole_route_dns_up and present_over_time(pihole_route_dns_up[89s])
           ) == 0
 
-      # PiholeNobodyLooking reports one that is down beside others whose state is unknown.
+      # One Pi-hole that is down does no harm, but clients often know only two. PiholeNobodyLooking reports one that is down
+      # beside others whose state is unknown.
       - alert: PiholesDown
         expr: >-
           (
@@ -100,7 +101,8 @@ groups:
             unless ha_since_last_failure_seconds{exported_service=""} < 75
           )
 
-      # Thresholds: pihole:often_down_ratio = 0.12.
+      # Each outage may be too short for its own alert, but together they do as much harm as a long one. Thresholds:
+      # pihole:often_down_ratio = 0.12.
       - alert: PiholesOftenDown
         expr: >-
           max by (namespace, env, environment, team, scope) (
@@ -304,7 +306,7 @@ groups:
             and present_over_time(ha_cause_level_info[89s])
           )
 
-      # PiholeBlockingUnknown covers a Pi-hole that is known to resolve.
+      # An outage would go unnoticed. PiholeBlockingUnknown covers a Pi-hole that is known to resolve.
       - alert: PiholeNobodyLooking
         expr: >-
           (
@@ -445,6 +447,7 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
+      # Rules that do not find the exporter's labels can miss an outage.
       - alert: ExporterLabelsRenamed
         expr: >-
           group by (namespace, env, environment, team, job) (

@@ -110,6 +110,7 @@ groups:
             )
           )
 
+      # Whether each site serves its users, according to site-probe.
       - record: postgres:site_up:fresh
         expr: >-
           max by (namespace, env, environment, team, target_site) (
@@ -326,7 +327,8 @@ groups:
             )
           )
 
-      # The service is down if no exporter sees it up. The value is the shortest outage that one of them reports.
+      # A failover or a planned restart that ends in time needs no operator. A leader behind a broken link may still serve
+      # its users. The service is down if no exporter sees it up. The value is the shortest outage that one of them reports.
       - alert: PostgresNoLeader
         expr: >-
           (
@@ -470,7 +472,8 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # The counter also shows a split brain that ended between two scrapes. The rule subtracts instead of using increase(),
+      # Each further write on the second leader will be lost. Once only one is left, PostgresSplitBrainOver is a ticket. The
+      # counter also shows a split brain that ended between two scrapes. The rule subtracts instead of using increase(),
       # which extrapolates 7 s to 9 s at one scrape a minute. The counters of an exporter that has just started began at 0,
       # so their first sample is new, too. Older exporters have only process_start_time_seconds. Every member reports its
       # role, and at most one accepts writes. A member that does not respond may still accept writes. Thresholds:
@@ -610,8 +613,9 @@ groups:
             )
           )
 
-      # The service is down if no exporter sees it up. The value is the shortest outage that one of them reports. Thresholds:
-      # postgres:route_patience_seconds = 30.
+      # Clients cannot write, and no failover will help, because the leader is healthy. The service is down if no exporter
+      # sees it up. The value is the shortest outage that one of them reports. Thresholds: postgres:route_patience_seconds =
+      # 30.
       - alert: PostgresWriteRouteDown
         expr: >-
           (
@@ -670,8 +674,9 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # The service is down if no exporter sees it up. The value is the shortest outage that one of them reports. Thresholds:
-      # postgres:route_patience_seconds = 30, postgres:blocked_clients_seconds = 60.
+      # Clients can connect, so their health checks pass, but their writes fail. The service is down if no exporter sees it
+      # up. The value is the shortest outage that one of them reports. Thresholds: postgres:route_patience_seconds = 30,
+      # postgres:blocked_clients_seconds = 60.
       - alert: PostgresWriteRouteReadOnly
         expr: >-
           (
@@ -739,7 +744,8 @@ groups:
             unless ha_since_last_failure_seconds{exported_service=""} < 75
           )
 
-      # Thresholds: postgres:often_down_ratio = 0.12.
+      # Each outage may be too short for its own alert, but together they do as much harm as a long one. Thresholds:
+      # postgres:often_down_ratio = 0.12.
       - alert: PostgresOftenDown
         expr: >-
           label_replace(
@@ -1162,7 +1168,8 @@ groups:
           <= on (namespace, env, environment, team, pg_cluster) group_left ()
             max by (namespace, env, environment, team, pg_cluster) (postgres_ha_replication_lag_objective_seconds)
 
-      # PostgresNoFailoverCandidate reports the last standby if it cannot catch up by itself.
+      # Readers get old data, and a failover to this standby would lose writes. The exceptions are intended, or have other
+      # alerts. PostgresNoFailoverCandidate reports the last standby if it cannot catch up by itself.
       - alert: PostgresReplicationLag
         expr: >-
           (
@@ -1350,6 +1357,7 @@ groups:
             )
           )
 
+      # This only adds the label of a machine with which several services have failed.
       - record: postgres:failed_machine:postgres_no_failover_candidate
         expr: >-
           label_replace(
@@ -1373,8 +1381,9 @@ groups:
             "pg_cluster", "$1", "scope", "(.+)"
           )
 
-      # Candidates on the leader's site, if it should have more than one member or if members of other sites are eligible.
-      # The leader's Patroni cluster may span two sites with one member on each. Replicas of a standby cluster do not count.
+      # The next failure of the leader would last until an operator repairs it. Candidates on the leader's site, if it should
+      # have more than one member or if members of other sites are eligible. The leader's Patroni cluster may span two sites
+      # with one member on each. Replicas of a standby cluster do not count.
       - alert: PostgresNoFailoverCandidate
         expr: >-
           (
@@ -1440,6 +1449,8 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
+      # That site's copy grows older, so it could not replace the leader's site without losing data. The sites for whose
+      # servers an exporter has no usable address.
       - alert: PostgresSiteWithoutStandby
         expr: >-
           postgres:sites_without_standby and present_over_time(postgres:sites_without_standby[89s])
@@ -1520,7 +1531,8 @@ groups:
             )
           )
 
-      # After a takeover, their members must stay stopped. PostgresStandbyMissing reports them, and nothing pages.
+      # The sites with a member that only the exporter cannot reach, and the site of a former leader. After a takeover, their
+      # members must stay stopped. PostgresStandbyMissing reports them, and nothing pages.
       - record: postgres:sites_with_unknown_loss
         expr: >-
           group by (namespace, env, environment, team, pg_cluster, target_site) (
@@ -1550,6 +1562,7 @@ groups:
             )
           )
 
+      # The site's best standby counts. A loss that is only unknown, because a server is out of reach, has other alerts.
       - alert: PostgresRpoAtRisk
         expr: >-
           (
@@ -1580,7 +1593,7 @@ groups:
               ALERTS{alertname="PostgresRpoAtRisk",alertstate="firing"}
           )
           unless on (namespace, env, environment, team, pg_cluster, target_site) (
-            ALERTS{alertname=~"Postgres(ReplicationLag|MemberDiverged|NoFailoverCandidate|SiteWithoutStandby)|SiteLost",alertstate="firing"}
+            ALERTS{alertname=~"Postgres(ReplicationLag|MemberDiverged|NoFailoverCandidate|PostgresSiteWithoutStandby)|SiteLost",alertstate="firing"}
             unless on (namespace, env, environment, team, pg_cluster, target_site)
               ALERTS{alertname="PostgresRpoAtRisk",alertstate="firing"}
           )
@@ -1607,6 +1620,7 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
+      # That member cannot follow the leader, and may hold the only copy of some commits.
       - alert: PostgresMemberDiverged
         expr: >-
           max by (namespace, env, environment, team, pg_cluster, target_site, member) (
@@ -1638,6 +1652,7 @@ groups:
   - name: postgres-ha-normal-2
     interval: 15s
     rules:
+      # Its open sessions still work, but it serves no new reader, and might serve no client after a failover.
       - alert: PostgresSessionsRefused
         expr: >-
           (
@@ -1677,6 +1692,7 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
+      # Its open sessions still work, so a failover manager may take it for healthy.
       - alert: PostgresHungPostmaster
         expr: >-
           max by (namespace, env, environment, team, pg_cluster, target_site, member) (
@@ -1754,7 +1770,8 @@ groups:
             )
           )
 
-      # If no member responds to the exporter while Patroni still reaches etcd, only the exporter's connection is broken.
+      # Patroni can then promote no member. If no member responds to the exporter while Patroni still reaches etcd, only the
+      # exporter's connection is broken.
       - alert: PostgresDcsWithoutQuorum
         expr: >-
           postgres:sites_without_quorum and present_over_time(postgres:sites_without_quorum[89s])
@@ -1809,6 +1826,7 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
+      # Patroni must write to etcd to keep or move the leader lock, and an alarm stays until an operator clears it.
       - alert: PostgresDcsAlarm
         expr: >-
           (postgres:etcd_healthy:count and present_over_time(postgres:etcd_healthy:count[89s])) == 0
@@ -1979,7 +1997,7 @@ groups:
             ) == 1
           )
 
-      # PostgresDataLost reports a leader that has lost the exporter's database.
+      # An outage would go unnoticed. PostgresDataLost reports a leader that has lost the exporter's database.
       - alert: PostgresNobodyLooking
         expr: >-
           max by (namespace, env, environment, team, scope) (
@@ -2047,7 +2065,8 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # One exporter is enough, because lag and loss are known only to an exporter that polls both sites.
+      # One exporter is enough, because lag and loss are known only to an exporter that polls both sites. The sites for whose
+      # servers an exporter has no usable address.
       - alert: PostgresSiteNotMonitored
         expr: >-
           group by (namespace, env, environment, team, pg_cluster, target_site) (
@@ -2188,6 +2207,7 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
+      # Rules that do not find the exporter's labels can miss an outage.
       - alert: ExporterLabelsRenamed
         expr: >-
           group by (namespace, env, environment, team, job) (
@@ -2778,9 +2798,10 @@ groups:
               )
             )
 
-      # PostgresTimelineWentBack reports a timeline regression. An older copy ends with its cause, unless the exporter is
-      # from before version 0.5, which has neither that cause nor ha_downtime_ratio. It lasts until the data is back, or the
-      # operator accepts the loss. Its amount is unknown, so the value is 0.
+      # The next backup or rewind may replace the last copy. PostgresTimelineWentBack reports a timeline regression. An older
+      # copy ends with its cause, unless the exporter is from before version 0.5, which has neither that cause nor
+      # ha_downtime_ratio. It lasts until the data is back, or the operator accepts the loss. Its amount is unknown, so the
+      # value is 0.
       - alert: PostgresDataLost
         expr: >-
           (
@@ -2874,7 +2895,8 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # Thresholds: postgres:event_window_seconds = 3600.
+      # The leader lacks the commits of the newer timeline, and a rewind would remove their last copy. Thresholds:
+      # postgres:event_window_seconds = 3600.
       - alert: PostgresTimelineWentBack
         expr: >-
           (

@@ -39,6 +39,7 @@ groups:
             and on (namespace, env, environment, team, scope) ha_look_interval_seconds{service="redis",exported_service=""}
           )
 
+      # Whether each site serves its users, according to site-probe.
       - record: redis:site_up:fresh
         expr: >-
           max by (namespace, env, environment, team, target_site) (
@@ -404,6 +405,7 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
+      # This only adds the label of a machine with which several services have failed.
       - record: redis:failed_machine:redis_no_master
         expr: >-
           group by (namespace, env, environment, team, scope, failed_machine) (
@@ -424,9 +426,9 @@ groups:
             ) == 1
           )
 
-      # When a lost site returns, its web server may be seen a moment before its Redis. The service is down if no exporter
-      # sees it up. The value is the shortest outage that one of them reports. Thresholds: redis:failover_margin_seconds =
-      # 15.
+      # A failover within the objective needs no operator. A broken link and a lost site have their own alerts, and when a
+      # lost site returns, its web server may be seen a moment before its Redis. The service is down if no exporter sees it
+      # up. The value is the shortest outage that one of them reports. Thresholds: redis:failover_margin_seconds = 15.
       - alert: RedisNoMaster
         expr: >-
           (
@@ -578,9 +580,9 @@ groups:
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
       # The counter at the last scrape between two episodes. An episode continues while the exporter reports it, or while the
-      # counter grows about as fast as the clock. The counters of an exporter that has just started began at 0, so their
-      # first sample is new, too. Older exporters have only process_start_time_seconds. Thresholds: redis:uninterrupted_ratio
-      # = 0.9, redis:counter_window_seconds = 300.
+      # counter grows about as fast as the clock. The counter before this episode, or 0 if the exporter has just started. The
+      # counters of an exporter that has just started began at 0, so their first sample is new, too. Older exporters have
+      # only process_start_time_seconds. Thresholds: redis:uninterrupted_ratio = 0.9, redis:counter_window_seconds = 300.
       - record: redis:split_brain_seconds:before_episode
         expr: >-
           (
@@ -610,10 +612,11 @@ groups:
           )
           or ha_split_brain_seconds_total{service="redis",exported_service=""}
 
-      # The length of one episode. Each old master that returns causes a short one, and these must not add up. Only the
-      # exporter can separate two episodes between two scrapes. The counters of an exporter that has just started began at 0,
-      # so their first sample is new, too. Older exporters have only process_start_time_seconds. Thresholds:
-      # redis:counter_window_seconds = 300, redis:demotion_seconds = 20.
+      # The writes to one master will be lost. Each old master that returns causes a short episode, and these must not add
+      # up. Only the exporter can separate two episodes between two scrapes. The counter before this episode, or 0 if the
+      # exporter has just started. The counters of an exporter that has just started began at 0, so their first sample is
+      # new, too. Older exporters have only process_start_time_seconds. Thresholds: redis:counter_window_seconds = 300,
+      # redis:demotion_seconds = 20.
       - alert: RedisSplitBrain
         expr: >-
           max by (namespace, env, environment, team, service, scope) (
@@ -682,7 +685,8 @@ groups:
             unless ha_since_last_failure_seconds{exported_service=""} < 75
           )
 
-      # Thresholds: redis:often_down_ratio = 0.12.
+      # Each outage may be too short for its own alert, but together they do as much harm as a long one. Thresholds:
+      # redis:often_down_ratio = 0.12.
       - alert: RedisOftenDown
         expr: >-
           label_replace(
@@ -896,6 +900,7 @@ groups:
             )
           )
 
+      # This only adds the label of a machine with which several services have failed.
       - record: redis:failed_machine:redis_failover_not_possible
         expr: >-
           label_replace(
@@ -919,8 +924,8 @@ groups:
             "master_name", "$1", "scope", "(.+)"
           )
 
-      # After a failed attempt the Sentinels pause and then retry. RedisFailoverAborted reports that. The exporter that
-      # reaches more Sentinels takes precedence.
+      # The next failure of the master would last until an operator repairs it. After a failed attempt the Sentinels pause
+      # and then retry. RedisFailoverAborted reports that. The exporter that reaches more Sentinels takes precedence.
       - alert: RedisFailoverNotPossible
         expr: >-
           (
@@ -985,6 +990,7 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
+      # These replicas receive no writes, so their data grows older.
       - alert: RedisReplicationLoop
         expr: >-
           max by (namespace, env, environment, team, master_name) (
@@ -1068,6 +1074,7 @@ groups:
       - record: redis:harmful_rejections
         expr: max by (namespace, env, environment, team, master_name, node, kind) (redis_sentinel_rejections_harmful)
 
+      # The node responds, so Sentinel does not replace it. A few rejections beside much accepted work do not page.
       - alert: RedisWritesRefused
         expr: >-
           redis:node_errors:increase3m{error!~"READONLY|MISCONF"} and present_over_time(redis:node_errors:increase3m[89s])
@@ -1262,7 +1269,8 @@ groups:
               topk by (namespace, env, environment, team, job, instance, node) (1, redis_sentinel_node_up >= bool 0)
           ) == 0
 
-      # A node's own series do not name its master, so the rules add that label. Two sites may use one address.
+      # A master then refuses writes, and a restart loses whatever is not in the file. A node's own series do not name its
+      # master, so the rules add that label. Two sites may use one address.
       - alert: RedisAofWriteFailing
         expr: >-
           (
@@ -1303,6 +1311,7 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
+      # The time of the last failover, if it lost writes.
       - record: redis:loss_timestamp_seconds
         expr: >-
           max by (namespace, env, environment, team, scope) (
@@ -1322,10 +1331,10 @@ groups:
             )
           )
 
-      # The cause decides. The rest is for older exporters, which lack redis_sentinel_recent_lost_writes: their counter
-      # pages, unless RedisWritesLost does for a failover. The counters of an exporter that has just started began at 0, so
-      # their first sample is new, too. Older exporters have only process_start_time_seconds. Thresholds:
-      # redis:counter_window_seconds = 300, redis:failover_aftermath_seconds = 420.
+      # The next snapshot may replace the last copy. The cause decides. The rest is for older exporters, which lack
+      # redis_sentinel_recent_lost_writes: their counter pages, unless RedisWritesLost does for a failover. The counters of
+      # an exporter that has just started began at 0, so their first sample is new, too. Older exporters have only
+      # process_start_time_seconds. Thresholds: redis:counter_window_seconds = 300, redis:failover_aftermath_seconds = 420.
       - alert: RedisDatasetReset
         expr: >-
           max by (namespace, env, environment, team, master_name, node) (
@@ -1437,8 +1446,8 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # A node's own series do not name its master, so the rules add that label. Two sites may use one address. Thresholds:
-      # redis:snapshot_patience_seconds = 7200.
+      # The nodes that have unsaved changes, and whose next snapshot is overdue. A node's own series do not name its master,
+      # so the rules add that label. Two sites may use one address. Thresholds: redis:snapshot_patience_seconds = 7200.
       - record: redis:unsaved_changes:stale
         expr: >-
           (
@@ -1459,8 +1468,8 @@ groups:
             ) > 7200
           )
 
-      # A replica that is never promoted endangers no data. A node's own series do not name its master, so the rules add that
-      # label. Two sites may use one address.
+      # A restart would lose that data. A replica that is never promoted endangers no data. A node's own series do not name
+      # its master, so the rules add that label. Two sites may use one address.
       - alert: RedisPersistenceOff
         expr: >-
           (
@@ -1563,7 +1572,7 @@ groups:
             redis_sentinel_new_clients_checked and present_over_time(redis_sentinel_new_clients_checked[89s])
           )
 
-      # Masters that are monitored (ha_look_interval_seconds is always present) but whose state is unknown.
+      # An outage would go unnoticed. Each monitored master has ha_look_interval_seconds, also while its state is unknown.
       - alert: RedisNobodyLooking
         expr: >-
           (
@@ -1761,6 +1770,7 @@ groups:
             )
           )
 
+      # This only adds the label of a machine with which several services have failed.
       - record: redis:failed_machine:redis_writes_lost
         expr: >-
           group by (namespace, env, environment, team, scope, failed_machine) (
@@ -1987,6 +1997,7 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
+      # Rules that do not find the exporter's labels can miss an outage.
       - alert: ExporterLabelsRenamed
         expr: >-
           group by (namespace, env, environment, team, job) (
@@ -2027,6 +2038,7 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
+      # Which process each exporter finds at each address.
       - record: redis:node_run_ids
         expr: >-
           group by (namespace, env, environment, team, master_name, node, run_id, job, instance) (
@@ -2166,6 +2178,7 @@ groups:
               topk by (namespace, env, environment, team, job, instance, node) (1, redis_sentinel_node_up >= bool 0)
           )
 
+      # This only adds the label of a machine with which several services have failed.
       - record: redis:failed_machine:redis_failover
         expr: >-
           label_replace(

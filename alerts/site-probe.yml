@@ -46,8 +46,8 @@ groups:
             )
           )
 
-      # For the alerts on a site's parts, which do not fit into the group of site:up:fresh. An exporter inside a site cannot
-      # see whether users reach it. It counts only while no exporter outside has a result.
+      # The sites that are down, for alerts outside the group of site:up:fresh. An exporter inside a site cannot see whether
+      # users reach it. It counts only while no exporter outside has a result.
       - record: site:not_serving
         expr: >-
           (
@@ -66,6 +66,7 @@ groups:
             )
           ) == 0
 
+      # Some users of the site fail, while its other addresses keep it up.
       - alert: SiteAddressDown
         expr: >-
           (
@@ -182,7 +183,7 @@ groups:
             unless on (namespace, env, environment, team, target_site) ALERTS{alertname="SiteRequestsFail"}
           )
 
-      # Thresholds: site:often_down_ratio = 0.12.
+      # The share of downtime of a site or an address that keeps failing. Thresholds: site:often_down_ratio = 0.12.
       - record: site:often_down:ratio
         expr: >-
           max by (namespace, env, environment, team, target_site) (
@@ -230,6 +231,7 @@ groups:
             )
           )
 
+      # Users notice these failures, although none lasts long enough for SiteDown.
       - alert: SiteRequestsFail
         expr: >-
           (
@@ -270,7 +272,8 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # Thresholds: site:often_down_ratio = 0.12, site:repeated_outage_ratio = 0, site:repeated_outages = 0.
+      # Each outage may be too short for its own alert, but together they do as much harm as a long one. Thresholds:
+      # site:often_down_ratio = 0.12, site:repeated_outage_ratio = 0, site:repeated_outages = 0.
       - alert: SiteOftenDown
         expr: >-
           max by (namespace, env, environment, team, scope) (
@@ -325,7 +328,7 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # Thresholds: site:often_down_ratio = 0.12.
+      # The share of downtime of a paging check that keeps failing. Thresholds: site:often_down_ratio = 0.12.
       - record: site:check_often_down:ratio
         expr: >-
           max by (namespace, env, environment, team, target_site, check) (
@@ -362,6 +365,7 @@ groups:
             )
           )
 
+      # The configuration asks for this page. A check that fails with its whole site is a detail of that outage.
       - alert: SiteCheckDown
         expr: >-
           (
@@ -466,7 +470,8 @@ groups:
   - name: site-probe-2
     interval: 5s
     rules:
-      # An exporter inside a site cannot see whether users reach it. It counts only while no exporter outside has a result.
+      # Whether each site serves its users. An exporter inside a site cannot see whether users reach it. It counts only while
+      # no exporter outside has a result.
       - record: site:up:fresh
         expr: >-
           max by (namespace, env, environment, team, target_site) (
@@ -932,10 +937,11 @@ groups:
             "answers", "yes", "", ""
           )
 
-      # At a failback, users arrive shortly before the database, so a site that has long been down gets a minute from then.
-      # The shortest outage that an exporter reports. Older exporters report only its start, by their own clock. A site whose
-      # state is unknown may be serving the users. One that lacks a dependency may only await its promotion, which must not
-      # change the pages on the lost site.
+      # Users are not served until DNS moves them, and the standby site may need an operator. At a failback, users arrive
+      # shortly before the database, so a site that has long been down gets a minute from then. The shortest outage that an
+      # exporter reports. Older exporters report only its start, by their own clock. A site whose state is unknown may be
+      # serving the users. One that lacks a dependency may only await its promotion, which must not change the pages on the
+      # lost site.
       - alert: SiteDown
         expr: >-
           (
@@ -1022,8 +1028,9 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # A site whose state is unknown may be serving the users. One that lacks a dependency may only await its promotion,
-      # which must not change the pages on the lost site. Thresholds: site:often_down_ratio = 0.12.
+      # The loss of the active site would then be an outage without a failover. A site whose state is unknown may be serving
+      # the users. One that lacks a dependency may only await its promotion, which must not change the pages on the lost
+      # site. Thresholds: site:often_down_ratio = 0.12.
       - alert: SiteStandbyNotReady
         expr: >-
           (
@@ -1191,7 +1198,8 @@ groups:
             ) == 1
           )
 
-      # Each resolver has a series that shows whether its clients are served.
+      # These users have an outage while all others are served. A resolver that fails for every name has another alert. Each
+      # resolver has a series that shows whether its clients are served.
       - alert: SiteClientsNotServed
         expr: >-
           (
@@ -1571,6 +1579,7 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
+      # Rules that do not find the exporter's labels can miss an outage.
       - alert: ExporterLabelsRenamed
         expr: >-
           group by (namespace, env, environment, team, job) (

@@ -41,8 +41,9 @@ groups:
             )
           )
 
-      # The leaders that an exporter sees accepting writes. While the sites are partitioned, each exporter sees only its own,
-      # and none can prove a split brain.
+      # While the link is broken, only a store with the metrics of both sites can see that each has a leader. The leaders
+      # that an exporter sees accepting writes. While the sites are partitioned, each exporter sees only its own, and none
+      # can prove a split brain.
       - alert: SitesDisagreeOnLeader
         expr: >-
           count by (namespace, env, environment, team, service, scope) (

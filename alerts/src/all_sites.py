@@ -54,6 +54,7 @@ RULES: list[Rule] = [
     alert(
         "SitesDisagreeOnLeader", P0, for_="90s", keep="1m",
         when="exporters on different sites have seen different leaders for 90 s",
+        why="While the link is broken, only a store with the metrics of both sites can see that each has a leader.",
         expr="count by (service, scope) (global:working_leader) > 1",
         summary="""
             {{ $labels.scope }}: {{ $value }} {{ $labels.service }} leaders accept writes:{{ range printf

@@ -38,6 +38,7 @@ RULES: list[Rule] = [
     alert(
         "BackupFailed", P1, keep="1m",
         when="the last backup failed, or has less than a tenth of its usual size",
+        why="The newest good backup grows older with each such run, and the rotation may delete it.",
         expr="backup:last_run_success == 0",
         summary="""
             {{ $labels.backup }}: the last backup failed{{ range printf "max(backup_last_run_exit_code{backup='%s'}) > 0"
@@ -68,7 +69,7 @@ RULES: list[Rule] = [
     alert(
         "BackupNoneLeft", P1, for_="1m",
         when="no restorable backup is left",
-        why="Independent of the schedule and of the past. BackupFailed and BackupNeverSucceeded take precedence.",
+        why="There is nothing to restore, whatever the schedule says. BackupFailed and BackupNeverSucceeded take precedence.",
         expr="""
             max by (backup) (backup_restorable) == 0
             unless on (backup) backup:first_overdue_seconds
@@ -83,7 +84,8 @@ RULES: list[Rule] = [
     alert(
         "BackupMissed", P1, for_="1m",
         when="a backup is overdue",
-        why="BackupFailed and BackupNoneLeft take precedence, so that one backup pages once.",
+        why="""
+            A restore would lose more than planned. BackupFailed and BackupNoneLeft take precedence, so that one backup pages once.""",
         expr="""
             time() - max by (backup) (backup_deadline_timestamp_seconds) > 0
             and on (backup) (backup_last_success_timestamp_seconds or backup_last_run_timestamp_seconds)
@@ -98,6 +100,7 @@ RULES: list[Rule] = [
     alert(
         "BackupNeverSucceeded", P1, for_="1m",
         when="the first backup is overdue",
+        why="There is nothing to restore. BackupFailed takes precedence if a run has reported its failure.",
         expr="backup:first_overdue_seconds unless on (backup) backup:last_run_success == 0",
         summary="{{ $labels.backup }}: no valid backup yet, the first is overdue by {{ $value | humanizeDuration }}",
         description="""
@@ -108,7 +111,7 @@ RULES: list[Rule] = [
     alert(
         "BackupWalGap", P1, for_="5m",
         when="segments are missing from the WAL archive",
-        why="BackupNoneLeft takes precedence if no backup has the WAL that it needs.",
+        why="A restore cannot get past the gap. BackupNoneLeft takes precedence if no backup has the WAL that it needs.",
         expr="""
             max by (backup) (backup_wal_missing_segments) > 0
             unless on (backup) max by (backup) (backup_restorable) == 0""",
@@ -123,7 +126,7 @@ RULES: list[Rule] = [
     alert(
         "BackupWalOld", P1, for_="2m",
         when="the newest archived WAL is too old",
-        why="An idle server archives nothing, even with archive_timeout.",
+        why="A restore would end at that segment. An idle server archives nothing, even with archive_timeout.",
         expr="""
             time() - max by (backup) (backup_wal_newest_timestamp_seconds)
             > on (backup) max by (backup) (backup_wal_age_objective_seconds)

@@ -86,7 +86,7 @@ def behind_link(service: str, silent: str) -> list[Rule]:
     return [
         threshold(f"{service}:link_check_seconds", 45, "How long site-probe's checks of a site may need to notice a broken link."),
         threshold(f"{service}:link_alert_seconds", 180, "How long an outage behind a broken link waits for SiteLinkDown."),
-        record(f"{service}:site_up:fresh", SITE_UP),
+        record(f"{service}:site_up:fresh", SITE_UP, why="Whether each site serves its users, according to site-probe."),
         record(f"{service}:unreached_sites", UNREACHED),
         record(
             f"{service}:behind_link",

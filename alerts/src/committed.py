@@ -1,10 +1,12 @@
 """The generated files that the repository holds, for the default settings."""
 import pathlib
 import re
+from collections.abc import Sequence
 
+import conditions
 import report_summaries
 import suite
-from rule import P0, P1, Alert
+from rule import P0, P1, Alert, Rule
 from settings import Settings
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
@@ -21,6 +23,17 @@ def table_of_pages() -> str:
             raise SystemExit(f"{page.name}: an alert that pages needs `when`, for its row in alerts/PAGES.md")
         table += f"| [{page.name}](runbooks/{page.name}.md) | {page.priority} | {' '.join(page.when.split())} |\n"
     return table
+
+
+def runbooks_of_pages() -> dict[pathlib.Path, str]:
+    """Replaces or adds the last section of each. tests/alerts/check reports a runbook that is missing."""
+    forms: dict[pathlib.Path, list[tuple[Alert, Sequence[Rule]]]] = {}
+    for _, rules in suite.sources(Settings()):
+        for rule in rules:
+            if isinstance(rule, Alert) and rule.priority in (P0, P1):
+                forms.setdefault(ROOT / f"alerts/runbooks/{rule.name}.md", []).append((rule, rules))
+    return {path: f"{path.read_text().partition(conditions.HEADING)[0].rstrip()}\n\n{conditions.section(alerts)}"
+            for path, alerts in forms.items() if path.exists()}
 
 
 def _with_part(path: pathlib.Path, pattern: str, part: str) -> str:
@@ -41,4 +54,4 @@ def files() -> dict[pathlib.Path, str]:
             (examples / "alertmanager.yml", r"^inhibit_rules:\n(?:  .*\n)+", suite.inhibit_rules(Settings())),
             (alerts / "PAGES.md", rf"^{re.escape(PAGES_HEAD)}(?:\|.*\n)*", table_of_pages())):
         texts[path] = _with_part(path, pattern, part)
-    return texts
+    return texts | runbooks_of_pages()

@@ -71,13 +71,14 @@ def with_failed_machine(rules: list[Rule], service: str, window: str, needs: dic
     alerts = [rule for rule in rules if isinstance(rule, Alert) and rule.name in needs]
     for label in sorted({one.of for one in alerts} - {"scope"}):
         shared = f'label_replace({shared}, "{label}", "$1", "scope", "(.+)")'
-    machine = record(f"{service}:failed_machine:{re.sub('(?<=.)(?=[A-Z])', '_', next(iter(needs))).lower()}", shared)
+    machine = record(f"{service}:failed_machine:{re.sub('(?<=.)(?=[A-Z])', '_', next(iter(needs))).lower()}", shared,
+                     why="This only adds the label of a machine with which several services have failed.")
 
     def labelled(rule: Rule) -> Rule:
         if not isinstance(rule, Alert) or rule.name not in needs:
             return rule
         each = f"{machine.name} or on ({rule.of}) group by ({rule.of}) ({needs[rule.name]})"
-        return replace(rule, expr=f"({rule.expr}) * on ({rule.of}) group_left (failed_machine) ({each})")
+        return replace(rule, expr=f"({rule.expr})\n* on ({rule.of}) group_left (failed_machine) ({each})")
 
     first = rules.index(alerts[0])
     return [*rules[:first], machine, *map(labelled, rules[first:])]
@@ -203,6 +204,7 @@ def labels_renamed(file: RuleFile, labels: dict[str, str]) -> Alert:
     return alert(
         "ExporterLabelsRenamed", P1, for_="1m",
         when="Prometheus renames an exporter's labels",
+        why="Rules that do not find the exporter's labels can miss an outage.",
         expr=f"group by (job) ({' or '.join(renamed)})",
         summary="{{ $labels.job }}: Prometheus renames the exporter's labels to exported_*; set honor_labels: true",
         description="""

@@ -147,6 +147,7 @@ def often_down(file: RuleFile, name: str, priority: str, covered_by: dict[str, s
     return alert(
         name, priority,
         when=f"several outages of {outages_of} fill about a quarter of ten minutes",
+        why="Each outage may be too short for its own alert, but together they do as much harm as a long one.",
         expr=f'label_replace({share}, "{label}", "$1", "scope", "(.+)")' if label else share,
         summary=f"{subject or '{{ $labels.scope }}'}: {share_and_cause(file, name)}",
         description="""

@@ -54,7 +54,9 @@ RULES: list[Rule] = [
     alert(
         "PiholesDown", P1, for_="90s",
         when="two Pi-holes, all of them, or their shared address have not resolved names for 90 s",
-        why="PiholeNobodyLooking reports one that is down beside others whose state is unknown.",
+        why="""
+            One Pi-hole that is down does no harm, but clients often know only two. PiholeNobodyLooking reports one that is down
+            beside others whose state is unknown.""",
         expr="""
             count(pihole:not_resolving) > 1
             or count(pihole:not_resolving) == count(pihole:dns_up:fresh) unless max(pihole_configured) > 1
@@ -277,7 +279,7 @@ RULES: list[Rule] = [
     alert(
         "PiholeNobodyLooking", P1, for_="90s",
         when="the state of DNS has been unknown for 90 s",
-        why="PiholeBlockingUnknown covers a Pi-hole that is known to resolve.",
+        why="An outage would go unnoticed. PiholeBlockingUnknown covers a Pi-hole that is known to resolve.",
         expr="""
             max by (service, scope) (ha_look_interval_seconds{service="dns"})
             unless on (service, scope) pihole:service_up:fresh

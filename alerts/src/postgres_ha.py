@@ -200,6 +200,9 @@ RULES: list[Rule] = [
         when="""
             no member has accepted writes for 15 s longer than an automatic failover needs; after a clean shutdown, for
             longer than the RTO""",
+        why="""
+            A failover or a planned restart that ends in time needs no operator. A leader behind a broken link may still serve its
+            users.""",
         expr="""
             postgres:open_outage_seconds:fresh{service="postgres"}
             > on (scope) group_left () postgres:promotion_patience_seconds
@@ -281,6 +284,7 @@ RULES: list[Rule] = [
     alert(
         "PostgresSplitBrain", P0, labels={"pg_cluster": "{{ $labels.scope }}"},
         when="two members accept writes",
+        why="Each further write on the second leader will be lost. Once only one is left, PostgresSplitBrainOver is a ticket.",
         expr="postgres:split_brain_seconds:recent unless on (scope) postgres:one_leader",
         summary="""
             {{ $labels.scope }}: two members accepted writes at the same time, for at least {{ $value |
@@ -352,6 +356,7 @@ RULES: list[Rule] = [
     alert(
         "PostgresWriteRouteDown", P0, labels={"pg_cluster": "{{ $labels.scope }}"},
         when="the leader is up, but the write port has failed for 30 s",
+        why="Clients cannot write, and no failover will help, because the leader is healthy.",
         expr="""
             postgres:route_outage_seconds:fresh{service="postgres_rw"}
             > scalar(postgres:route_patience_seconds)
@@ -367,6 +372,7 @@ RULES: list[Rule] = [
     alert(
         "PostgresWriteRouteReadOnly", P0, labels={"pg_cluster": "{{ $labels.scope }}"},
         when="the write port has led to a read-only member for 30 s",
+        why="Clients can connect, so their health checks pass, but their writes fail.",
         expr="""
             (
               postgres:route_outage_seconds:fresh{service="postgres_rw"} > scalar(postgres:route_patience_seconds)
@@ -497,6 +503,9 @@ RULES: list[Rule] = [
         when="""
             a standby has lagged by more than the objective for 90 s; a paused replay or a broken spare is a ticket if no
             reader depends on it""",
+        why="""
+            Readers get old data, and a failover to this standby would lose writes. The exceptions are intended, or have other
+            alerts.""",
         expr="""
             postgres:replication_lag_seconds:fresh
             > on (pg_cluster) group_left ()
@@ -539,6 +548,7 @@ RULES: list[Rule] = [
             or 0 * max by (pg_cluster, target_site) (postgres_ha_expected_members)"""),
     define(
         "postgres:unmonitored_sites",
+        why="The sites for whose servers an exporter has no usable address.",
         expr="""
             group by (pg_cluster, target_site) (label_replace(label_replace(
               fresh(ha_cause_info{service="postgres",cause="site_not_monitored"}),
@@ -600,6 +610,7 @@ RULES: list[Rule] = [
     alert(
         "PostgresNoFailoverCandidate", P1, for_="2m", site=TARGET_SITE,
         when="no standby could be promoted for 2 minutes",
+        why="The next failure of the leader would last until an operator repairs it.",
         expr="postgres:failover_candidates:fresh == 0",
         summary="{{ $labels.pg_cluster }}: no standby" + ON_SITE + " can be promoted"
         + cluster_cause("PostgresNoFailoverCandidate", "who!=''"),
@@ -632,6 +643,7 @@ RULES: list[Rule] = [
     alert(
         "PostgresSiteWithoutStandby", P1, for_="2m", keep="90s", site=TARGET_SITE,
         when="no member of a site has followed the leader for 2 minutes",
+        why="That site's copy grows older, so it could not replace the leader's site without losing data.",
         expr="""
             postgres:sites_without_standby and on (pg_cluster) postgres:leader_up:fresh == 1
             unless on (pg_cluster, target_site) (
@@ -672,10 +684,12 @@ RULES: list[Rule] = [
             max by (pg_cluster) (label_replace(
               ha_rpo_objective_seconds{service="postgres"}, "pg_cluster", "$1", "scope", "(.+)"))"""),
     record("postgres:sites_with_unknown_loss",
-           f"group by (pg_cluster, target_site) {only_out_of_reach('PostgresRpoAtRisk')} or postgres:former_leader_sites"),
+           f"group by (pg_cluster, target_site) {only_out_of_reach('PostgresRpoAtRisk')} or postgres:former_leader_sites",
+           why="The sites with a member that only the exporter cannot reach, and the site of a former leader."),
     alert(
         "PostgresRpoAtRisk", P1, for_="90s", site=TARGET_SITE,
         when="a failover to a site would lose more than the RPO",
+        why="The site's best standby counts. A loss that is only unknown, because a server is out of reach, has other alerts.",
         expr="""
             postgres:site_prospective_loss_seconds:fresh
             > on (pg_cluster) group_left () postgres:rpo_objective_seconds
@@ -690,11 +704,12 @@ RULES: list[Rule] = [
             the replication stream first.""",
         dashboard=FAILOVER, of="pg_cluster",
         covered_by=NO_LEADER | CUT_OFF
-        | {"Postgres(ReplicationLag|MemberDiverged|NoFailoverCandidate|SiteWithoutStandby)|SiteLost": ON_ITS_SITE}),
+        | {"Postgres(ReplicationLag|MemberDiverged|NoFailoverCandidate|PostgresSiteWithoutStandby)|SiteLost": ON_ITS_SITE}),
 
     alert(
         "PostgresMemberDiverged", P1, for_="90s", keep="105s", site=TARGET_SITE,
         when="a member has WAL that the leader never had",
+        why="That member cannot follow the leader, and may hold the only copy of some commits.",
         expr="""
             max by (pg_cluster, target_site, member) (
               fresh(postgres_ha_member_ahead_bytes)
@@ -714,6 +729,7 @@ RULES: list[Rule] = [
     alert(
         "PostgresSessionsRefused", P1, for_="90s", site=TARGET_SITE,
         when="a standby has refused new sessions for 90 s",
+        why="Its open sessions still work, but it serves no new reader, and might serve no client after a failover.",
         expr="postgres:canary_up:fresh == 0 and on (pg_cluster, member) postgres:refusing_standbys",
         summary="{{ $labels.pg_cluster }}/{{ $labels.member }}: this standby refuses new sessions"
         + member_cause("PostgresSessionsRefused"),
@@ -724,6 +740,7 @@ RULES: list[Rule] = [
     alert(
         "PostgresHungPostmaster", P1, for_="90s", site=TARGET_SITE,
         when="a member has accepted no new sessions for 90 s",
+        why="Its open sessions still work, so a failover manager may take it for healthy.",
         expr="""
             max by (pg_cluster, target_site, member) (postgres_ha_canary_session_duration_seconds)
             and on (pg_cluster, target_site, member) postgres:canary_up:fresh == 0
@@ -751,8 +768,8 @@ RULES: list[Rule] = [
         "PostgresDcsWithoutQuorum", P1, for_="90s", site=TARGET_SITE,
         when="etcd has had no quorum for 90 s",
         why="""
-            If no member responds to the exporter while Patroni still reaches etcd, only the exporter's connection is
-            broken.""",
+            Patroni can then promote no member. If no member responds to the exporter while Patroni still reaches etcd, only the
+            exporter's connection is broken.""",
         expr="""
             postgres:sites_without_quorum
             unless on (pg_cluster, target_site) (
@@ -773,6 +790,7 @@ RULES: list[Rule] = [
     alert(
         "PostgresDcsAlarm", P1, for_="90s", site=TARGET_SITE,
         when="etcd has accepted no writes for 90 s because of an alarm",
+        why="Patroni must write to etcd to keep or move the leader lock, and an alarm stays until an operator clears it.",
         expr="postgres:etcd_healthy:count == 0 and on (pg_cluster, target_site) postgres_ha_etcd_alarms > 0",
         summary="{{ $labels.pg_cluster }}: etcd has raised an alarm and accepts no writes" + ON_SITE,
         description="""
@@ -1035,7 +1053,7 @@ RULES: list[Rule] = [
     alert(
         "PostgresNobodyLooking", P1, for_="90s", labels={"pg_cluster": "{{ $labels.scope }}"},
         when="the state of a cluster has been unknown for 90 s",
-        why="PostgresDataLost reports a leader that has lost the exporter's database.",
+        why="An outage would go unnoticed. PostgresDataLost reports a leader that has lost the exporter's database.",
         expr=f"""
             max by (scope) (postgres:without_verdict) unless on (scope) ({SILENT_LEADERS} and on (target_site) {LINK_DOWN})
             unless on (scope) (
@@ -1316,8 +1334,9 @@ RULES: list[Rule] = [
             confirmed commits were lost within the last hour, a database that must last is gone or nearly gone, or the leader
             is empty or an older copy""",
         why="""
-            PostgresTimelineWentBack reports a timeline regression. An older copy ends with its cause, unless the exporter is
-            from before version 0.5, which has neither that cause nor ha_downtime_ratio.""",
+            The next backup or rewind may replace the last copy. PostgresTimelineWentBack reports a timeline regression. An older
+            copy ends with its cause, unless the exporter is from before version 0.5, which has neither that cause nor
+            ha_downtime_ratio.""",
         expr="""
             postgres:lost_bytes:max1h{kind!="timeline_regression"} > 0
             unless on (pg_cluster, kind) label_replace(label_replace(
@@ -1350,6 +1369,7 @@ RULES: list[Rule] = [
     alert(
         "PostgresTimelineWentBack", P1,
         when="an older timeline became the leader again within the last hour",
+        why="The leader lacks the commits of the newer timeline, and a rewind would remove their last copy.",
         expr="""
             time() - max by (pg_cluster) (
               true_time(postgres_ha_last_incident_timestamp_seconds{kind="timeline_regression"}))

@@ -177,7 +177,9 @@ RULES: list[Rule] = [
     alert(
         "RedisNoMaster", P0, labels={"master_name": "{{ $labels.scope }}"},
         when="no master has accepted writes, or new clients have failed, for 15 s longer than the RTO",
-        why="When a lost site returns, its web server may be seen a moment before its Redis.",
+        why="""
+            A failover within the objective needs no operator. A broken link and a lost site have their own alerts, and when a lost
+            site returns, its web server may be seen a moment before its Redis.""",
         expr="""
             redis:open_outage_seconds:fresh
             > on (service, scope) redis:rto_objective_seconds + scalar(redis:failover_margin_seconds)
@@ -221,6 +223,7 @@ RULES: list[Rule] = [
 
     define(
         "redis:split_brain_baseline",
+        why="The counter before this episode, or 0 if the exporter has just started.",
         expr="""
             last_over_time(redis:split_brain_seconds:before_episode[5m] offset 1s) <= ha_split_brain_seconds_total{service="redis"}
             or 0 * ha_split_brain_seconds_total{service="redis"} and on (job, instance) redis:young_exporters"""),
@@ -241,8 +244,8 @@ RULES: list[Rule] = [
         "RedisSplitBrain", P0, labels={"master_name": "{{ $labels.scope }}"},
         when="two masters have accepted writes for more than 20 s in one episode",
         why="""
-            The length of one episode. Each old master that returns causes a short one, and these must not add up. Only the
-            exporter can separate two episodes between two scrapes.""",
+            The writes to one master will be lost. Each old master that returns causes a short episode, and these must not add up.
+            Only the exporter can separate two episodes between two scrapes.""",
         expr="""
             max by (service, scope) (
               ha_split_brain_seconds_total{service="redis"} - redis:split_brain_baseline
@@ -293,7 +296,9 @@ RULES: list[Rule] = [
     alert(
         "RedisFailoverNotPossible", P1, for_="90s",
         when="the Sentinels could not fail over for 90 s",
-        why="After a failed attempt the Sentinels pause and then retry. RedisFailoverAborted reports that.",
+        why="""
+            The next failure of the master would last until an operator repairs it. After a failed attempt the Sentinels pause and
+            then retry. RedisFailoverAborted reports that.""",
         expr="""
             redis:failover_possible:fresh == 0 unless on (master_name) redis:alone
             unless on (master_name) redis:failover_blocked:fresh{reason="pause"}""",
@@ -408,6 +413,7 @@ RULES: list[Rule] = [
     alert(
         "RedisReplicationLoop", P1, for_="90s",
         when="replicas have followed each other instead of the master for 90 s",
+        why="These replicas receive no writes, so their data grows older.",
         expr="max by (master_name) (fresh(redis_sentinel_replication_loop)) == 1",
         summary="{{ $labels.master_name }}: replication loop: some replicas follow each other instead of the master",
         description="""
@@ -482,6 +488,7 @@ RULES: list[Rule] = [
     alert(
         "RedisAofWriteFailing", P1, for_="90s",
         when="a node has been unable to write its append-only file for 90 s",
+        why="A master then refuses writes, and a restart loses whatever is not in the file.",
         expr=f"""
             (
               {_by_node('fresh(redis_sentinel_persistence_aof_write_ok)')} == 0
@@ -528,6 +535,7 @@ RULES: list[Rule] = [
     alert(
         "RedisWritesRefused", P1, for_="4m",
         when="a node keeps rejecting a third or more of the writes with OOM or NOREPLICAS",
+        why="The node responds, so Sentinel does not replace it. A few rejections beside much accepted work do not page.",
         expr="""
             redis:node_errors:increase3m{error!~"READONLY|MISCONF"}
             unless on (master_name, node) redis:harmful_rejections{kind="writes"} == 0""",
@@ -598,6 +606,7 @@ RULES: list[Rule] = [
 
     record(
         "redis:loss_timestamp_seconds",
+        why="The time of the last failover, if it lost writes.",
         expr="""
             max by (scope) (
               true_time(ha_last_failover_timestamp_seconds{service="redis"})
@@ -611,8 +620,8 @@ RULES: list[Rule] = [
         "RedisDatasetReset", P1, keep="1m",
         when="data that must last is gone, and neither restored nor accepted",
         why="""
-            The cause decides. The rest is for older exporters, which lack redis_sentinel_recent_lost_writes: their counter pages,
-            unless RedisWritesLost does for a failover.""",
+            The next snapshot may replace the last copy. The cause decides. The rest is for older exporters, which lack
+            redis_sentinel_recent_lost_writes: their counter pages, unless RedisWritesLost does for a failover.""",
         expr="""
             max by (master_name, node) (
               """ + _nodes_with("lost_data", "RedisDatasetReset") + """
@@ -647,6 +656,7 @@ RULES: list[Rule] = [
     define("redis:promised_persistence", "max by (master_name, kind) (redis_sentinel_expected_persistence) == 1"),
     record(
         "redis:unsaved_changes:stale",
+        why="The nodes that have unsaved changes, and whose next snapshot is overdue.",
         expr=f"""
             {_by_node('redis_sentinel_persistence_unsaved_changes')} > 0
             and on (master_name, node)
@@ -655,7 +665,7 @@ RULES: list[Rule] = [
     alert(
         "RedisPersistenceOff", P1, for_="5m",
         when="a node does not save data that must survive a restart",
-        why="A replica that is never promoted endangers no data.",
+        why="A restart would lose that data. A replica that is never promoted endangers no data.",
         expr=f"""
             (
               label_replace(redis:aof_off, "kind", "aof", "", "")
@@ -759,7 +769,7 @@ RULES: list[Rule] = [
     alert(
         "RedisNobodyLooking", P1, for_="90s", labels={"master_name": "{{ $labels.scope }}"},
         when="the state of a master has been unknown for 90 s",
-        why="Masters that are monitored (ha_look_interval_seconds is always present) but whose state is unknown.",
+        why="An outage would go unnoticed. Each monitored master has ha_look_interval_seconds, also while its state is unknown.",
         expr="""
             max by (service, scope) (ha_look_interval_seconds{service="redis"})
             unless on (service, scope) redis:service_up:fresh
@@ -831,6 +841,7 @@ RULES: list[Rule] = [
 
     record(
         "redis:node_run_ids",
+        why="Which process each exporter finds at each address.",
         expr="""
             group by (master_name, node, run_id, job, instance) (
               fresh(redis_sentinel_node_info{exported_node=""})

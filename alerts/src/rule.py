@@ -2,7 +2,7 @@
 
 Write expressions as if Prometheus held one environment and nothing but the suite's series. rewrite.py adapts them to the
 user's settings, and lists what they may use beyond PromQL. Texts may be broken and indented as it suits the source. `why`
-becomes a comment in the generated file.
+becomes a comment in the generated file. A page needs one, and its runbook quotes it with those of the names in its expression.
 """
 from dataclasses import dataclass, field
 from typing import NamedTuple, Union

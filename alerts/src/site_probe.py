@@ -142,7 +142,7 @@ RULES: list[Rule] = [
         "site:up",
         why="An exporter inside a site cannot see whether users reach it. It counts only while no exporter outside has a result.",
         expr=SITE_UP),
-    record("site:up:fresh", "site:up"),
+    record("site:up:fresh", "site:up", why="Whether each site serves its users."),
     define(
         "site:all_down",
         why="""
@@ -369,7 +369,9 @@ RULES: list[Rule] = [
         when="""
             the active site has been down for longer than `objectives.down`, plus 75 s if it still responds, and longer
             while a database outage is within its RTO""",
-        why="At a failback, users arrive shortly before the database, so a site that has long been down gets a minute from then.",
+        why="""
+            Users are not served until DNS moves them, and the standby site may need an operator. At a failback, users arrive
+            shortly before the database, so a site that has long been down gets a minute from then.""",
         expr="""
             site:outage_seconds > on (target_site) group_left (answers) site:patience_seconds
             and on (target_site) site:active_down:fresh
@@ -392,6 +394,7 @@ RULES: list[Rule] = [
     alert(
         "SiteStandbyNotReady", P1, for_="5m", site=TARGET_SITE,
         when="the standby site has been down, or has failed the DNS provider's check, for 5 minutes",
+        why="The loss of the active site would then be an outage without a failover.",
         expr=f"""
             (
               site:up:fresh == 0
@@ -469,6 +472,7 @@ RULES: list[Rule] = [
     alert(
         "SiteClientsNotServed", P1, for_="2m",
         when="the clients of one resolver have not been served for 2 minutes",
+        why="These users have an outage while all others are served. A resolver that fails for every name has another alert.",
         expr="""
             site:clients_up:fresh == 0
             unless on (scope) site:resolver_fails:fresh
@@ -484,10 +488,11 @@ RULES: list[Rule] = [
             Clients of other resolvers are served. This resolver returns another address for the public name, or none,
             so its clients cannot reach the service. Look for a local record or a blocklist entry, and empty its cache.""",
         dashboard=FAILOVER),
-    record("site:not_serving", "site:up == 0", why="For the alerts on a site's parts, which do not fit into the group of site:up:fresh."),
+    record("site:not_serving", "site:up == 0", why="The sites that are down, for alerts outside the group of site:up:fresh."),
     alert(
         "SiteAddressDown", P1, for_="2m", site=TARGET_SITE,
         when="one address of a site has been down for 2 minutes",
+        why="Some users of the site fail, while its other addresses keep it up.",
         expr="""
             max by (target_site, address) (fresh(site_address_up)) == 0
             unless on (target_site) site:not_serving""",
@@ -516,10 +521,12 @@ RULES: list[Rule] = [
                 min by (scope) (ha_since_last_failure_seconds{service="site_check",scope=~".+/public"})
                 > scalar(site:recent_failure_seconds), "target_site", "$1", "scope", "(.+)/public")
               unless on (target_site) ALERTS{alertname="SiteRequestsFail"})"""),
-    record("site:often_down:ratio", share_of_downtime("SiteRequestsFail", site_scopes, SITE_SCOPE, "target_site", begins=FOR_PAGE)),
+    record("site:often_down:ratio", share_of_downtime("SiteRequestsFail", site_scopes, SITE_SCOPE, "target_site", begins=FOR_PAGE),
+           why="The share of downtime of a site or an address that keeps failing."),
     alert(
         "SiteRequestsFail", P1, for_="1m", site=TARGET_SITE,
         when="more than 5 % of the requests to a site fail, or it or one of its addresses is often down",
+        why="Users notice these failures, although none lasts long enough for SiteDown.",
         expr="site:single_failures:ratio or site:often_down:ratio",
         summary="""
             {{ $labels.target_site }}: {{ $value | humanizePercentage }} of the recent requests have failed, and others were
@@ -638,10 +645,12 @@ RULES: list[Rule] = [
             responses for longer than their TTL, or has its own entry for the name.""",
         dashboard=FAILOVER),
 
-    record("site:check_often_down:ratio", share_of_check("SiteCheckDown", begins=FOR_PAGE)),
+    record("site:check_often_down:ratio", share_of_check("SiteCheckDown", begins=FOR_PAGE),
+           why="The share of downtime of a paging check that keeps failing."),
     alert(
         "SiteCheckDown", P1, for_="2m", site=TARGET_SITE,
         when="a check with `page: true` has failed for 2 minutes, or for about a quarter of the time",
+        why="The configuration asks for this page. A check that fails with its whole site is a detail of that outage.",
         expr="""
             (
               site:check_often_down:ratio

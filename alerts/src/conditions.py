@@ -1,0 +1,64 @@
+"""The last section of a paging alert's runbook: its condition as the source has it, before the settings lengthen it."""
+import re
+import textwrap
+from collections.abc import Iterator, Sequence
+
+from promql import Selector, one_line, parse, walk
+from rule import Alert, Named, Rule, Threshold
+
+HEADING = "## Condition\n"
+WIDTH = 125
+
+
+def _paragraph(text: str, indent: str = "") -> str:
+    return textwrap.fill(" ".join(text.split()), WIDTH, subsequent_indent=indent, break_long_words=False, break_on_hyphens=False)
+
+
+def _broken(line: str) -> list[str]:
+    """A long line gets a line for each alternative."""
+    return re.split(" (?=or )", line) if len(line) > WIDTH else [line]
+
+
+def _source_lines(expr: str) -> Iterator[str]:
+    """Keeps the line breaks, but indents anew, because shared parts bring the indentation of their own files."""
+    opened_on: list[int] = []  # The line of each open parenthesis.
+    lines = [part for line in expr.splitlines() for part in _broken(line.strip()) if part]
+    for number, line in enumerate(lines):
+        yield "  " * (len(set(opened_on)) - line.startswith(")")) + line
+        for sign in line:
+            if sign == "(":
+                opened_on.append(number)
+            elif sign == ")":
+                opened_on.pop()
+
+
+def _terms(expr: str, rules: Sequence[Rule]) -> Iterator[str]:
+    """Explains each name that is not an exporter's metric. A definition without a reason is its own explanation."""
+    by_name = {rule.name: rule for rule in rules}
+    for name in dict.fromkeys(node.name for node in walk(parse(expr)) if isinstance(node, Selector)):
+        term = by_name.get(name)
+        if isinstance(term, Threshold):
+            yield _paragraph(f"- `{name}` ({term.value:.12g} by default): {term.why}", "  ")
+        elif isinstance(term, Named):
+            item = f"- `{name}`{' (recorded)' if term.recorded else ''}:"
+            yield _paragraph(f"{item} {term.why}", "  ") if term.why else f"{item} `{one_line(parse(term.expr))}`"
+
+
+def _timing(alert: Alert) -> str:
+    covers = ", ".join(name for names in alert.covered_by for name in names.split("|"))
+    sentences = (alert.for_ and f"The condition must last for {alert.for_}.",
+                 covers and f"The alert does not begin while one of these reports the incident: {covers}.",
+                 "This section is generated from the rule's source, in which `fresh` ignores old samples.")
+    return " ".join(filter(None, sentences))
+
+
+def section(forms: Sequence[tuple[Alert, Sequence[Rule]]]) -> str:
+    """forms: the alert of each file that has this name, with the rules of that file."""
+    first = forms[0][0]
+    parts = [_paragraph(f"The alert fires when {first.when}.")]
+    for alert, rules in forms:
+        if not alert.why:
+            raise SystemExit(f"{alert.name}: an alert that pages needs `why`, for its runbook")
+        parts += [_paragraph(alert.why), "\n".join(["```text", *_source_lines(alert.expr), "```"]), "\n".join(_terms(alert.expr, rules))]
+    parts.append(_paragraph(_timing(first)))
+    return HEADING + "".join(f"\n{part}\n" for part in dict.fromkeys(parts) if part)
