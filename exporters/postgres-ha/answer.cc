@@ -29,9 +29,8 @@ bool ProxyRejectsIdentity(const std::string& message) {
                "ssl", "tls", "certificate", "unsupported", "parameter", "config error"});
 }
 
-// The database is closed, full or half dropped, or its directory is gone.
+// The database is closed or half dropped, or its directory is gone.
 bool ConcernsOneDatabase(const std::string& state, const std::string& message) {
-  if (state == "53300") return Says(message, {"CheckMyDatabase", "for database"});
   if (state == "3D000") return Says(message, {"base/", "pg_tblspc/"});
   return state == "55000" || Says(message, {"is disabled", "does not allow connections"});
 }
@@ -48,15 +47,15 @@ Answer FromPooler(const std::string& message) {
   return ProxyRejectsIdentity(message) ? Answer::kDenied : Answer::kFailing;
 }
 
-Answer FromSqlState(const std::string& state, const std::string& message, std::string_view database) {
+Answer FromSqlState(const std::string& state, const std::string& message, std::string_view database, bool is_applications) {
   // Shutting down and crashed as seen by who is about to log in.
   if (state == "57P03" || state == "57P01" || state == "57P02") return Answer::kStarting;
   if (state.starts_with("28")) return Answer::kDenied;
-  if (ConcernsOneDatabase(state, message)) {
-    // Most users connect to `postgres` only because it is always there.
-    if (!database.empty() && database != "postgres") return Answer::kFailing;
-    if (state != "53300") return Answer::kDenied;
-  }
+  // Most users connect to these databases only because they are always there.
+  const bool is_named = !database.empty() && database != "postgres" && database != "template1";
+  if (ConcernsOneDatabase(state, message)) return is_named ? Answer::kFailing : Answer::kDenied;
+  const bool database_is_full = state == "53300" && Says(message, {"CheckMyDatabase", "for database"});
+  if (database_is_full && is_named && is_applications) return Answer::kFailing;
   if (state == "53300") return IsOurLimit(message) ? Answer::kLimited : Answer::kFull;
   if (state.starts_with("08")) return FromPooler(message);
   const bool rejects_setting = Says(message, {"parameter \"", "guc.c", "command-line"}) || state == "0A000";
@@ -180,9 +179,9 @@ Answer FailedAs(const absl::Status& status) {
   }
 }
 
-Answer ConnectFailure(const std::string& message, std::string_view database) {
+Answer ConnectFailure(const std::string& message, std::string_view database, bool is_applications) {
   std::string state = SqlState(message);
-  if (!state.empty()) return FromSqlState(state, message, database);
+  if (!state.empty()) return FromSqlState(state, message, database, is_applications);
   // A postmaster that cannot make a process for a session says so without an SQLSTATE.
   if (Says(message, {"could not fork", "sent an error response"})) return Answer::kFailing;
   for (int error : {EMFILE, ENFILE, ENOMEM, ENOBUFS, EADDRNOTAVAIL})

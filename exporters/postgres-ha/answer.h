@@ -50,7 +50,7 @@ std::string SqlState(const std::string& message);
 // Classifies the verbose message of a connection that failed: by SQLSTATE, else by the words of libpq
 // for a server that is not there. Whatever else libpq says is about our own settings. An error of the server affects
 // every client, unless it depends on the login's identity, or concerns only a `database` that the user did not name.
-Answer ConnectFailure(const std::string& message, std::string_view database = "");
+Answer ConnectFailure(const std::string& message, std::string_view database = "", bool is_applications = false);
 
 // Whether the server may not access one of its own files. That has the same SQLSTATE as a missing privilege.
 bool IsDeniedItsFiles(const std::string& message);

@@ -210,6 +210,8 @@ void ReadCluster(Fields& fields, const ConnectionOptions& defaults, Pacing pacin
   if (site.probe.direct) pacing.timeout.key = "query_timeout or SENTINEL_QUERY_TIMEOUT";
   SetIntervals(pacing, site);
   set.sites.push_back(std::move(site));
+  for (auto& each : set.sites)
+    each.connection.is_application_database = std::ranges::count(set.table_databases, each.connection.database) > 0;
 }
 
 void UseLocalDefault(std::vector<DataSetOptions>& all, const ConnectionOptions& defaults,

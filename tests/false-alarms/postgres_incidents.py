@@ -193,6 +193,22 @@ def pg_incident_role_limit(scene: Scene) -> None:
     server.sql("alter role app connection limit 3")
 
 
+@setup(warns="PostgresConnectionsNearLimit", cause="logins_refused", says="database monitoring", up=1, seconds=75)
+def pg_incident_monitoring_database_limit(scene: Scene) -> None:
+    """A database that only the exporter uses reaches its connection limit."""
+    server = Postgres(scene.machine("db1", "postgres"))
+    server.sql("create database monitoring")
+    watch(scene, server, database="monitoring")
+    server.sql("alter database monitoring connection limit 1")
+
+
+@setup(pages="PostgresNoLeader", quiet="PostgresHungPostmaster", cause="new_sessions", up=0, served=False)
+def pg_incident_library_missing(scene: Scene) -> None:
+    """Every new session fails to load a library, while the old ones continue. That pages once."""
+    server = single(scene)
+    server.sql("alter system set session_preload_libraries = absent_library", "select pg_reload_conf()")
+
+
 @setup(warns="PostgresNeedsAttention", cause="denied", says="rejects the exporter's login", up=1)
 def pg_incident_exporter_locked_out(scene: Scene) -> None:
     """The exporter's role is removed from pg_hba.conf, and its old session survives."""

@@ -250,7 +250,7 @@ absl::Status Connection::Start(const std::string& password, const Deadline& dead
 
 // A login that failed. The server is left alone for as long as asking again could only harm it.
 absl::Status Connection::Refused(const std::string& message, const Deadline& deadline) {
-  answer_ = refused_as_ = ConnectFailure(message, options_.database);
+  answer_ = refused_as_ = ConnectFailure(message, options_.database, options_.is_application_database);
   refusal_ = ToStatus(answer_, OneLine(message));
   Duration pause = PauseAfter(answer_);
   if (IsCertificateOfOtherHost(message)) pause = kBackOffFull;  // a port may soon lead to another server

@@ -100,13 +100,20 @@ INSTANTIATE_TEST_SUITE_P(
 TEST(Answer, AFaultOfOneDatabaseIsTheServersIfTheUserNamedIt) {
   for (auto* message : {SERVER "FATAL:  55000: database \"x\" is not currently accepting connections",
                         SERVER "FATAL:  3D000: database \"x\" does not exist\nDETAIL:  The database subdirectory \"base/5\" is missing.",
-                        SERVER "FATAL:  53300: too many connections for database \"x\"",
                         SERVER "FATAL:  08P01: database \"x\" is disabled"}) {
     EXPECT_EQ(ConnectFailure(message, "shop"), Answer::kFailing) << message;
     EXPECT_EQ(MetBy(ConnectFailure(message, "postgres")), PollOutcome::kRejectsExporter) << message;
   }
   EXPECT_EQ(ConnectFailure(SERVER "FATAL:  3D000: database \"shpo\" does not exist", "shpo"), Answer::kDenied);
-  EXPECT_EQ(ConnectFailure(SERVER "FATAL:  53300: too many connections for role \"x\"", "shop"), Answer::kLimited);
+}
+
+TEST(Answer, OnlyTheLimitOfTheApplicationsDatabaseIsTheServers) {
+  const std::string full = SERVER "FATAL:  53300: too many connections for ";
+  EXPECT_EQ(ConnectFailure(full + "database", "shop", true), Answer::kFailing);
+  EXPECT_EQ(ConnectFailure(full + "role", "shop", true), Answer::kLimited);
+  EXPECT_EQ(ConnectFailure(full + "database", "monitoring", false), Answer::kLimited);
+  for (auto* database : {"", "postgres", "template1"})
+    EXPECT_EQ(ConnectFailure(full + "database", database, true), Answer::kLimited) << database;
 }
 
 // What refuses us is unknown, what refuses the work is down: nothing else decides it.

@@ -98,7 +98,8 @@ TEST_F(PostgresDropIn, MonitorsTheServerOfTheConnectionString) {
                                                 .sslmode = "disable",
                                                 .sslrootcert = "",
                                                 .sslcert = "",
-                                                .sslkey = ""}));
+                                                .sslkey = "",
+                                                .is_application_database = true}));
   EXPECT_THAT(site.patroni, IsEmpty());
   EXPECT_TRUE(site.probe.direct);
   EXPECT_THAT(sets_[0].table_databases, ElementsAre("shop"));
