@@ -79,13 +79,6 @@ Causes OfManualFailover(const ClusterSnapshot& cluster) {
   return causes;
 }
 
-// A single server has no failover to report on.
-Causes OfOnlyServer(const ClusterSnapshot& cluster) {
-  for (auto& m : cluster.members)
-    if (m.RespondsAsStandby()) return {{&cause::kRunsAsStandby, m.label}};
-  return {};
-}
-
 // States which member will be promoted, or could be promoted manually.
 Causes OfPendingFailover(const ClusterSnapshot& cluster) {
   if (!cluster.HasFailoverManager()) return OfManualFailover(cluster);
@@ -124,7 +117,9 @@ Causes OfStalledStandbys(const ClusterSnapshot& cluster) {
     const ServerHealth* health = m.health.At(cluster.now.at);
     if (limits.empty() && m.responds && health != nullptr && health->replay_paused)
       causes.push_back({&CauseOfPause(cluster, m, false), m.label});
-    if (m.lag.diverged_bytes > 0)
+    if (m.retired && m.sql && m.sql->answer != Answer::kAnswered)
+      causes.push_back({CauseOfFailedPoll(m), m.label});
+    else if (m.lag.diverged_bytes > 0)
       causes.push_back({&cause::kHistoryDiverged, m.label});
     else if (limits.empty() && m.IsDistinct() && IsDisconnected(cluster, m))
       causes.push_back({&cause::kNotConnected, m.label});
@@ -200,7 +195,9 @@ Causes OfMissingLeader(const ClusterSnapshot& cluster) {
   if (auto* leader = cluster.leader(); leader != nullptr && leader->stop.shut_down)
     causes.push_back({cluster.demotion ? &cause::kDemoted : &cause::kShutDown, leader->label});
   Causes outlook = OfResumedWrites(cluster);
-  if (outlook.empty() && cluster.IsSingleServer()) outlook = OfOnlyServer(cluster);
+  const auto standby = std::ranges::find_if(cluster.members, &MemberSnapshot::RespondsAsStandby);
+  if (outlook.empty() && cluster.IsSingleServer() && standby != cluster.members.end())
+    outlook.push_back({&cause::kRunsAsStandby, standby->label});
   if (outlook.empty()) {
     if (causes.empty()) causes.push_back({&cause::kNoLeader});
     if (!cluster.IsSingleServer()) outlook = OfPendingFailover(cluster);

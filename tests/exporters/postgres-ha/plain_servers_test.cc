@@ -99,16 +99,17 @@ TEST(PlainPair, AnAddressThatLeadsToTwoStandbysInTurnHasNotRestarted) {
 
 TEST(PlainPair, WaitingCommitsNameTheStandbyThatDoesNotStream) {
   for (const Cause* refusal : {&cause::kFewSynchronous, &cause::kCommitsUnconfirmed}) {
-    for (const std::string fault : {"none", "disconnected", "stopped", "stalled"}) {
+    for (const std::string fault : {"none", "disconnected", "stopped", "retired", "stalled"}) {
       PlainServers pair = PlainServers::Pair();
       pair.Run(10);
       if (fault == "disconnected") pair.Disconnect("pg2");
-      if (fault == "stopped") pair.servers["pg2"] = Failed(Answer::kRefused);
+      if (fault == "stopped" || fault == "retired") pair.servers["pg2"] = Failed(Answer::kRefused);
       if (fault == "stalled") pair.servers["pg1"].position = PlainServers::kPosition + 1000;
       pair.Run(30);
       ClusterSnapshot cluster = pair.Snapshot();
       cluster.state.up = false;
       cluster.members.at(0).refusal = refusal;
+      cluster.members.at(1).retired = fault == "retired";
       EXPECT_EQ(std::ranges::count(CausesOf(cluster), "pg2", &Diagnosis::who), fault == "none" ? 0 : 1) << fault;
     }
   }
