@@ -248,7 +248,8 @@ std::vector<WebListener> DropInListeners(const Exporter& exporter, const std::op
   const UsualExporter& usual = exporter.replaces.value();
   const std::string own_port = std::to_string(exporter.port);
   const std::string by_variable = UsualValue(usual, UsualSetting::kListenAddress);
-  const std::string own = given.value_or(OnUsualHost(usual, own_port, ""));
+  // A socket unit of systemd may have restricted the usual exporter to any host.
+  const std::string own = given.value_or(OnUsualHost(usual, own_port, IsSet("LISTEN_FDS") ? "127.0.0.1:0" : ""));
   const std::string for_usual_series = UsualAddresses(exporter, own);
   // The flag may have been meant for either exporter, so its address gets the series of both.
   const bool shares_the_flag = FirstSetting(usual, [](auto& s) { return s.use == UsualSetting::kListenAddress; });

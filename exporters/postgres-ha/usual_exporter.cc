@@ -312,7 +312,7 @@ UsualExporter PostgresExporter() {
        {kIgnored, "", "collector.stat_statements.include_query", kUseSqlExporter, true},
        {kIgnored, "", "collector.stat_statements.*", kUseSqlExporter},
        {kIgnored, "", "collector.*", kUseSqlExporter, true},
-       {kIgnored, "", "web.systemd-socket", "use --web.listen-address", true},
+       {kIgnored, "", "web.systemd-socket", "disable the socket unit, and use --web.listen-address", true},
        {kIgnored, "", "dumpmaps", "", true},
        {kIgnored, "PGOPTIONS", "", kOwnSession},
        {kIgnored, "PGAPPNAME", "", kOwnSession},
