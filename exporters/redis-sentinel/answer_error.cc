@@ -23,7 +23,7 @@ constexpr std::string_view kRequestErrors[] = {
     "UNKILLABLE", "UNBLOCKED", "INVALIDOBJ", "NOPROTO",   "NOAUTH",   "NOPERM",       "WRONGPASS", "DENIED",
     "CROSSSLOT",  "MOVED",     "ASK",        "TRYAGAIN",  "REDIRECT", "NOMASTERLINK", "IOERR",     "BUSY"};
 
-// Whether a reply to a poll depends on who asks, or on the command. Any other error is the server's.
+// Whether an error depends on the exporter's login or command. Every client would get any other error.
 bool ConcernsExporter(const std::string& reply) {
   constexpr std::string_view kWords[] = {"auth",     "password", "user", "permission", "not allowed", "command",
                                          "argument", "syntax",   "know", "support",    "invalid",     "protocol"};

@@ -236,7 +236,7 @@ Problem WalGapProblem(const BackupSnapshot& backup, const BackupFault&, const No
 
 Problem OldWalProblem(const BackupSnapshot& backup, const BackupFault&, const Now& now) {
   const WalChain& chain = backup.wal.value();
-  Problem problem{"WAL archiving of " + backup.options.name + " has stopped",
+  Problem problem{"The newest archived WAL of " + backup.options.name + " is too old",
                   "The newest segment was archived " + AgoAt(chain.newest, now) + ".",
                   {{kAdviceHeading, "Check pg_stat_archiver and archive_timeout on the primary."}}};
   if (chain.unarchived.value_or(0) == 0)

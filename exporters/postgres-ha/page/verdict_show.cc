@@ -26,7 +26,7 @@ const Metric kWritable("postgres_ha_member_writable", Type::kGauge,
 const Metric kRefusal("postgres_ha_writes_refused", Type::kStateSet,
                       "Why a leader accepts no writes: default_transaction_read_only is on (read_only), commits wait "
                       "for a synchronous standby (synchronous_standby), no transaction IDs are left before they wrap "
-                      "around (transaction_ids), the data disk is full (disk_full), commits hang or fail (commits), or "
+                      "around (transaction_ids), it cannot write a file (disk_full), commits hang or fail (commits), or "
                       "new connections hang or fail (new_sessions). All are 0 while it accepts writes.",
                       "pg_cluster", "target_site", "member", "reason");
 const Metric kInfo("postgres_ha_member_info", Type::kInfo,

@@ -137,7 +137,7 @@ void ExportFailovers(const SitesSnapshot& snapshot, Samples& out) {
 }
 
 const Metric kAnchorUp("site_anchor_up", Type::kGauge,
-                       "Whether this anchor responds. If none does, the exporter's own network has failed.", "anchor");
+                       "Whether this anchor responds. If none does, the exporter's own network may be down.", "anchor");
 const Metric kIsolated("site_observer_isolated", Type::kGauge,
                        "Whether no anchor responds. The state of the sites is then unknown.");
 

@@ -55,6 +55,7 @@ TEST(IdleServer, HasNoOldWalIfEveryWriteIsArchived) {
     archive->written = written;
     archive->switches_in_time = switches_in_time;
     w.Post(8, WalLook{absl::OkStatus(), archive});
+    EXPECT_EQ(w.Card(8).title.find("stopped"), std::string::npos) << "an idle server archives nothing either";
     return w.Card(8).runbook;
   };
   EXPECT_EQ(alert_with(6, true), "");
