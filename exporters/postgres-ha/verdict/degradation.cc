@@ -70,15 +70,15 @@ Causes OfWritePort(const ClusterSnapshot& cluster) {
     const bool fails = session.kind == RouteKind::kReadWrite && session.fresh && session.current && !session.right;
     if (fails && (port == nullptr || session.site == cluster.leading_site_name)) port = &session;
   }
-  if (port == nullptr) return {};
-  // Starting what is missing there may start the former leader, too.
-  if (IsFormerLeadersSite(cluster, cluster.site(port->site))) return {};
+  // Starting what is missing on a former leader's site may start that leader, too.
+  if (port == nullptr || IsFormerLeadersSite(cluster, cluster.site(port->site))) return {};
   for (auto& session : cluster.routes.sessions)
     if (session.kind == port->kind && session.site == port->site && session.pooler_error)
       return {{&cause::kPoolerLacksServer, "write port", *session.pooler_error}};
   Causes causes = OfWriteProxy(cluster, *port);
   if (const Cause* why = CauseAtPort(*port))
     causes.push_back({why, "write port", port->error.empty() ? port->landed_on.member : port->error});
+  if (causes.empty() && port->answer == Answer::kFailing) return {{&cause::kPortDrops, "write port", port->error}};
   const bool is_silent = MetBy(port->answer) == PollOutcome::kSilent;
   if (causes.empty() && is_silent) causes.push_back({&CauseOfSilence(*port), "write port"});
   return causes;

@@ -218,6 +218,7 @@ TEST_F(PiholeFaults, UnreadableListsCountWhileCachedNamesAreStillBlocked) {
   b_.gravity_failed = true;
   Run(15);
   EXPECT_THAT(Causes(), ElementsAre("b lists_unreadable PiholeGravityUnreadable"));
+  EXPECT_THAT(RowOf(Card(), "Do now"), testing::ContainsRegex("sync.*backup.*pihole -g"));
 }
 
 TEST_F(PiholeFaults, AnotherResolverOnItsPortIsNoOutage) {

@@ -80,6 +80,39 @@ TEST(PiholesReport, ListsEveryPossibleCause) {
   EXPECT_THAT(advice({{"resolve", kNxdomain}}, ApiState::kOk), HasSubstr("local record"));
 }
 
+TEST(PiholesReport, StatesNoGuessWhereSeveralFaultsLookAlike) {
+  struct Case {
+    Outcomes dns;
+    ApiState api;
+    std::string seen;
+    std::vector<std::string> suspects;
+  };
+  const Case cases[] = {{Each(kConnectionRefused), ApiState::kUnreachable, "DNS port is closed", {"FTL", "firewall"}},
+                        {Each(kConnectionRefused), ApiState::kHttpError, "DNS port is closed", {"FTL", "firewall"}},
+                        {Each(kTimeout), ApiState::kNoConnection, "nor its API", {"power", "network", "firewall"}},
+                        {Each(kTimeout), ApiState::kUnreachable, "does not respond", {"machine", "FTL", "firewall"}},
+                        {Each(kTimeout), ApiState::kTimeout, "never responds", {"machine", "FTL", "firewall"}},
+                        {Each(kTimeout), ApiState::kOk, "silent or fails", {"network", "firewall", "another process"}},
+                        {{{"uncached", kRefused}}, ApiState::kOk, "refuses new names", {"upstream", "route"}},
+                        {{{"uncached", kUnexpectedAnswer}}, ApiState::kOk, "unexpected response", {"router", "record"}},
+                        {{}, ApiState::kUnreachable, "connection to its API", {"webserver.port", "firewall"}},
+                        {{}, ApiState::kNoConnection, "connection to its API", {"webserver.port", "firewall"}},
+                        {{}, ApiState::kHttpError, "returns an error", {"FTL", "proxy", "URL"}}};
+  for (const Case& each : cases) {
+    const ReportCard now = Scene(each.dns, each.api).Seen().now;
+    EXPECT_THAT(RowOf(now, "a"), testing::HasSubstr(each.seen));
+    for (const std::string& suspect : each.suspects) {
+      EXPECT_THAT(RowOf(now, "a"), testing::Not(testing::HasSubstr(suspect)));
+      EXPECT_THAT(RowOf(now, "Do now"), testing::HasSubstr(suspect));
+    }
+  }
+}
+
+TEST(PiholesReport, AdvisesToRebuildListsThatDoNotBlock) {
+  const Scene scene({{"blocked", kNotBlocked}, {"blocked_aaaa", kNotBlocked}}, ApiState::kOk);
+  EXPECT_THAT(RowOf(scene.Seen().now, "Do now"), testing::HasSubstr("pihole -g"));
+}
+
 // It may be the last one that does, and a restart may fail.
 TEST(PiholesReport, NeverRestartsAPiholeThatResolves) {
   for (const ApiState api :

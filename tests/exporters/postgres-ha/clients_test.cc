@@ -446,6 +446,39 @@ TEST(NamedCauses, WritePortWithoutHaproxyHasACauseToo) {
   EXPECT_TRUE(PoolerLacksServer("FATAL: 08P01: server login failed: wrong password type"));
 }
 
+TEST(NamedCauses, FaultsOfAWritePortThatLookAlikeGetATextThatFitsEach) {
+  const std::pair<std::string, std::string> cases[] = {
+      {"Connection refused", "stopped.* or a firewall"},
+      {"No route to host", "no route"},
+      {"Operation not permitted", "no route"},  // A local firewall blocks a host that exists.
+      {"server closed the connection unexpectedly", "fails each connection$"},
+      {"FATAL:  08P01: pooler is shutting down", "fails each connection$"}};
+  for (const auto& each : cases) {
+    Cluster c;
+    c.options.sites[0].routes = {{RouteKind::kReadWrite, "proxy", 5000}};
+    SqlLook landed = Failed(ConnectFailure("connection to server failed: " + each.first));
+    landed.error = each.first;
+    c.Play(10, [&](int) {
+      c.Post(RouteEyeName("on-premise", RouteKind::kReadWrite, true), "",
+             RouteLook{RouteKind::kReadWrite, true, landed});
+    });
+    ASSERT_EQ(c.Causes().size(), 2u) << each.first;
+    EXPECT_THAT(std::string(c.Causes().at(1)->is), testing::ContainsRegex(each.second));
+    if (landed.answer != Answer::kFailing) continue;
+    EXPECT_EQ(std::get<std::string>(CausesOf(c.Snapshot()).at(1).detail), each.first);
+  }
+}
+
+TEST(NamedCauses, AFailedWriteDoesNotProveAFullDisk) {
+  for (const char* state : {"53100", "58030", "58P01"}) {  // No space, an I/O error, and a missing folder.
+    Cluster c;
+    const CanaryLook look{.answer = Answer::kAnswered, .disk_full = StatementFailure(state) == Answer::kFailing};
+    c.Play(30, [&](int) { c.Post("canary", "pg1", look); });
+    ASSERT_THAT(c.Causes(), ElementsAre(&cause::kDiskFull)) << state;
+    EXPECT_TRUE(c.Causes().at(0)->is.starts_with("it cannot write"));
+  }
+}
+
 TEST(NamedCauses, HangingCommitsNameTheSilentSynchronousStandby) {
   Cluster c;
   c.Play(2, [](int) {});

@@ -3,6 +3,7 @@
 #include <functional>
 #include <string>
 
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include "common/system/errors.h"
@@ -74,6 +75,16 @@ class Clients : public testing::Test, protected Replay {
     return text;
   }
   Report Status() const { return DescribeDeployment(deployment, NowAt(second + 0.9)).at(0); }
+  std::string StatusRows() const {
+    std::string rows;
+    for (const Report report = Status(); auto& [heading, text] : report.now.rows) rows += heading + ": " + text + "\n";
+    return rows;
+  }
+  // Several faults give this observation. The status states it, and does not state `guess`.
+  void ExpectSeen(const std::string& observation, const std::string& guess) const {
+    EXPECT_THAT(StatusRows(), testing::ContainsRegex(observation));
+    EXPECT_THAT(StatusRows(), testing::Not(testing::ContainsRegex(guess)));
+  }
   Info& master() { return *nodes.at(k1); }
 
   int second = 0;
@@ -188,6 +199,42 @@ TEST_F(Clients, TheRouteIsAServiceOfItsOwnAndNoServer) {
     EXPECT_EQ(Status().events.at(0).runbook, "RedisWriteRouteDown");
   }
   EXPECT_EQ(deployment.nodes().size(), 3u);
+}
+
+TEST_F(Clients, AFirewallBeforeTheRouteIsNotTakenForAMissingServer) {
+  UseRoute();
+  Run(10, [&] { Post(RouteLook{"mymaster", MasterInfo(1000, "a", RunOf(k1))}); });
+  Run(10, [&] { Post(RouteLook{"mymaster", SystemError("proxy", ECONNREFUSED)}); });
+  ExpectSeen("refuses connections.*proxy.*firewall", "no proxy|no endpoint");
+  Run(10, [&] { Post(RouteLook{"mymaster", kTimeout}); });
+  ExpectSeen("no response", "[Nn]o server");
+}
+
+TEST_F(Clients, ARefusedConnectionDoesNotProveAStoppedMaster) {
+  Run(5);
+  nodes.at(k1) = SystemError("master", ECONNREFUSED);
+  change_view = [](MasterView& view) { view.master.flags.s_down = view.master.flags.o_down = true; };
+  Run(30);
+  ExpectSeen("connection is refused", "not running");
+}
+
+TEST_F(Clients, AFailedSnapshotDoesNotProveAFullDisk) {
+  Run(5);
+  master().rdb_ok = false;
+  change_view = [](MasterView& view) {
+    view.master.last_ok_ping = Milliseconds(4000);
+    view.master.last_ping_answer = Milliseconds(200);
+  };
+  Run(15);
+  ExpectSeen("space, permissions or memory", "Free space");
+}
+
+TEST_F(Clients, ASurplusSentinelThatIsSilentMayOnlyBeCutOff) {
+  Configure([](auto& options) { options.expected_sentinels = 2; });
+  Run(5);
+  sentinels.pop_back();
+  Run(60);
+  ExpectSeen("does not report.*majority.*cut off", "Sentinel is gone");
 }
 
 TEST_F(Clients, ARouteThatSpreadsOverAllNodesIsOneOutage) {
@@ -321,6 +368,7 @@ TEST_F(KnownCauses, SentinelsConsiderAWorkingMasterDown) {
   Run(5);
   EXPECT_EQ(Value("ha_service_up"), 1);
   EXPECT_EQ(Causes(), "sentinels_rejected");
+  ExpectSeen("rejects the Sentinels", "is (missing|wrong)");  // An ACL or protected mode rejects them too.
   EXPECT_NE(Status().forecasts.at(0).remedy.find("auth-pass"), std::string::npos);
   last_answer = Milliseconds(30'000);
   Run(1);

@@ -434,6 +434,19 @@ TEST(TcpCheck, StartTlsJudgesTheCertificateAsHttpsDoes) {
   EXPECT_EQ(start(good, "/nonexistent/ca.pem").reason, Reason::kLocalError);
 }
 
+TEST(TcpCheck, AFailedHandshakeDoesNotProveThatTheServerLacksTls) {
+  const std::string internal_error_alert("\x15\x03\x03\x00\x02\x02\x50", 7);
+  for (const std::string& response : {std::string("HTTP/1.1 400 Bad Request\r\n\r\n"), internal_error_alert}) {
+    Peer peer([&](const Socket& s) {
+      Send(s, response, Deadline::In(20s));
+      AwaitClose(s);
+    });
+    const TcpCheck check{{"127.0.0.1", peer.port()}, Greeting::kNone, {}, {{DialogueStep::Action::kStartTls}}};
+    const CheckResult result = TryTcp(check, {}, Deadline::In(20s));
+    EXPECT_EQ(ReasonWords(result.reason), "the TLS handshake fails");
+  }
+}
+
 TEST(TcpCheck, AGreetingProvesThatAServerIsBehindThePort) {
   EXPECT_EQ(Greet(Greeting::kNone, ""), "passed");  // HAProxy without a backend passes, too.
   EXPECT_EQ(Greet(Greeting::kPostgres, ""), "closed");
@@ -444,6 +457,7 @@ TEST(TcpCheck, AGreetingProvesThatAServerIsBehindThePort) {
   for (std::string word : {"LOADING", "BUSY", "MASTERDOWN", "ERR", "UNHEARDOF"}) {
     const CheckResult result = Meet(Greeting::kRedis, "-" + word + " max number of clients reached\r\n", 10s, false);
     EXPECT_EQ(ReasonName(result.reason), "greeting_refused");
+    EXPECT_EQ(ReasonWords(result.reason), "responds with an error") << "only the server's word tells why";
     EXPECT_TRUE(result.detail.ends_with(" (" + word + ")")) << result.detail;
   }
   EXPECT_EQ(Greet(Greeting::kRedis, "", 300ms, true), "no_answer");

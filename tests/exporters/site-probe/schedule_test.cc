@@ -79,6 +79,20 @@ TEST(ProviderWatch, OneOldFailureDoesNotMakeAFailoverOverdue) {
   }
 }
 
+// The provider may have acted, and a name server or cache may only be behind.
+TEST(ProviderWatch, AnOverdueFailoverStatesWhatDnsReturns) {
+  Sites sites(TwoSites());
+  for (int at = 0; at <= 400; at += 5) {
+    Step(sites, Path(at, "record", "home"));
+    for (const char* check : {"public", "provider"}) {
+      Step(sites, Check(at, "home", check, at < 20 ? Reason::kPassed : Reason::kStatus));
+      Step(sites, Check(at, "cloud", check));
+    }
+  }
+  EXPECT_NE(PageOf(sites, 401).find(R"(cause="failover_overdue",is="is down, and DNS still returns it)"),
+            std::string::npos);
+}
+
 // Each poll seems to have waited 20 s for the board's lock.
 struct BusyBoard : RecordingBoard {
   Instant Begin(const std::string&, const Deadline&) override { return Clock::now() - 20s; }
