@@ -26,8 +26,8 @@ SAFE_ADVICE = (
     r"Check its data files as the runbook describes before you start it",
     r"Request \S+ from another network\. If that fails too, repair \S+\. Point DNS to \S+ only if \S+ accepts writes\.",
     r"Flush the cache of each resolver that still points to",
-    r"Start pihole-FTL on that Pi-hole\.$",
-    r"Run dig pi\.hole @127\.0\.0\.1 on that Pi-hole\. If that times out too, kill",
+    r"Start pihole-FTL on that Pi-hole\. If it is running, read FTL\.log, and check the firewall\.$",
+    r"Check that its machine is up, and run dig pi\.hole @127\.0\.0\.1 there\. If that fails too, kill",
 )
 # The causes of each pair exclude each other.
 CONTRADICTIONS = (("only_by_hand", "about_to_take_over"), ("nobody_takes_over", "about_to_take_over"),
@@ -75,14 +75,15 @@ EXPECTED = {
     "sentinel/sentinels-restarted": Expected({"sentinel_missing", "no_events"}),
     "sentinel/exporter-restarted": Expected(set()),
     "sentinel/exporter-started-in-failover": Expected(NEW_MASTER),
-    "single-redis/restarted": Expected({"slow", "shutdown", "not_running", "loading"}, advice=(r"Start Redis there\.( If it already runs, check bind, port and the firewall\.)?$",)),
+    "single-redis/restarted": Expected({"slow", "shutdown", "not_running", "loading", "unexplained"},
+                                       advice=(r"Start Redis there\. If it already runs, check bind, port and the firewall\.$",)),
 
     "pihole/one-restarted": Expected(PIHOLE),
     "pihole/rolling-restart": Expected(PIHOLE),
     "pihole/all-restarted": Expected(PIHOLE | {"several_down", "no_dns"}),
-    "pihole/one-stalled": Expected({"hung", "dns_dead", "api_silent"}),
+    "pihole/one-stalled": Expected({"hung", "dns_dead", "api_silent", "dns_engine_dead"}),  # The API may be polled first.
     "pihole/gravity-updated": Expected({"not_blocking"}),
-    "pihole/exporter-restarted": Expected(set()),
+    "pihole/exporter-restarted": Expected({"outage_unnoticed"}),  # That holds until the first poll has ended.
 
     "site/web-server-restarted": Expected(WEB_SERVER),
     "site/web-server-restarted-slowly": Expected(WEB_SERVER, thresholds=(SITE_DOWN,)),
