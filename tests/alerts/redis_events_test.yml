@@ -268,8 +268,8 @@ tests:
         expr: 'count by (scope) (ALERTS{alertname="RedisRtoMissed"})'
         exp_samples: [{labels: '{scope="b"}', value: 1}]
       - eval_time: 3m
-        expr: 'count(ALERTS{alertname="RedisNoMaster"})'
-        exp_samples: [{labels: '{}', value: 2}]
+        expr: 'count by (scope) (ALERTS{alertname="RedisNoMaster"})'
+        exp_samples: [{labels: '{scope="a"}', value: 1}, {labels: '{scope="b"}', value: 1}]
 
   - name: "RedisRtoMissed: one that is open; another observer that sees it work is believed, a
       missing verdict is not"
