@@ -1593,7 +1593,7 @@ groups:
               ALERTS{alertname="PostgresRpoAtRisk",alertstate="firing"}
           )
           unless on (namespace, env, environment, team, pg_cluster, target_site) (
-            ALERTS{alertname=~"Postgres(ReplicationLag|MemberDiverged|NoFailoverCandidate|PostgresSiteWithoutStandby)|SiteLost",alertstate="firing"}
+            ALERTS{alertname=~"PostgresReplicationLag|PostgresMemberDiverged|PostgresNoFailoverCandidate|PostgresSiteWithoutStandby|SiteLost",alertstate="firing"}
             unless on (namespace, env, environment, team, pg_cluster, target_site)
               ALERTS{alertname="PostgresRpoAtRisk",alertstate="firing"}
           )

@@ -704,7 +704,7 @@ RULES: list[Rule] = [
             the replication stream first.""",
         dashboard=FAILOVER, of="pg_cluster",
         covered_by=NO_LEADER | CUT_OFF
-        | {"Postgres(ReplicationLag|MemberDiverged|NoFailoverCandidate|PostgresSiteWithoutStandby)|SiteLost": ON_ITS_SITE}),
+        | {"PostgresReplicationLag|PostgresMemberDiverged|PostgresNoFailoverCandidate|PostgresSiteWithoutStandby|SiteLost": ON_ITS_SITE}),
 
     alert(
         "PostgresMemberDiverged", P1, for_="90s", keep="105s", site=TARGET_SITE,
