@@ -144,7 +144,7 @@ def exporter_down(begin: str, job: str, marker: str, left: str) -> Alert:
             recognised by its series of the last day.""",
         expr=f"""
             (max by (job, instance) (up{{job="{job}"}}) == 0 and on (job) up{{job="{job}"}} == 1
-            or in_other_jobs(max by (job, instance) (up and on (job, instance) ({_within_a_day(marker)})) == 0 and on () ({marker})))
+            or max by (job, instance) (up and on (job, instance) ({_within_a_day(marker)})) == 0 and on () ({marker}))
             unless on (job, instance) {begin.lower()}:exporters_out_of_reach""",
         summary="{{ $labels.instance }}: the exporter does not respond",
         description=f"Another exporter still monitors the service, but only from {left}",
