@@ -8,7 +8,8 @@ groups:
   - name: backup-status
     interval: 15s
     rules:
-      # Backup scripts often write a series of this name for node_exporter or a Pushgateway. Those are left out.
+      # Whether the last run succeeded. Backup scripts often write a series of this name for node_exporter or a Pushgateway.
+      # Those are left out.
       - record: backup:last_run_success
         expr: >-
           max by (namespace, env, environment, team, backup) (
@@ -676,7 +677,7 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # Exporters that were lost with their site, or are behind a broken link, are a detail of that alert for a day.
+      # The exporters on a site that is lost or cut off. The alert on that site covers them for a day.
       - record: backup:exporters_out_of_reach
         expr: >-
           count by (namespace, env, environment, team, job, instance) (

@@ -87,8 +87,8 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # The lowest share counts, if all exporters have just seen a failure. One alone may have network problems. Thresholds:
-      # pihole:recent_failure_seconds = 75.
+      # The lowest share of downtime, if all exporters have just seen a failure. One alone may have network problems.
+      # Thresholds: pihole:recent_failure_seconds = 75.
       - record: pihole:failing_again
         expr: >-
           min by (namespace, env, environment, team, service, scope) (
@@ -294,7 +294,7 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # An unknown Pi-hole is a ticket if its failure would be one.
+      # The Pi-holes whose failure would raise only a ticket. Their unknown state is then a ticket, too.
       - record: pihole:only_defective
         expr: >-
           group by (namespace, env, environment, team, scope) (
@@ -367,7 +367,7 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # Exporters that were lost with their site, or are behind a broken link, are a detail of that alert for a day.
+      # The exporters on a site that is lost or cut off. The alert on that site covers them for a day.
       - record: pihole:exporters_out_of_reach
         expr: >-
           count by (namespace, env, environment, team, job, instance) (

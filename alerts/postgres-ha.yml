@@ -193,10 +193,10 @@ groups:
             or (site_observer_info and present_over_time(site_observer_info[89s]))
           )
 
-      # A site that serves its users is not lost, so its servers may only be out of reach. A check that has passed since the
-      # outage began proves that the link works, unless the link has only just returned. Without SiteLinkDown, the outage
-      # pages after all. The value is the time of the evaluation. When the link returns, the site responds a moment before
-      # the outage ends, so the last value stays until later scrapes. Thresholds: postgres:link_alert_seconds = 180,
+      # The services that are only out of reach from here, since their site still serves its users. A check that has passed
+      # since the outage began proves that the link works, unless the link has only just returned. Without SiteLinkDown, the
+      # outage pages after all. The value is the time of the evaluation. When the link returns, the site responds a moment
+      # before the outage ends, so the last value stays until later scrapes. Thresholds: postgres:link_alert_seconds = 180,
       # postgres:link_check_seconds = 45.
       - record: postgres:behind_link
         expr: >-
@@ -570,7 +570,8 @@ groups:
             )
           )
 
-      # A port that has mostly failed in another way is down, even if it led to a standby for a moment.
+      # How long the write port has led to a read-only member. A port that has mostly failed in another way is down, even if
+      # it led to a standby for a moment.
       - record: postgres:write_route_wrong_role_seconds:increase3m
         expr: >-
           label_replace(
@@ -732,8 +733,8 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # The lowest share counts, if all exporters have just seen a failure. One alone may have network problems. Thresholds:
-      # postgres:recent_failure_seconds = 75.
+      # The lowest share of downtime, if all exporters have just seen a failure. One alone may have network problems.
+      # Thresholds: postgres:recent_failure_seconds = 75.
       - record: postgres:failing_again
         expr: >-
           min by (namespace, env, environment, team, service, scope) (
@@ -1168,8 +1169,8 @@ groups:
           <= on (namespace, env, environment, team, pg_cluster) group_left ()
             max by (namespace, env, environment, team, pg_cluster) (postgres_ha_replication_lag_objective_seconds)
 
-      # Readers get old data, and a failover to this standby would lose writes. The exceptions are intended, or have other
-      # alerts. PostgresNoFailoverCandidate reports the last standby if it cannot catch up by itself.
+      # Readers get old data, and a failover to this standby would lose writes or wait for their replay. The exceptions are
+      # intended, or have other alerts. PostgresNoFailoverCandidate reports the last standby if it cannot catch up by itself.
       - alert: PostgresReplicationLag
         expr: >-
           (
@@ -1293,8 +1294,9 @@ groups:
           )
           or 0 * max by (namespace, env, environment, team, pg_cluster, target_site) (postgres_ha_expected_members)
 
-      # The leader may still stream to a member that no exporter reaches. Patroni gives the standby's session the member's
-      # name. After a takeover, their members must stay stopped. PostgresStandbyMissing reports them, and nothing pages.
+      # The sites without a healthy member. The leader may still stream to a member that no exporter reaches. Patroni gives
+      # the standby's session the member's name. After a takeover, their members must stay stopped. PostgresStandbyMissing
+      # reports them, and nothing pages.
       - record: postgres:sites_without_standby
         expr: >-
           max by (namespace, env, environment, team, pg_cluster, target_site) (postgres_ha_expected_members) > 0
@@ -1880,9 +1882,10 @@ groups:
             )
           )
 
-      # Only on the leader, because a former leader keeps reporting its last failure. A command that hangs reports no
-      # failure, so waiting files count as well. If no file was ever archived, they also give the duration. A backlog that
-      # the archiver is working on is a ticket. Thresholds: postgres:archiver_patience_seconds = 300.
+      # WAL that is not archived cannot be restored, and fills the disk. Only the leader counts, because a former leader
+      # keeps reporting its last failure. A command that hangs reports no failure, so waiting files count as well. If no file
+      # was ever archived, they also give the duration. A backlog that the archiver is working on is a ticket. Thresholds:
+      # postgres:archiver_patience_seconds = 300.
       - alert: PostgresArchiverFailing
         expr: >-
           (
@@ -2125,7 +2128,7 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # Exporters that were lost with their site, or are behind a broken link, are a detail of that alert for a day.
+      # The exporters on a site that is lost or cut off. The alert on that site covers them for a day.
       - record: postgres:exporters_out_of_reach
         expr: >-
           count by (namespace, env, environment, team, job, instance) (
@@ -2798,9 +2801,9 @@ groups:
               )
             )
 
-      # The next backup or rewind may replace the last copy. PostgresTimelineWentBack reports a timeline regression. An older
-      # copy ends with its cause, unless the exporter is from before version 0.5, which has neither that cause nor
-      # ha_downtime_ratio. It lasts until the data is back, or the operator accepts the loss. Its amount is unknown, so the
+      # The next backup or rewind may replace the last copy. PostgresTimelineWentBack reports a timeline regression. The
+      # alert on an older copy ends when the exporter stops reporting it. Exporters before version 0.5 have neither that
+      # cause nor ha_downtime_ratio. Data that is gone, and neither restored nor accepted. Its amount is unknown, so the
       # value is 0.
       - alert: PostgresDataLost
         expr: >-

@@ -122,10 +122,10 @@ groups:
             or (site_observer_info and present_over_time(site_observer_info[89s]))
           )
 
-      # A site that serves its users is not lost, so its servers may only be out of reach. A check that has passed since the
-      # outage began proves that the link works, unless the link has only just returned. Without SiteLinkDown, the outage
-      # pages after all. The value is the time of the evaluation. When the link returns, the site responds a moment before
-      # the outage ends, so the last value stays until later scrapes. Thresholds: redis:link_alert_seconds = 180,
+      # The services that are only out of reach from here, since their site still serves its users. A check that has passed
+      # since the outage began proves that the link works, unless the link has only just returned. Without SiteLinkDown, the
+      # outage pages after all. The value is the time of the evaluation. When the link returns, the site responds a moment
+      # before the outage ends, so the last value stays until later scrapes. Thresholds: redis:link_alert_seconds = 180,
       # redis:link_check_seconds = 45.
       - record: redis:behind_link
         expr: >-
@@ -673,8 +673,8 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # The lowest share counts, if all exporters have just seen a failure. One alone may have network problems. Thresholds:
-      # redis:recent_failure_seconds = 75.
+      # The lowest share of downtime, if all exporters have just seen a failure. One alone may have network problems.
+      # Thresholds: redis:recent_failure_seconds = 75.
       - record: redis:failing_again
         expr: >-
           min by (namespace, env, environment, team, service, scope) (
@@ -840,7 +840,7 @@ groups:
           * on (namespace, env, environment, team, job, instance, master_name) group_left (deployment)
             topk by (namespace, env, environment, team, job, instance, master_name) (1, redis_sentinel_deployment_info)
 
-      # One exporter that sees a contradiction proves it.
+      # Clients may write to different masters. One exporter that sees a contradiction proves it.
       - alert: RedisSentinelsDisagree
         expr: >-
           max by (namespace, env, environment, team, master_name) (
@@ -925,7 +925,8 @@ groups:
           )
 
       # The next failure of the master would last until an operator repairs it. After a failed attempt the Sentinels pause
-      # and then retry. RedisFailoverAborted reports that. The exporter that reaches more Sentinels takes precedence.
+      # and then retry. RedisFailoverAborted reports that. Whether the Sentinels could fail over. The exporter that reaches
+      # more Sentinels takes precedence.
       - alert: RedisFailoverNotPossible
         expr: >-
           (
@@ -1056,9 +1057,10 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # A failover causes a few of these errors for up to a minute, which is shorter than the alerts wait. Errors count only
-      # while they continue, so that short bursts do not add up to a lasting failure. A node's own series do not name its
-      # master, so the rules add that label. Two sites may use one address.
+      # The rejected commands of three minutes, by error. A failover causes a few of these errors for up to a minute, which
+      # is shorter than the alerts wait. Errors count only while they continue, so that short bursts do not add up to a
+      # lasting failure. A node's own series do not name its master, so the rules add that label. Two sites may use one
+      # address.
       - record: redis:node_errors:increase3m
         expr: >-
           max by (namespace, env, environment, team, master_name, node, error) (
@@ -1206,8 +1208,8 @@ groups:
             and present_over_time(redis:failover_blocked:fresh[89s])
           )
 
-      # A client whose login fails often gets two kinds of error, so the kinds add up. Thresholds:
-      # redis:refused_clients_tolerated = 30.
+      # The rejected clients cannot work. A client whose login fails often gets two kinds of error, so the kinds add up.
+      # Thresholds: redis:refused_clients_tolerated = 30.
       - alert: RedisClientsRefused
         expr: >-
           (
@@ -1331,9 +1333,9 @@ groups:
             )
           )
 
-      # The next snapshot may replace the last copy. The cause decides. The rest is for older exporters, which lack
-      # redis_sentinel_recent_lost_writes: their counter pages, unless RedisWritesLost does for a failover. The counters of
-      # an exporter that has just started began at 0, so their first sample is new, too. Older exporters have only
+      # The next snapshot may replace the last copy. The exporter reports the loss as a cause. Older exporters lack
+      # redis_sentinel_recent_lost_writes, and their counter pages, unless RedisWritesLost does for a failover. The counters
+      # of an exporter that has just started began at 0, so their first sample is new, too. Older exporters have only
       # process_start_time_seconds. Thresholds: redis:counter_window_seconds = 300, redis:failover_aftermath_seconds = 420.
       - alert: RedisDatasetReset
         expr: >-
@@ -1513,8 +1515,9 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # The best result of the exporters that see the master up, because the others may have a network problem. Outages of
-      # the master and missing rights do not count. Thresholds: redis:canary_patience_seconds = 60.
+      # The clients' writes probably fail, too. The best result of the exporters that see the master up counts, because the
+      # others may have a network problem. Outages of the master and missing rights do not count. Thresholds:
+      # redis:canary_patience_seconds = 60.
       - alert: RedisCanaryFailing
         expr: >-
           (
@@ -1791,7 +1794,7 @@ groups:
             ) == 1
           )
 
-      # The exporter knows whether the loss matters. While it is down, its last word has to outlast the event.
+      # The clients saw no error. The exporter knows whether the loss matters, and if it stops, its last assessment applies.
       - alert: RedisWritesLost
         expr: >-
           (
@@ -1853,7 +1856,7 @@ groups:
   - name: redis-sentinel-normal-3
     interval: 15s
     rules:
-      # Exporters that were lost with their site, or are behind a broken link, are a detail of that alert for a day.
+      # The exporters on a site that is lost or cut off. The alert on that site covers them for a day.
       - record: redis:exporters_out_of_reach
         expr: >-
           count by (namespace, env, environment, team, job, instance) (
@@ -2578,7 +2581,7 @@ groups:
             redis_sentinel_reachable_sentinels and present_over_time(redis_sentinel_reachable_sentinels[89s])
           )
 
-      # The exporter that reaches more Sentinels takes precedence.
+      # Whether the Sentinels could fail over. The exporter that reaches more Sentinels takes precedence.
       - alert: RedisSentinelMissing
         expr: >-
           (
@@ -2652,8 +2655,8 @@ groups:
             )
           )
 
-      # A replica that responds but does not follow counts even if enough others do. The exporter that reaches more Sentinels
-      # takes precedence.
+      # A replica that responds but does not follow counts even if enough others do. Whether the Sentinels could fail over.
+      # The exporter that reaches more Sentinels takes precedence.
       - alert: RedisReplicaMissing
         expr: >-
           (
@@ -3174,9 +3177,9 @@ groups:
             $labels.master_name $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query }}
             (deployment {{ .Labels.deployment }}){{ end }}
           description: >-
-            The last RDB save or AOF rewrite failed. Its log says whether space, permissions or memory were lacking. With
-            stop-writes-on-bgsave-error the master will refuse writes, and full copies for replicas may fail as well{{ range
-            printf "group by (cause, who, is)
+            The last RDB save or AOF rewrite failed. The node's log says whether space, permissions or memory were lacking.
+            With stop-writes-on-bgsave-error the master will refuse writes, and full copies for replicas may fail as well{{
+            range printf "group by (cause, who, is)
             (ha_cause_level_info{service='redis',scope=%q,cause_alert='RedisRdbFailing',who!~'|site
             .+',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''} or
             ha_cause_info{service='redis',scope=%q,cause=~'rdb',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"

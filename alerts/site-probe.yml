@@ -100,8 +100,8 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # The lowest share counts, if all exporters have just seen a failure. One alone may have network problems. Thresholds:
-      # site:recent_failure_seconds = 75.
+      # The lowest share of downtime, if all exporters have just seen a failure. One alone may have network problems.
+      # Thresholds: site:recent_failure_seconds = 75.
       - record: site:failing_again
         expr: >-
           min by (namespace, env, environment, team, service, scope) (
@@ -231,7 +231,7 @@ groups:
             )
           )
 
-      # Users notice these failures, although none lasts long enough for SiteDown.
+      # Users notice these failures, although each is too short for an alert of its own.
       - alert: SiteRequestsFail
         expr: >-
           (
@@ -621,11 +621,11 @@ groups:
       # It notifies no receiver, but other alerts depend on it. It fires once for the site, and once for each PostgreSQL
       # cluster and Redis master with a server there. The site must have been active, or all sites must be down. After a
       # takeover it stays lost while its former leader must stay stopped, whichever other parts have been started. The
-      # shortest outage that an exporter reports. Older exporters report only its start, by their own clock. A site whose
-      # state is unknown may be serving the users. One that lacks a dependency may only await its promotion, which must not
-      # change the pages on the lost site. A server that presents a bad certificate or any other error is not lost either. A
-      # refusal or a reset may come from a router in front of the site, and the provider's URL from a CDN. If servers on the
-      # site respond to other exporters, only the site's entry point is down.
+      # shortest outage that an exporter reports. Older exporters report only its start, by their own clock. All sites are
+      # known to be down. A site whose state is unknown may be serving the users. One that lacks a dependency may only await
+      # its promotion, which must not change the pages on the lost site. A server that presents a bad certificate or any
+      # other error is not lost either. A refusal or a reset may come from a router in front of the site, and the provider's
+      # URL from a CDN. If servers on the site respond to other exporters, only the site's entry point is down.
       - alert: SiteLost
         expr: >-
           (
@@ -722,8 +722,9 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # Sites that have been down since a moment at which all sites were. A site whose state is unknown may be serving the
-      # users. One that lacks a dependency may only await its promotion, which must not change the pages on the lost site.
+      # Sites that have been down since a moment at which all sites were. All sites are known to be down. A site whose state
+      # is unknown may be serving the users. One that lacks a dependency may only await its promotion, which must not change
+      # the pages on the lost site.
       - record: site:down_since_all_were:fresh
         expr: >-
           (
@@ -810,9 +811,10 @@ groups:
             )
           )
 
-      # How long all sites may be down. They get more time if one still responds, because the database may be failing over. A
-      # site whose state is unknown may be serving the users. One that lacks a dependency may only await its promotion, which
-      # must not change the pages on the lost site. Thresholds: site:unready_patience_seconds = 75.
+      # How long all sites may be down. They get more time if one still responds, because the database may be failing over.
+      # All sites are known to be down. A site whose state is unknown may be serving the users. One that lacks a dependency
+      # may only await its promotion, which must not change the pages on the lost site. Thresholds:
+      # site:unready_patience_seconds = 75.
       - record: site:all_down_patience_seconds
         expr: >-
           (
@@ -845,9 +847,9 @@ groups:
             )
           )
 
-      # One incident, until all of these sites are up again. `answers` keeps its first value, because another value would be
-      # another alert and another page. The shortest outage that an exporter reports. Older exporters report only its start,
-      # by their own clock.
+      # No user is served. The alert lasts until all of these sites are up again. `answers` keeps its first value, because
+      # another value would be another alert and another page. The shortest outage that an exporter reports. Older exporters
+      # report only its start, by their own clock.
       - alert: SitesDown
         expr: >-
           (
@@ -939,9 +941,9 @@ groups:
 
       # Users are not served until DNS moves them, and the standby site may need an operator. At a failback, users arrive
       # shortly before the database, so a site that has long been down gets a minute from then. The shortest outage that an
-      # exporter reports. Older exporters report only its start, by their own clock. A site whose state is unknown may be
-      # serving the users. One that lacks a dependency may only await its promotion, which must not change the pages on the
-      # lost site.
+      # exporter reports. Older exporters report only its start, by their own clock. All sites are known to be down. A site
+      # whose state is unknown may be serving the users. One that lacks a dependency may only await its promotion, which must
+      # not change the pages on the lost site.
       - alert: SiteDown
         expr: >-
           (
@@ -1028,9 +1030,9 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # The loss of the active site would then be an outage without a failover. A site whose state is unknown may be serving
-      # the users. One that lacks a dependency may only await its promotion, which must not change the pages on the lost
-      # site. Thresholds: site:often_down_ratio = 0.12.
+      # The loss of the active site would then be an outage without a failover. All sites are known to be down. A site whose
+      # state is unknown may be serving the users. One that lacks a dependency may only await its promotion, which must not
+      # change the pages on the lost site. Thresholds: site:often_down_ratio = 0.12.
       - alert: SiteStandbyNotReady
         expr: >-
           (
@@ -1107,9 +1109,9 @@ groups:
 
       # The name is missing or points to a wrong address. A site that is down has its own alerts. But if a lost site responds
       # again and passes the provider's check without serving, users are sent there for good, which its first page did not
-      # say. Each resolver has a series that shows whether its clients are served. A site whose state is unknown may be
-      # serving the users. One that lacks a dependency may only await its promotion, which must not change the pages on the
-      # lost site.
+      # say. Each resolver has a series that shows whether its clients are served. All sites are known to be down. A site
+      # whose state is unknown may be serving the users. One that lacks a dependency may only await its promotion, which must
+      # not change the pages on the lost site.
       - alert: SiteUnreachable
         expr: >-
           (
@@ -1500,7 +1502,7 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # Exporters that were lost with their site, or are behind a broken link, are a detail of that alert for a day.
+      # The exporters on a site that is lost or cut off. The alert on that site covers them for a day.
       - record: site:exporters_out_of_reach
         expr: >-
           count by (namespace, env, environment, team, job, instance) (

@@ -108,9 +108,9 @@ groups:
             )
           )
 
-      # A site whose clock is behind sends samples with old timestamps, but new ones keep arriving. Only the exporters'
-      # series count. Their `up` series keep arriving while the exporters are down. Thresholds:
-      # global:silence_objective_seconds = 180.
+      # The central store cannot alert on that site. A site whose clock is behind sends samples with old timestamps, but new
+      # ones keep arriving. Only the exporters' series count. Their `up` series keep arriving while the exporters are down.
+      # Thresholds: global:silence_objective_seconds = 180.
       - alert: SiteMetricsStale
         expr: >-
           max by (namespace, env, environment, team, site) (

@@ -76,7 +76,9 @@ RULES: list[Rule] = [
     alert(
         "SiteMetricsStale", P1, site="",
         when="a site has sent no metrics to the central store for 3 minutes",
-        why="A site whose clock is behind sends samples with old timestamps, but new ones keep arriving.",
+        why="""
+            The central store cannot alert on that site. A site whose clock is behind sends samples with old timestamps, but new
+            ones keep arriving.""",
         expr=f"""
             max by (site) (
               time() - {keyed("global:newest_sample", "site")} > scalar(global:silence_objective_seconds)

@@ -26,7 +26,9 @@ RULES: list[Rule] = [
 
     record(
         "backup:last_run_success",
-        why="Backup scripts often write a series of this name for node_exporter or a Pushgateway. Those are left out.",
+        why="""
+            Whether the last run succeeded. Backup scripts often write a series of this name for node_exporter or a Pushgateway.
+            Those are left out.""",
         expr="""
             max by (backup) (
               backup_last_run_success{backup!=""}

@@ -91,7 +91,7 @@ def behind_link(service: str, silent: str) -> list[Rule]:
         record(
             f"{service}:behind_link",
             why="""
-                A site that serves its users is not lost, so its servers may only be out of reach. A check that has passed since the
+                The services that are only out of reach from here, since their site still serves its users. A check that has passed since the
                 outage began proves that the link works, unless the link has only just returned. Without SiteLinkDown, the outage pages
                 after all. The value is the time of the evaluation. When the link returns, the site responds a moment before
                 the outage ends, so the last value stays until later scrapes.""",

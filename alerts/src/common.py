@@ -111,7 +111,7 @@ def no_exporter(begin: str, job: str, marker: str, unwatched: str, priority: str
         ) > scalar({shared.name})"""
     out_of_reach = record(
         f"{begin.lower()}:exporters_out_of_reach",
-        why="Exporters that were lost with their site, or are behind a broken link, are a detail of that alert for a day.",
+        why="The exporters on a site that is lost or cut off. The alert on that site covers them for a day.",
         expr=f"count by (job, instance) ({targets_on_silent_sites(job)})")
     return [shared, out_of_reach, alert(
         f"{begin}NoExporter", priority, for_=for_, labels={"job": job},
@@ -231,7 +231,7 @@ def name_conflict(expr: str, name: str, why: str, of: str = "") -> Alert:
     """name: a template for what the exporters have in common."""
     return alert(
         "ServiceNameConflict", P1, for_="5m", why=why, expr=expr,
-        when="two exporters use one name for different servers",
+        when="two exporters use one name for different servers, so that a healthy service would hide the outage of another",
         summary=f"{name}: exporters use this name for different servers",
         description="""
             The rules treat exporters with the same name as observers of one service, so a healthy service hides an outage of

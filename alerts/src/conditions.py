@@ -8,6 +8,10 @@ from rule import Alert, Named, Rule, Threshold
 
 HEADING = "## Condition\n"
 WIDTH = 125
+# What rewrite.py accepts beyond PromQL.
+MACROS = {"fresh": "ignores old samples", "true_time": "corrects a timestamp for the exporter's clock",
+          "in_other_jobs": "is left out if sentinel-rules wrote the scrape jobs",
+          "ANY_ENVIRONMENT": "matches across environments", "KEPT": "stands for the labels of the environment"}
 
 
 def _paragraph(text: str, indent: str = "") -> str:
@@ -42,13 +46,14 @@ def _terms(expr: str, rules: Sequence[Rule]) -> Iterator[str]:
         elif isinstance(term, Named):
             item = f"- `{name}`{' (recorded)' if term.recorded else ''}:"
             yield _paragraph(f"{item} {term.why}", "  ") if term.why else f"{item} `{one_line(parse(term.expr))}`"
+    yield from (f"- `{macro}` {meaning}." for macro, meaning in MACROS.items() if re.search(rf"(?<!:)\b{macro}\b", expr))
 
 
-def _timing(alert: Alert) -> str:
+def _last_paragraph(alert: Alert) -> str:
     covers = ", ".join(name for names in alert.covered_by for name in names.split("|"))
-    sentences = (alert.for_ and f"The condition must last for {alert.for_}.",
+    sentences = (alert.for_ and f"The rule has `for: {alert.for_}`.",
                  covers and f"The alert does not begin while one of these reports the incident: {covers}.",
-                 "This section is generated from the rule's source, in which `fresh` ignores old samples.")
+                 "This section is generated from the rule's source. To run the expression, copy its longer form from Prometheus.")
     return " ".join(filter(None, sentences))
 
 
@@ -60,5 +65,5 @@ def section(forms: Sequence[tuple[Alert, Sequence[Rule]]]) -> str:
         if not alert.why:
             raise SystemExit(f"{alert.name}: an alert that pages needs `why`, for its runbook")
         parts += [_paragraph(alert.why), "\n".join(["```text", *_source_lines(alert.expr), "```"]), "\n".join(_terms(alert.expr, rules))]
-    parts.append(_paragraph(_timing(first)))
+    parts.append(_paragraph(_last_paragraph(first)))
     return HEADING + "".join(f"\n{part}\n" for part in dict.fromkeys(parts) if part)

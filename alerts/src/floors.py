@@ -103,11 +103,12 @@ def failing_again(file: RuleFile, more_services: str = "", inside: str = "") -> 
         threshold(f"{file.prefix}:recent_failure_seconds", 75, """
             How long after a failure an alert on repeated outages may begin. It spans a scrape, and ends before the alert on the
             outage itself has resolved."""),
-        threshold(f"{file.prefix}:often_down_ratio", 0.12, "The share of downtime that all exporters must see for such a page."),
+        threshold(f"{file.prefix}:often_down_ratio", 0.12, """
+            The share of downtime that every exporter must see for such a page, once one has seen about a quarter."""),
         threshold(f"{file.prefix}:fails_often_ratio", 0.025, "The same for such a ticket."),
         record(
             f"{file.prefix}:failing_again", stays_true=True,
-            why="The lowest share counts, if all exporters have just seen a failure. One alone may have network problems.",
+            why="The lowest share of downtime, if all exporters have just seen a failure. One alone may have network problems.",
             expr=f"""
                 min by (service, scope) ({share})
                 unless on (service, scope) (

@@ -272,7 +272,7 @@ RULES: list[Rule] = [
 
     record(
         "pihole:only_defective",
-        why="An unknown Pi-hole is a ticket if its failure would be one.",
+        why="The Pi-holes whose failure would raise only a ticket. Their unknown state is then a ticket, too.",
         expr=f"""
             group by (scope) (fresh(ha_cause_level_info{{service="dns",cause_level="defect"}}))
             unless on () {declared("PiholeNobodyLooking")}"""),

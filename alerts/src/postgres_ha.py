@@ -325,7 +325,9 @@ RULES: list[Rule] = [
         expr="postgres:open_outage_seconds:fresh and on (service, scope) postgres:routes_at_fault"),
     record(
         "postgres:write_route_wrong_role_seconds:increase3m",
-        why="A port that has mostly failed in another way is down, even if it led to a standby for a moment.",
+        why="""
+            How long the write port has led to a read-only member. A port that has mostly failed in another way is down, even if it
+            led to a standby for a moment.""",
         expr="""
             label_replace(
               max by (pg_cluster) (increase(
@@ -504,8 +506,8 @@ RULES: list[Rule] = [
             a standby has lagged by more than the objective for 90 s; a paused replay or a broken spare is a ticket if no
             reader depends on it""",
         why="""
-            Readers get old data, and a failover to this standby would lose writes. The exceptions are intended, or have other
-            alerts.""",
+            Readers get old data, and a failover to this standby would lose writes or wait for their replay. The exceptions are
+            intended, or have other alerts.""",
         expr="""
             postgres:replication_lag_seconds:fresh
             > on (pg_cluster) group_left ()
@@ -562,8 +564,8 @@ RULES: list[Rule] = [
     record(
         "postgres:sites_without_standby",
         why="""
-            The leader may still stream to a member that no exporter reaches. Patroni gives the standby's session the
-            member's name.""",
+            The sites without a healthy member. The leader may still stream to a member that no exporter reaches. Patroni gives the
+            standby's session the member's name.""",
         expr=f"""
             max by (pg_cluster, target_site) (postgres_ha_expected_members) > 0
             and on (pg_cluster, target_site) postgres:healthy_members:count == 0
@@ -883,9 +885,9 @@ RULES: list[Rule] = [
         "PostgresArchiverFailing", P1, for_="5m", keep="90s", site=TARGET_SITE,
         when="archiving WAL has failed or hung for 5 minutes",
         why="""
-            Only on the leader, because a former leader keeps reporting its last failure. A command that hangs reports
-            no failure, so waiting files count as well. If no file was ever archived, they also give the duration. A
-            backlog that the archiver is working on is a ticket.""",
+            WAL that is not archived cannot be restored, and fills the disk. Only the leader counts, because a former leader keeps
+            reporting its last failure. A command that hangs reports no failure, so waiting files count as well. If no file was ever
+            archived, they also give the duration. A backlog that the archiver is working on is a ticket.""",
         expr="""
             (
               max by (pg_cluster, target_site, member) (postgres_ha_archiver_waiting_seconds) > 0
@@ -1323,7 +1325,7 @@ RULES: list[Rule] = [
         expr="postgres:lost_seconds:max1h > on (pg_cluster) group_left () postgres:rpo_objective_seconds"),
     define(
         "postgres:missing_data",
-        why="It lasts until the data is back, or the operator accepts the loss. Its amount is unknown, so the value is 0.",
+        why="Data that is gone, and neither restored nor accepted. Its amount is unknown, so the value is 0.",
         expr="""
             0 * group by (pg_cluster, kind) (label_replace(label_replace(
               fresh(ha_cause_level_info{cause_alert="PostgresDataLost",cause!="writes_lost"}),
@@ -1334,8 +1336,8 @@ RULES: list[Rule] = [
             confirmed commits were lost within the last hour, a database that must last is gone or nearly gone, or the leader
             is empty or an older copy""",
         why="""
-            The next backup or rewind may replace the last copy. PostgresTimelineWentBack reports a timeline regression. An older
-            copy ends with its cause, unless the exporter is from before version 0.5, which has neither that cause nor
+            The next backup or rewind may replace the last copy. PostgresTimelineWentBack reports a timeline regression. The alert
+            on an older copy ends when the exporter stops reporting it. Exporters before version 0.5 have neither that cause nor
             ha_downtime_ratio.""",
         expr="""
             postgres:lost_bytes:max1h{kind!="timeline_regression"} > 0

@@ -265,7 +265,7 @@ RULES: list[Rule] = [
     alert(
         "RedisSentinelsDisagree", P1, for_="90s", keep="90s",
         when="the Sentinels have announced different masters for 90 s",
-        why="One exporter that sees a contradiction proves it.",
+        why="Clients may write to different masters. One exporter that sees a contradiction proves it.",
         expr="max by (master_name) (fresh(redis_sentinel_master_addresses)) > 1",
         summary="{{ $labels.master_name }}: the Sentinels send clients to {{ $value }} different masters"
         + one_cause(causes("redis", "master_name", and_those_of="RedisSentinelsDisagree")),
@@ -279,7 +279,7 @@ RULES: list[Rule] = [
 
     define(
         "redis:failover_possible:fresh",
-        why="The exporter that reaches more Sentinels takes precedence.",
+        why="Whether the Sentinels could fail over. The exporter that reaches more Sentinels takes precedence.",
         expr="max by (master_name) (fresh(redis_sentinel_failover_possible))"),
     record(
         "redis:failover_blocked:fresh",
@@ -511,7 +511,7 @@ RULES: list[Rule] = [
             )""",
         summary="{{ $labels.master_name }}/{{ $labels.node }}: cannot save its snapshot",
         description="""
-            The last RDB save or AOF rewrite failed. Its log says whether space, permissions or memory were lacking. With
+            The last RDB save or AOF rewrite failed. The node's log says whether space, permissions or memory were lacking. With
             stop-writes-on-bgsave-error the master will refuse writes, and full copies for replicas may fail as
             well"""
         + _causes_of("RedisRdbFailing", "rdb") + ".",
@@ -523,7 +523,9 @@ RULES: list[Rule] = [
         expr="redis_sentinel_node_errors_total == redis_sentinel_node_errors_total offset 90s"),
     record(
         "redis:node_errors:increase3m",
-        why="A failover causes a few of these errors for up to a minute, which is shorter than the alerts wait.",
+        why="""
+            The rejected commands of three minutes, by error. A failover causes a few of these errors for up to a minute, which is
+            shorter than the alerts wait.""",
         expr=f"""
             (max by (master_name, node, error) ((
               increase(redis_sentinel_node_errors_total{{error=~"MISCONF|NOREPLICAS|OOM|READONLY"}}[3m])
@@ -591,7 +593,7 @@ RULES: list[Rule] = [
     alert(
         "RedisClientsRefused", P1, for_="2m",
         when="the master keeps rejecting a third or more of the requests",
-        why="A client whose login fails often gets two kinds of error, so the kinds add up.",
+        why="The rejected clients cannot work. A client whose login fails often gets two kinds of error, so the kinds add up.",
         expr="""
             redis:refused_clients:increase3m > scalar(redis:refused_clients_tolerated)
             or on (master_name, node) redis:refused_clients:increase3m and on (master_name, node)
@@ -620,8 +622,8 @@ RULES: list[Rule] = [
         "RedisDatasetReset", P1, keep="1m",
         when="data that must last is gone, and neither restored nor accepted",
         why="""
-            The next snapshot may replace the last copy. The cause decides. The rest is for older exporters, which lack
-            redis_sentinel_recent_lost_writes: their counter pages, unless RedisWritesLost does for a failover.""",
+            The next snapshot may replace the last copy. The exporter reports the loss as a cause. Older exporters lack
+            redis_sentinel_recent_lost_writes, and their counter pages, unless RedisWritesLost does for a failover.""",
         expr="""
             max by (master_name, node) (
               """ + _nodes_with("lost_data", "RedisDatasetReset") + """
@@ -740,8 +742,8 @@ RULES: list[Rule] = [
         "RedisCanaryFailing", P1,
         when="test writes failed for one minute in three while the master was up",
         why="""
-            The best result of the exporters that see the master up, because the others may have a network problem.
-            Outages of the master and missing rights do not count.""",
+            The clients' writes probably fail, too. The best result of the exporters that see the master up counts, because the
+            others may have a network problem. Outages of the master and missing rights do not count.""",
         expr="""
             min by (master_name) (
               (
@@ -999,7 +1001,7 @@ RULES: list[Rule] = [
     alert(
         "RedisWritesLost", P1, keep="1m", labels={"master_name": "{{ $labels.scope }}"},
         when="confirmed writes were lost within the last hour",
-        why="The exporter knows whether the loss matters. While it is down, its last word has to outlast the event.",
+        why="The clients saw no error. The exporter knows whether the loss matters, and if it stops, its last assessment applies.",
         expr="""
             (redis:lost_writes:max1h > 0 or on (scope) redis:canary_lost_writes)
             unless on (scope) label_replace(

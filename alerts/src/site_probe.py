@@ -146,8 +146,8 @@ RULES: list[Rule] = [
     define(
         "site:all_down",
         why="""
-            A site whose state is unknown may be serving the users. One that lacks a dependency may only await its promotion, which
-            must not change the pages on the lost site.""",
+            All sites are known to be down. A site whose state is unknown may be serving the users. One that lacks a dependency may
+            only await its promotion, which must not change the pages on the lost site.""",
         expr=f"max(site:up:fresh) == 0 unless on () (site_info unless on (target_site) site:up:fresh or {LACKS_DEPENDENCY})"),
     define(
         "site:clients_led_to_several:fresh",
@@ -335,8 +335,8 @@ RULES: list[Rule] = [
         "SitesDown", P0, labels={"answers": "{{ $labels.answers }}"},
         when="all sites are down, after the same waiting time as SiteDown",
         why="""
-            One incident, until all of these sites are up again. `answers` keeps its first value, because another value
-            would be another alert and another page.""",
+            No user is served. The alert lasts until all of these sites are up again. `answers` keeps its first value, because
+            another value would be another alert and another page.""",
         expr="""
             group(site:down_since_all_were:fresh) * on () group_right () group by (answers) (ALERTS{alertname="SitesDown"})
             or on () min(site:outage_seconds) > on () group_left (answers) site:all_down_patience_seconds""",
@@ -526,7 +526,7 @@ RULES: list[Rule] = [
     alert(
         "SiteRequestsFail", P1, for_="1m", site=TARGET_SITE,
         when="more than 5 % of the requests to a site fail, or it or one of its addresses is often down",
-        why="Users notice these failures, although none lasts long enough for SiteDown.",
+        why="Users notice these failures, although each is too short for an alert of its own.",
         expr="site:single_failures:ratio or site:often_down:ratio",
         summary="""
             {{ $labels.target_site }}: {{ $value | humanizePercentage }} of the recent requests have failed, and others were

@@ -45,7 +45,7 @@ RedisNoMaster: >-
 RedisNobodyLooking: >-
   The exporter runs, but would not notice a failure. Redis may be healthy. The exporter's status page shows the reason.
 RedisRdbFailing: >-
-  The last RDB save or AOF rewrite failed. Its log says whether space, permissions or memory were lacking. With
+  The last RDB save or AOF rewrite failed. The node's log says whether space, permissions or memory were lacking. With
   stop-writes-on-bgsave-error the master will refuse writes, and full copies for replicas may fail as well.
 RedisReadOnlyErrors: >-
   They failed, and are a large share of all writes. CLIENT LIST on this replica shows the clients. Point them at the
