@@ -46,11 +46,9 @@ groups:
             or ha_rto_objective_seconds{service="postgres",exported_service=""}
           ) + 15
 
-      # A restart, reboot or upgrade begins with a clean shutdown of the leader, and may take as long as the objective
-      # allows. The cause disappears shortly before the end, because Patroni starts the server as a standby. The value is the
-      # time at which the objective passes, so that a sample from before a restart of Prometheus expires. Every exporter that
-      # reports the outage was restarted around its beginning, and may have missed a shutdown. Thresholds:
-      # postgres:exporter_start_seconds = 5.
+      # The time at which the RTO runs out after a clean shutdown of the leader. A restart, reboot or upgrade may take that
+      # long. Every exporter that reports the outage was restarted around its beginning, and may have missed a shutdown.
+      # Thresholds: postgres:exporter_start_seconds = 5.
       - record: postgres:planned_outage
         expr: >-
           (
@@ -193,10 +191,8 @@ groups:
             or (site_observer_info and present_over_time(site_observer_info[89s]))
           )
 
-      # The services that are only out of reach from here, since their site still serves its users. A check that has passed
-      # since the outage began proves that the link works, unless the link has only just returned. Without SiteLinkDown, the
-      # outage pages after all. The value is the time of the evaluation. When the link returns, the site responds a moment
-      # before the outage ends, so the last value stays until later scrapes. Thresholds: postgres:link_alert_seconds = 180,
+      # The services that cannot be reached from here while their site still serves its users. SiteLinkDown pages for them.
+      # If it does not, the outage pages after all. Thresholds: postgres:link_alert_seconds = 180,
       # postgres:link_check_seconds = 45.
       - record: postgres:behind_link
         expr: >-
@@ -399,11 +395,9 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # There is no automatic failover to wait for. The summary gives no figure for the loss, because the link may have
-      # failed before the leader. This alert inhibits PostgresNoLeader and must outlast it, also where recorded series arrive
-      # late. A clean shutdown is no reason to wait if the whole active site is lost, because DNS then moves the users. The
-      # service is down if no exporter sees it up. The value is the shortest outage that one of them reports. Thresholds:
-      # postgres:promotion_margin_seconds = 15.
+      # There is no automatic failover to wait for. A clean shutdown is no reason to wait if the whole active site is lost,
+      # because DNS then moves the users. The service is down if no exporter sees it up. The value is the shortest outage
+      # that one of them reports. Thresholds: postgres:promotion_margin_seconds = 15.
       - alert: PostgresPromoteByHand
         expr: >-
           (

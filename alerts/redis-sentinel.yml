@@ -122,11 +122,9 @@ groups:
             or (site_observer_info and present_over_time(site_observer_info[89s]))
           )
 
-      # The services that are only out of reach from here, since their site still serves its users. A check that has passed
-      # since the outage began proves that the link works, unless the link has only just returned. Without SiteLinkDown, the
-      # outage pages after all. The value is the time of the evaluation. When the link returns, the site responds a moment
-      # before the outage ends, so the last value stays until later scrapes. Thresholds: redis:link_alert_seconds = 180,
-      # redis:link_check_seconds = 45.
+      # The services that cannot be reached from here while their site still serves its users. SiteLinkDown pages for them.
+      # If it does not, the outage pages after all. Thresholds: redis:link_alert_seconds = 180, redis:link_check_seconds =
+      # 45.
       - record: redis:behind_link
         expr: >-
           (
@@ -426,9 +424,10 @@ groups:
             ) == 1
           )
 
-      # A failover within the objective needs no operator. A broken link and a lost site have their own alerts, and when a
-      # lost site returns, its web server may be seen a moment before its Redis. The service is down if no exporter sees it
-      # up. The value is the shortest outage that one of them reports. Thresholds: redis:failover_margin_seconds = 15.
+      # A failover within the objective needs no operator. A broken link and a lost site have their own alerts. This one
+      # waits 90 s after a lost site returns, because its web server may be seen before its Redis. The service is down if no
+      # exporter sees it up. The value is the shortest outage that one of them reports. Thresholds:
+      # redis:failover_margin_seconds = 15.
       - alert: RedisNoMaster
         expr: >-
           (
@@ -1333,9 +1332,9 @@ groups:
             )
           )
 
-      # The next snapshot may replace the last copy. The exporter reports the loss as a cause. Older exporters lack
-      # redis_sentinel_recent_lost_writes, and their counter pages, unless RedisWritesLost does for a failover. The counters
-      # of an exporter that has just started began at 0, so their first sample is new, too. Older exporters have only
+      # The next snapshot may replace the last copy. The exporter reports the loss as a cause, which the first lines read.
+      # The rest is for older exporters, which only count resets, and leaves a failover to RedisWritesLost. The counters of
+      # an exporter that has just started began at 0, so their first sample is new, too. Older exporters have only
       # process_start_time_seconds. Thresholds: redis:counter_window_seconds = 300, redis:failover_aftermath_seconds = 420.
       - alert: RedisDatasetReset
         expr: >-

@@ -1251,8 +1251,8 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # A site that serves its users does no harm in DNS. After an outage of all sites, the provider needs some time to
-      # notice that one is up.
+      # Users are still sent to that site. The alert does not fire once the site is up again, or for five minutes after all
+      # sites were down, because the provider needs some time to notice that one is up.
       - alert: SiteFailoverOverdue
         expr: >-
           (
@@ -1399,8 +1399,8 @@ groups:
             )
           )
 
-      # A lost site seems to be up until its checks have failed, so it must have served a request after its servers fell
-      # silent. This alert outlasts those that it holds back. Thresholds: site:link_patience_seconds = 30.
+      # The link to that site is probably down. A lost site seems to be up until its checks have failed, so only a request
+      # that it served after its servers stopped responding counts. Thresholds: site:link_patience_seconds = 30.
       - alert: SiteLinkDown
         expr: >-
           (

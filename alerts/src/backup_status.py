@@ -85,7 +85,7 @@ RULES: list[Rule] = [
 
     alert(
         "BackupMissed", P1, for_="1m",
-        when="a backup is overdue",
+        when="no valid backup with new data has arrived by its scheduled time plus `schedule.grace`",
         why="""
             A restore would lose more than planned. BackupFailed and BackupNoneLeft take precedence, so that one backup pages once.""",
         expr="""

@@ -88,13 +88,14 @@ def behind_link(service: str, silent: str) -> list[Rule]:
         threshold(f"{service}:link_alert_seconds", 180, "How long an outage behind a broken link waits for SiteLinkDown."),
         record(f"{service}:site_up:fresh", SITE_UP, why="Whether each site serves its users, according to site-probe."),
         record(f"{service}:unreached_sites", UNREACHED),
+        # A check that has passed since the outage began proves that the link works, unless the link has only just returned. The value
+        # is the time of the evaluation. When the link returns, the site responds a moment before the outage ends, so the last value
+        # stays until later scrapes.
         record(
             f"{service}:behind_link",
             why="""
-                The services that are only out of reach from here, since their site still serves its users. A check that has passed since the
-                outage began proves that the link works, unless the link has only just returned. Without SiteLinkDown, the outage pages
-                after all. The value is the time of the evaluation. When the link returns, the site responds a moment before
-                the outage ends, so the last value stays until later scrapes.""",
+                The services that cannot be reached from here while their site still serves its users. SiteLinkDown pages for them.
+                If it does not, the outage pages after all.""",
             expr=f"""
                 time() * group by (scope) (
                   {silent} and on (target_site) {LINK_DOWN} unless on (target_site) {service}:site_up:fresh == 0

@@ -161,12 +161,12 @@ RULES: list[Rule] = [
               ha_open_outage_seconds{service="postgres"} + scalar(postgres:exporter_start_seconds)
               < on (job, instance) group_left () sentinel_exporter_time_seconds - sentinel_exporter_start_time_seconds
             )"""),
+    # The cause disappears shortly before the end, because Patroni starts the server as a standby. The value is a time, so that
+    # a sample from before a restart of Prometheus expires.
     record(
         "postgres:planned_outage",
         why="""
-            A restart, reboot or upgrade begins with a clean shutdown of the leader, and may take as long as the objective
-            allows. The cause disappears shortly before the end, because Patroni starts the server as a standby. The value
-            is the time at which the objective passes, so that a sample from before a restart of Prometheus expires.""",
+            The time at which the RTO runs out after a clean shutdown of the leader. A restart, reboot or upgrade may take that long.""",
         expr="""
             time() + (
               max by (scope) (ha_rto_objective_seconds{service="postgres"})
@@ -219,15 +219,16 @@ RULES: list[Rule] = [
         "postgres:loss_if_promoted_seconds",
         why="The age of the oldest write that a standby lacks. A leader that is out of reach may have written ever since.",
         expr="max by (pg_cluster, member) (postgres_ha_prospective_loss_seconds)"),
+    # This alert inhibits PostgresNoLeader and must outlast it, also where recorded series arrive late. Its summary gives no
+    # figure for the loss, because the link may have failed before the leader.
     alert(
         "PostgresPromoteByHand", P0, keep="150s", labels={"pg_cluster": "{{ $labels.scope }}"},
         when="""
             writes have failed for 15 s, or for the RTO after a clean shutdown on a site that still responds, and only a
-            manual failover can help""",
+            manual failover to another site can help""",
         why="""
-            There is no automatic failover to wait for. The summary gives no figure for the loss, because the link may have
-            failed before the leader. This alert inhibits PostgresNoLeader and must outlast it, also where recorded series arrive late.
-            A clean shutdown is no reason to wait if the whole active site is lost, because DNS then moves the users.""",
+            There is no automatic failover to wait for. A clean shutdown is no reason to wait if the whole active site is lost,
+            because DNS then moves the users.""",
         expr="""
             postgres:open_outage_seconds:fresh{service="postgres"} > scalar(postgres:promotion_margin_seconds)
             and on (scope) ha_cause_info{service="postgres",cause="only_by_hand"}
@@ -611,7 +612,7 @@ RULES: list[Rule] = [
             )"""),
     alert(
         "PostgresNoFailoverCandidate", P1, for_="2m", site=TARGET_SITE,
-        when="no standby could be promoted for 2 minutes",
+        when="no standby on the leader's site has been able to replace it for 2 minutes",
         why="The next failure of the leader would last until an operator repairs it.",
         expr="postgres:failover_candidates:fresh == 0",
         summary="{{ $labels.pg_cluster }}: no standby" + ON_SITE + " can be promoted"

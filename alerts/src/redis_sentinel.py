@@ -178,8 +178,8 @@ RULES: list[Rule] = [
         "RedisNoMaster", P0, labels={"master_name": "{{ $labels.scope }}"},
         when="no master has accepted writes, or new clients have failed, for 15 s longer than the RTO",
         why="""
-            A failover within the objective needs no operator. A broken link and a lost site have their own alerts, and when a lost
-            site returns, its web server may be seen a moment before its Redis.""",
+            A failover within the objective needs no operator. A broken link and a lost site have their own alerts. This one
+            waits 90 s after a lost site returns, because its web server may be seen before its Redis.""",
         expr="""
             redis:open_outage_seconds:fresh
             > on (service, scope) redis:rto_objective_seconds + scalar(redis:failover_margin_seconds)
@@ -622,8 +622,8 @@ RULES: list[Rule] = [
         "RedisDatasetReset", P1, keep="1m",
         when="data that must last is gone, and neither restored nor accepted",
         why="""
-            The next snapshot may replace the last copy. The exporter reports the loss as a cause. Older exporters lack
-            redis_sentinel_recent_lost_writes, and their counter pages, unless RedisWritesLost does for a failover.""",
+            The next snapshot may replace the last copy. The exporter reports the loss as a cause, which the first lines read.
+            The rest is for older exporters, which only count resets, and leaves a failover to RedisWritesLost.""",
         expr="""
             max by (master_name, node) (
               """ + _nodes_with("lost_data", "RedisDatasetReset") + """

@@ -282,8 +282,8 @@ RULES: list[Rule] = [
         "SiteLinkDown", P1, keep="3m", site=TARGET_SITE,
         when="a site has served its users for 30 s while none of its database servers responded from here",
         why="""
-            A lost site seems to be up until its checks have failed, so it must have served a request after its servers fell silent.
-            This alert outlasts those that it holds back.""",
+            The link to that site is probably down. A lost site seems to be up until its checks have failed, so only a request
+            that it served after its servers stopped responding counts.""",
         expr="""
             max by (target_site) (true_time(site_check_last_success_timestamp_seconds{check="public"}))
             - on (target_site) site:unreached_since_timestamp_seconds > scalar(site:link_patience_seconds)""",
@@ -581,10 +581,10 @@ RULES: list[Rule] = [
 
     alert(
         "SiteFailoverOverdue", P1, site=TARGET_SITE,
-        when="the DNS provider has not failed over in time",
+        when="DNS still returns a failed site, `objectives.failover_overdue` after the provider should have removed it",
         why="""
-            A site that serves its users does no harm in DNS. After an outage of all sites, the provider needs some time to
-            notice that one is up.""",
+            Users are still sent to that site. The alert does not fire once the site is up again, or for five minutes after all
+            sites were down, because the provider needs some time to notice that one is up.""",
         expr="""
             max by (target_site) (
               timestamp(site_failover_expected_timestamp_seconds)
