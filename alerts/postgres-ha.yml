@@ -3828,7 +3828,7 @@ groups:
               )
               unless on (namespace, env, environment, team, scope) (
                 label_replace(
-                  ALERTS{component="postgres",alertstate="firing",alertname=~"PostgresWeakened|PostgresStandbyMissing|PostgresSiteWithoutStandby"},
+                  ALERTS{component="postgres",alertstate="firing",alertname=~"PostgresWeakened|PostgresStandbyMissing|PostgresSiteWithoutStandby|PostgresLeaderCrashing"},
                   "scope", "$1", "pg_cluster", "(.+)"
                 )
                 unless on (namespace, env, environment, team, scope) (

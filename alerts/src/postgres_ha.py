@@ -1143,7 +1143,8 @@ RULES: list[Rule] = [
             candidates and pause, or the phases of failovers. A Patroni that is down also cannot fail over.{{ end }}""",
         dashboard=HEALTH, covered_by={"SiteLinkDown": ""}),
 
-    *needs_attention(FILE, "Postgres", "pg_cluster", covered_by="PostgresWeakened|PostgresStandbyMissing|PostgresSiteWithoutStandby",
+    *needs_attention(FILE, "Postgres", "pg_cluster",
+                     covered_by="PostgresWeakened|PostgresStandbyMissing|PostgresSiteWithoutStandby|PostgresLeaderCrashing",
                      never_covered="logins_refused|slot_lost|archiving_slow|replay_paused|checksum_failures|size_collapsed|.+_unverified"
                                    "|acceptance_ahead"),
 

@@ -13,11 +13,13 @@ class Restarts {
   explicit Restarts(Duration stable_after) : stable_after_(stable_after) {}
 
   // `start_seconds` is when the server's process started, on any one clock. Only a later start than all before is a
-  // restart, because an address may lead to several servers in turn.
-  void Observe(double start_seconds, Instant now) {
+  // restart, because an address may lead to several servers in turn. A server that `has_crashed` since the last call
+  // may have restarted within the same process.
+  void Observe(double start_seconds, Instant now, bool has_crashed = false) {
     if (!latest_start_seconds_) latest_start_seconds_ = start_seconds;
-    if (start_seconds <= *latest_start_seconds_ + kStartErrorSeconds) return;
-    latest_start_seconds_ = start_seconds;
+    const bool is_new_process = start_seconds > *latest_start_seconds_ + kStartErrorSeconds;
+    if (!is_new_process && !has_crashed) return;
+    if (is_new_process) latest_start_seconds_ = start_seconds;
     if (series_.count == 0 || now - series_.last > stable_after_) series_ = {.first = now, .last = now};
     series_.longest_run = std::max(series_.longest_run, now - series_.last);
     series_.last = now;

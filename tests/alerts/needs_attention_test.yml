@@ -146,6 +146,18 @@ tests:
         exp_samples:
           - {labels: '{scope="b"}', value: 1}
 
+  - name: "PostgresNeedsAttention: the restarts of a are the crashes of its leader, which have a ticket, unlike those of b"
+    interval: 15s
+    input_series:
+      - {series: 'ALERTS{alertname="PostgresLeaderCrashing",alertstate="firing",component="postgres",pg_cluster="a"}', values: 1x60}
+      - {series: 'ha_cause_level_info{service="postgres",scope="a",cause="restarting",cause_level="defect",cause_alert="PostgresNeedsAttention"}', values: 1x60}
+      - {series: 'ha_cause_level_info{service="postgres",scope="b",cause="restarting",cause_level="defect",cause_alert="PostgresNeedsAttention"}', values: 1x60}
+    promql_expr_test:
+      - eval_time: 12m
+        expr: 'group by (scope) (ALERTS{alertname="PostgresNeedsAttention",alertstate="firing"})'
+        exp_samples:
+          - {labels: '{scope="b"}', value: 1}
+
   - name: "PostgresNeedsAttention: a cause whose own alert stays silent, but not a note"
     interval: 1m
     input_series:

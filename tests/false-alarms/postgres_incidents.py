@@ -1,7 +1,9 @@
 """Set-ups of PostgreSQL from public incident reports."""
+import contextlib
 import time
 from typing import Any, Optional
 
+import psycopg2
 from rig.certificates import Authority
 from rig.exporter import Exporter
 from rig.patroni import SHORT_TIMEOUTS, WRITE_PORT, Cluster
@@ -207,6 +209,25 @@ def pg_incident_library_missing(scene: Scene) -> None:
     """Every new session fails to load a library, while the old ones continue. That pages once."""
     server = single(scene)
     server.sql("alter system set session_preload_libraries = absent_library", "select pg_reload_conf()")
+
+
+@setup(warns="PostgresNeedsAttention", cause="restarting", says="keeps restarting", up=1, seconds=100)
+def pg_incident_restart_loop(scene: Scene) -> None:
+    """A wrong liveness probe restarts the server every 45 s, and each restart takes about a second."""
+    server = single(scene)
+    for _ in range(4):
+        time.sleep(45)
+        server.host.restart("postgres")
+
+
+@setup(warns="PostgresNeedsAttention", cause="restarting", says="keeps restarting", up=1, seconds=100)
+def pg_incident_standby_crash_loop(scene: Scene) -> None:
+    """A session of the standby is killed every 45 s. The postmaster recovers each time, and keeps its start time."""
+    _, standby = pair(scene)
+    for _ in range(4):
+        time.sleep(45)
+        with contextlib.suppress(psycopg2.OperationalError):
+            standby.sql("copy (select 1) to program 'kill -9 $PPID'")
 
 
 @setup(warns="PostgresNeedsAttention", cause="denied", says="rejects the exporter's login", up=1)

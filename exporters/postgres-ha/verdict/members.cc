@@ -116,6 +116,7 @@ void RecordPoll(Member& m, const SqlLook& look, PollTime time) {
   else if (!m.poll.failing_since)
     m.poll.failing_since = time.begin;
   m.address.reached = m.address.reached || (ReachedHost(look) && MetBy(look) != PollOutcome::kClosed);
+  const bool has_crashed = m.stop.crashed;
   RecordStopSigns(m.stop, look);
   RecordWrites(m.writes, look, time);
   if (look.answer != Answer::kAnswered) return;
@@ -128,7 +129,7 @@ void RecordPoll(Member& m, const SqlLook& look, PollTime time) {
   if (m.wal.furthest() != before) m.wal.advanced_at = time.end;
   m.server.system_identifier = look.system_identifier;
   m.server.start_unix_seconds = look.start_unix_seconds;
-  m.restarts.Observe(look.start_unix_seconds, time.end);
+  m.restarts.Observe(look.start_unix_seconds, time.end, has_crashed);
   m.server.limits = look.limits;
   m.server.synchronous_standby_names = look.synchronous_standby_names;
   m.server.replay_delay_seconds = look.replay_delay_seconds;

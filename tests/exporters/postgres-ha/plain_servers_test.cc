@@ -88,6 +88,25 @@ TEST(PlainPair, AServerThatKeepsRestartingRaisesATicketUntilItIsStable) {
   }
 }
 
+TEST(PlainPair, EachCrashIsOneRestartWhetherOrNotThePostmasterSurvives) {
+  for (const bool postmaster_survives : {true, false}) {
+    PlainServers pair = PlainServers::Pair();
+    pair.Run(10);
+    for (int crash = 0; crash < 4; ++crash) {
+      EXPECT_THAT(pair.Alerts(), IsEmpty());
+      SqlLook recovered = std::exchange(pair.servers["pg2"], Failed(Answer::kUnreachable));
+      pair.servers["pg2"].crashed = true;
+      pair.Run(2);
+      if (!postmaster_survives) recovered.start_unix_seconds = kOrigin + pair.at;
+      pair.servers["pg2"] = recovered;
+      pair.Run(60);
+    }
+    EXPECT_THAT(pair.Page().now.rows, Contains(Pair("Why", HasSubstr("pg2: it keeps restarting"))));
+    pair.Run(300);
+    EXPECT_THAT(pair.Alerts(), IsEmpty());
+  }
+}
+
 TEST(PlainPair, AnAddressThatLeadsToTwoStandbysInTurnHasNotRestarted) {
   PlainServers pair = PlainServers::Pair();
   for (int turn = 0; turn < 12; ++turn) {
