@@ -166,6 +166,7 @@ Answer StatementFailure(std::string_view state) {
   if (state == "57014" || state == "55P03") return Answer::kTimeout;  // query_canceled, lock_not_available
   // Insufficient resources, and errors of the system below it: no space left, a file that is gone.
   if (state.starts_with("53") || state.starts_with("58")) return Answer::kFailing;
+  if (state == "XX001" || state == "XX002") return Answer::kFailing;  // data_corrupted, index_corrupted
   return Answer::kBroken;
 }
 
@@ -184,6 +185,9 @@ Answer ConnectFailure(const std::string& message, std::string_view database, boo
   if (!state.empty()) return FromSqlState(state, message, database, is_applications);
   // A postmaster that cannot make a process for a session says so without an SQLSTATE.
   if (Says(message, {"could not fork", "sent an error response"})) return Answer::kFailing;
+  // The port does not speak PostgreSQL's protocol, or its TLS fails before any identity is known.
+  if (Says(message, {"invalid response to", "expected authentication request", "alert internal error"}))
+    return Answer::kFailing;
   for (int error : {EMFILE, ENFILE, ENOMEM, ENOBUFS, EADDRNOTAVAIL})
     if (Says(message, {std::strerror(error)})) return Answer::kLocalError;
   if (Says(message, {std::strerror(ECONNREFUSED)})) return Answer::kRefused;

@@ -25,8 +25,9 @@ constexpr std::string_view kRequestErrors[] = {
 
 // Whether an error depends on the exporter's login or command. Every client would get any other error.
 bool ConcernsExporter(const std::string& reply) {
-  constexpr std::string_view kWords[] = {"auth",     "password", "user", "permission", "not allowed", "command",
-                                         "argument", "syntax",   "know", "support",    "invalid",     "protocol"};
+  constexpr std::string_view kWords[] = {"auth",        "password", "user",     "permission", "not allowed",
+                                         "command",     "argument", "syntax",   "not know",   "not support",
+                                         "unsupported", "invalid",  "protocol", "integer",    "overflow"};
   const std::string code = CodeOf(reply);
   const bool has_own_code = code != "ERR" && std::ranges::all_of(code, [](char c) { return c >= 'A' && c <= 'Z'; });
   if (has_own_code) return !IsUnfamiliarError(code) || reply.find("AUTH") != reply.npos;
@@ -100,9 +101,4 @@ PollOutcome OutcomeOf(const absl::Status& error) {
     default:
       return PollOutcome::kRejectsExporter;
   }
-}
-
-PollOutcome OutcomeOfWrite(const absl::Status& error) {
-  if (!absl::IsFailedPrecondition(error)) return OutcomeOf(error);
-  return IsUnfamiliarError(CodeOf(ErrorReplyOf(error))) ? PollOutcome::kRefusingWork : PollOutcome::kRejectsExporter;
 }

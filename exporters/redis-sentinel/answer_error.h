@@ -41,5 +41,3 @@ inline bool IsUnanswered(PollOutcome outcome) {
 
 // The outcome of a poll whose session or command failed with `error`.
 PollOutcome OutcomeOf(const absl::Status& error);
-// The same for a write of the canary. It is an ordinary write, so an unfamiliar error affects clients as well.
-PollOutcome OutcomeOfWrite(const absl::Status& error);

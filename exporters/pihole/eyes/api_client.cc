@@ -27,6 +27,8 @@ ApiClient::ApiClient(const ApiOptions& options, std::string user_agent)
     : options_(options), http_(ToHttpOptions(options, std::move(user_agent))) {}
 
 ApiState ApiClient::StateOfError(const absl::Status& status) const {
+  // Every client that verifies the certificate fails, whatever CA it trusts.
+  if (NetworkFaultOf(status) == NetworkFault::kCertificateExpired) return ApiState::kBadResponse;
   switch (status.code()) {
     case absl::StatusCode::kDeadlineExceeded:
       return http_.connected() || silent_ >= kProof ? ApiState::kTimeout : ApiState::kNoConnection;
@@ -49,7 +51,7 @@ absl::Status ApiClient::Explained(const Request& request, const absl::Status& st
   if (absl::IsDeadlineExceeded(status) && !is_login)
     return Reworded(status, std::string(status.message()) +
                                 (options_.drop_in ? " (see TIMEOUT or api.timeout)" : " (see api.timeout)"));
-  if (absl::IsPermissionDenied(status))
+  if (absl::IsPermissionDenied(status) && state_ == ApiState::kTlsError)
     return absl::PermissionDeniedError(std::string(status.message()) +
                                        " (a Pi-hole has its own CA: configure it as tls: {ca_file: ...} or SENTINEL_API_TLS_CA_FILE)");
   if (!absl::IsUnavailable(status) || state_ == ApiState::kUnreachable) return status;

@@ -87,7 +87,7 @@ PollOutcome OutcomeOfError(const Membership& members, const std::string& node, c
   const bool isolated =
       std::ranges::none_of(members.sentinels.Fresh(e.end), [&](auto* view) { return view->begin >= since; });
   if (isolated && IsWithoutRoute(error)) return PollOutcome::kLocalError;
-  return std::holds_alternative<WriteLook>(e.seen) ? OutcomeOfWrite(error) : OutcomeOf(error);
+  return OutcomeOf(error);
 }
 
 Result ClassifyPoll(const Membership& members, const std::string& node, PollOutcome outcome, Instant now) {

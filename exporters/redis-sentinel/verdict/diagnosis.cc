@@ -60,6 +60,7 @@ const Cause* WhyDegraded(const SetSnapshot& set, const std::string& name) {
                ? &kOtherPassword
                : cause;
   if (node.last && IsBusy(node.last->status)) return &kBusy;
+  if (node.last && OutcomeOf(node.last->status) == PollOutcome::kRefusingWork) return &kServerError;
   if (KeepsAcknowledging(nodes, name)) return &kReplicaUnreached;
   if (node.last && !node.last->info) return name == nodes.announced ? &kRespondsSlowly : &kNodeUnresponsive;
   const Info* info = nodes.Answer(name);

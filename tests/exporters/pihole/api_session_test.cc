@@ -4,7 +4,9 @@
 
 #include "tests/exporters/pihole/fake_pihole.h"
 #include "tests/support/files.h"
+#include "tests/support/peer.h"
 #include "tests/support/times.h"
+#include "tests/support/tls_peer.h"
 
 // A session against the fake Pi-hole: what it takes, and what it leaves alone.
 
@@ -279,6 +281,22 @@ TEST(ApiSession, ShowsNoSecretInAnyError) {
     EXPECT_FALSE(status.ok()) << fault;
     EXPECT_EQ(status.ToString().find("hush"), std::string::npos) << status;
     EXPECT_NE(status.message().find(fake.Url()), std::string::npos) << status;
+  }
+}
+
+TEST(ApiClient, AnExpiredCertificateIsTheServersFaultButAnUnknownCaIsNot) {
+  for (const bool is_expired : {true, false}) {
+    const Certificate certificate("IP:127.0.0.1", is_expired ? -60 : 3600), other("IP:127.0.0.1");
+    Peer server([&](const Socket& socket) { const TlsSession handshake(socket, certificate, nullptr); });
+    ApiOptions options;
+    options.url = "https://127.0.0.1:" + std::to_string(server.port());
+    options.tls.ca_file = (is_expired ? certificate : other).cert_file();
+    options.timeout = 5s;
+    ApiClient client(options, kAgent);
+    const std::string error(client.Ask({.path = "/api/auth"}, Deadline::In(5s)).status().message());
+    EXPECT_EQ(client.state(), is_expired ? ApiState::kBadResponse : ApiState::kTlsError) << error;
+    EXPECT_NE(error.find(is_expired ? "expired" : "ca_file"), error.npos) << error;
+    EXPECT_EQ(error.find(is_expired ? "ca_file" : "expired"), error.npos) << error;
   }
 }
 

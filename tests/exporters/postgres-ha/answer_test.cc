@@ -39,6 +39,9 @@ INSTANTIATE_TEST_SUITE_P(
         Case{SERVER "could not fork new process for connection: Cannot allocate memory", "",
              Answer::kFailing},
         Case{SERVER "server sent an error response during SSL exchange", "", Answer::kFailing},
+        Case{SERVER "received invalid response to SSL negotiation: H", "", Answer::kFailing},
+        Case{SERVER "expected authentication request from server, but received H", "", Answer::kFailing},
+        Case{SERVER "SSL error: tlsv1 alert internal error", "", Answer::kFailing},
         Case{SERVER "FATAL:  53100: could not write init file: No space left on device", "53100",
              Answer::kFailing},
         Case{SERVER "FATAL:  57P01: terminating connection due to administrator command", "57P01",
@@ -114,6 +117,11 @@ TEST(Answer, OnlyTheLimitOfTheApplicationsDatabaseIsTheServers) {
   EXPECT_EQ(ConnectFailure(full + "database", "monitoring", false), Answer::kLimited);
   for (auto* database : {"", "postgres", "template1"})
     EXPECT_EQ(ConnectFailure(full + "database", database, true), Answer::kLimited) << database;
+}
+
+TEST(Answer, ADamagedCatalogIsTheServersFaultButAMissingFunctionIsNot) {
+  for (auto* state : {"XX001", "XX002"}) EXPECT_EQ(StatementFailure(state), Answer::kFailing) << state;
+  EXPECT_EQ(StatementFailure("42883"), Answer::kBroken);
 }
 
 // What refuses us is unknown, what refuses the work is down: nothing else decides it.

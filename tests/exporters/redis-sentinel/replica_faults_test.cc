@@ -57,4 +57,10 @@ TEST(ReplicaFaults, ReplicaThatAcknowledgesHasNotFailed) {
   EXPECT_THAT(frozen.failed_machines, testing::ElementsAre(Address(k3).host));
 }
 
+TEST(ReplicaFaults, ReplicaThatReturnsAnErrorIsNotCalledSilent) {
+  const Report report = WithFailingReplica(ErrorOf("ERR max requests limit exceeded"), true).Status();
+  EXPECT_THAT(RowOf(report.now, "Why"), testing::HasSubstr(k3 + ": it responds with an error of its own"));
+  EXPECT_EQ(report.now.grade, Grade::kWarn);
+}
+
 }  // namespace replica_faults_test

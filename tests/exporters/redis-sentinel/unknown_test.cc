@@ -50,7 +50,8 @@ TEST(Unknown, MasterThatRejectsTheExporterIsNotDown) {
 }
 
 TEST(Unknown, AnyOtherErrorIsTheServersAndIsQuoted) {
-  for (const std::string reply : {"ERR max requests limit exceeded", "no upstream host", "SUSPENDED by its user"}) {
+  for (const std::string reply : {"ERR max requests limit exceeded", "no upstream host", "SUSPENDED by its user",
+                                  "ERR unknown error", "ERR rate-limited, please contact support"}) {
     FromTheStart c;
     c.Live(0, Answered(MasterInfo()));
     c.Live(10, Failed(ErrorOf(reply)));

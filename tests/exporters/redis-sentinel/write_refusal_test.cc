@@ -223,6 +223,8 @@ TEST(Writability, FailingCanaryOverridesInfo) {
            {kHangs, k2, 1},
            {Named(k1, ErrorOf("FROZEN writes are disabled")), k1, 0},
            {Named(k1, ErrorOf("NEWCODE")), k1, 0},
+           {Named(k1, ErrorOf("ERR DB capacity quota exceeded")), k1, 0},
+           {Named(k1, ErrorOf("ERR increment or decrement would overflow")), k1, 1},
            {Named(k1, ErrorOf("WRONGTYPE Operation against a key")), k1, 1},
            {Named(k1, ErrorOf("ERR value is not an integer")), k1, 1}}) {
     Course c;
