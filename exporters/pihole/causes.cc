@@ -482,7 +482,7 @@ std::string_view ApiStateWords(ApiState state) {
     case ApiState::kRedirect:
       return "redirects to another address";
     case ApiState::kAuthFailed:
-      return "wrong password";
+      return "wrong password, or access denied";
     case ApiState::kTotpRequired:
       return "requires a second factor: use an app password";
     case ApiState::kSeatsExhausted:

@@ -36,7 +36,7 @@ const Cause kNewSessionsFail{"new_sessions",
                              "PostgresNoLeader"};
 
 const Cause kNoSessionLeft{"new_sessions",
-                           "has reached max_connections",
+                           "has reached max_connections, or its pooler's limit",
                            "End idle sessions, as the runbook describes.",
                            "PostgresConnectionsNearLimit",
                            FaultLevel::kOutage,
@@ -644,7 +644,7 @@ const Cause kPollStarting{"starting",
                           FaultLevel::kDefect,
                           "PostgresStandbyMissing"};
 const Cause kPollFull{"full",
-                      "has reached max_connections",
+                      "has reached max_connections, or its pooler's limit",
                       "End idle sessions, as the runbook describes.",
                       "PostgresConnectionsNearLimit",
                       FaultLevel::kDefect,

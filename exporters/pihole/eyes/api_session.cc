@@ -21,7 +21,7 @@ std::string WordsOf(ApiState state, bool totp) {
   if (state == ApiState::kTotpRequired)
     return "a second factor is required: use an app password";
   if (state == ApiState::kAuthFailed)
-    return totp ? "wrong password, or not an app password" : "wrong password";
+    return totp ? "wrong password, or not an app password" : "wrong password, or access denied";
   if (state == ApiState::kSeatsExhausted) return "all API sessions are in use";
   if (state == ApiState::kRateLimited) return "too many logins from all clients together";
   return "the response to the login is not understood";

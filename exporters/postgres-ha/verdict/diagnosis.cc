@@ -141,8 +141,11 @@ Causes OfRefusedWrites(const ClusterSnapshot& cluster) {
     const bool quote =
         m.refusal == &cause::kNewSessionsFail && m.canary.failure && !IsTimeout(m.canary.failure->answer);
     causes.push_back({m.refusal, m.label, quote ? m.canary.failure->error : ""});
-    if (m.refusal == &cause::kCommitsUnconfirmed || m.refusal == &cause::kFewSynchronous)
-      Append(causes, OfStalledStandbys(cluster));
+    if (m.refusal != &cause::kCommitsUnconfirmed && m.refusal != &cause::kFewSynchronous) continue;
+    // The setting also names a standby that is no monitored member, as beside a drop-in.
+    if (const std::string& names = m.server.synchronous_standby_names; !names.empty())
+      causes.back().detail = "it requires " + names;
+    Append(causes, OfStalledStandbys(cluster));
   }
   return causes;
 }

@@ -148,7 +148,7 @@ TEST(PiholesReport, GroupsManyPiholesByReason) {
 TEST(PiholesReport, ReportsAWrongPassword) {
   const Report denied = Scene({}, ApiState::kAuthFailed).Seen();
   EXPECT_EQ(denied.now.runbook, "PiholeApiDenied");
-  EXPECT_EQ(denied.tables[0].rows[0][2].text, "wrong password");
+  EXPECT_EQ(denied.tables[0].rows[0][2].text, "wrong password, or access denied");
   EXPECT_EQ(RowOf(denied.now, "a").substr(0, 46), "Its API rejects the exporter: wrong password, ");
 }
 

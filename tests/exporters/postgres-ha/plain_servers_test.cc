@@ -134,6 +134,16 @@ TEST(PlainPair, WaitingCommitsNameTheStandbyThatDoesNotStream) {
   }
 }
 
+TEST(PlainPair, WaitingCommitsNameAStandbyThatIsNotMonitored) {
+  PlainServers pair = PlainServers::DropIn("pg1");
+  pair.servers["pg1"].synchronous_standby_names = "FIRST 1 (pg2)";
+  pair.Run(10);
+  ClusterSnapshot cluster = pair.Snapshot();
+  cluster.state.up = false;
+  cluster.members.at(0).refusal = &cause::kFewSynchronous;
+  EXPECT_THAT(Describe(cluster).now.rows, Contains(Pair("Why", HasSubstr("it requires FIRST 1 (pg2)"))));
+}
+
 TEST(PlainCascade, OnlyLagBeyondThatOfTheArchivePages) {
   PlainServers cascade({"pg1", "pg2", "pgc1"}, {"pg1", "pg2", "pgc1"});
   cascade.Disconnect("pg2");
