@@ -137,7 +137,7 @@ ServerComparison CompareServers(const ComparedServer& active, const ComparedServ
   return comparison;
 }
 
-void CheckDifferences(const ServerComparison& comparison, Checklist& list, After if_breaking) {
+void CheckDifferences(const ServerComparison& comparison, Checklist& list) {
   if (const auto accepted = NamesWithEffect(comparison, DifferenceEffect::kAccepted); !accepted.empty())
     list.Assume("The accepted differences of " + comparison.successor + " do no harm: " + Joined(accepted) + ".");
   const Difference* worst = comparison.differences.empty() ? nullptr : &comparison.differences.at(0);
@@ -148,7 +148,7 @@ void CheckDifferences(const ServerComparison& comparison, Checklist& list, After
     list.Failed(kAlike,
                 comparison.successor + " cannot replace " + comparison.active + ": " +
                     DifferenceText(comparison, *worst) + ", so " + EffectText(*worst) + ".",
-                comparison.observed, if_breaking);
+                comparison.observed, After::kByHand);
   } else {
     list.Unknown(kAlike,
                  "It is unknown whether " + comparison.successor + " can replace " + comparison.active + ": " +

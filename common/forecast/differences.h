@@ -61,9 +61,8 @@ ServerComparison CompareServers(const ComparedServer& active, const ComparedServ
 // without `*` accepts a breaking difference. Thread-safe.
 void AcceptDifferences(std::vector<std::string> patterns);
 
-// Adds the precondition `successor_alike`, and an assumption for accepted differences. `if_breaking` is as in
-// Checklist::Failed().
-void CheckDifferences(const ServerComparison& comparison, Checklist& list, After if_breaking = After::kByHand);
+// Adds the precondition `successor_alike`, and an assumption for accepted differences.
+void CheckDifferences(const ServerComparison& comparison, Checklist& list);
 
 // Both show the 20 worst differences of each successor. The table is left out if there is none.
 void AddDifferencesTable(const std::vector<ServerComparison>& comparisons, Report& report);

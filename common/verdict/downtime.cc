@@ -211,12 +211,11 @@ std::string ShareInWords(const Downtime& downtime) {
   return absl::StrFormat("%.0f %% of the last %s", 100 * downtime.ratio.value_or(0), InWords(downtime.window_seconds));
 }
 
-std::optional<Found> FaultOf(const Downtime& downtime, const DowntimeCauses& causes, std::string who) {
+std::optional<Found> FaultOf(const Downtime& downtime, const DowntimeCauses& causes) {
   const bool pages = downtime.frequency == Frequency::kOften && causes.often != nullptr;
   const Cause* cause = pages ? causes.often : causes.lasting;
   if (downtime.frequency == Frequency::kRare || cause == nullptr) return std::nullopt;
   return Found{.cause = cause,
-               .who = std::move(who),
                .detail = absl::StrFormat("%s, in %d outage%s", ShareInWords(downtime), downtime.outages,
                                          downtime.outages == 1 ? "" : "s")};
 }

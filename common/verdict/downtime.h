@@ -85,7 +85,7 @@ struct DowntimeCauses {
 std::string ShareInWords(const Downtime& downtime);
 
 // Returns the fault, if the failures are not rare. Its detail has the share: "37 % of the last 10 min, in 5 outages".
-std::optional<Found> FaultOf(const Downtime& downtime, const DowntimeCauses& causes, std::string who = "");
+std::optional<Found> FaultOf(const Downtime& downtime, const DowntimeCauses& causes);
 
 // Adds the share, what the alerts need to know about recent failures, and the cause if there is a fault.
 void ShowDowntime(std::string_view service, std::string_view scope, const Downtime& downtime,

@@ -210,8 +210,8 @@ bool Service::Known(const Now& now) const {
   return attempted_ != Instant() && Seconds(now.at - attempted_) <= options_.patience_seconds;
 }
 
-std::optional<Found> Service::RepeatedOutages(const Now& now, std::string who) const {
-  return FaultOf(RecentDowntime(now), options_.downtime_causes, std::move(who));
+std::optional<Found> Service::RepeatedOutages(const Now& now) const {
+  return FaultOf(RecentDowntime(now), options_.downtime_causes);
 }
 
 void Service::ShowOutages(const Now& now, Samples& out) const {

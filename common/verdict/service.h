@@ -111,7 +111,7 @@ class Service {
   Headline Summary(const Now& now) const;
   Downtime RecentDowntime(const Now& now) const { return downtime_.At(now.at); }
   // The fault that the status page shows if outages keep recurring.
-  std::optional<Found> RepeatedOutages(const Now& now, std::string who = "") const;
+  std::optional<Found> RepeatedOutages(const Now& now) const;
   // "Failover from a to b 14 min ago; nothing was lost.", "" if it is an hour old.
   std::string RecentChange(const Now& now) const;
   ReportStrip Day(const std::string& name, const Now& now) const;  // its last 24 hours
