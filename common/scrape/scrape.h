@@ -153,7 +153,6 @@ struct TargetState {
   double next_try_unix_seconds = 0;      // 0: when something happens
   bool tried = true;                     // false: there was nothing to ask this time
   std::string what = {};                 // its kind, for people
-  bool overdue = false;                  // its call has outlasted the deadline, and has yet to report why
   bool timed_out = false;                // Its last poll got no response in time.
 };
 

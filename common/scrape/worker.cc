@@ -323,7 +323,6 @@ TargetState Worker::state() {
                        h.next_try == Instant::max() ? 0 : now.Unix(h.next_try),
                        h.tried,
                        what,
-                       overdue,
                        absl::IsDeadlineExceeded(h.look)};
   });
 }

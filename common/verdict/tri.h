@@ -33,4 +33,3 @@ constexpr Tri Either(Tri a, Tri b) {
   if (a.IsYes() || b.IsYes()) return true;
   return a.IsNo() && b.IsNo() ? Tri(false) : Tri();
 }
-constexpr Tri Not(Tri a) { return a.IsUnknown() ? a : Tri(a.IsNo()); }

@@ -26,7 +26,6 @@ TEST(Tri, IsKnownOnlyIfAllValuesOfTheUnknownAgree) {
         }
       EXPECT_EQ(Both(a, b), both_yes ? Tri(true) : both_no ? Tri(false) : Tri());
       EXPECT_EQ(Either(a, b), either_yes ? Tri(true) : either_no ? Tri(false) : Tri());
-      EXPECT_EQ(Not(Both(a, b)), Either(Not(a), Not(b)));
     }
   EXPECT_FALSE((std::is_convertible_v<Tri, bool>));
   EXPECT_FALSE((std::is_convertible_v<const char*, Tri>));
