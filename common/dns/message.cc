@@ -80,14 +80,10 @@ std::string ReadAddress(DnsReader& r, int family, std::size_t size) {
   return text;
 }
 
-DnsSoa ReadSoa(DnsReader& r) {
-  DnsSoa soa;
-  soa.primary = r.Name();
-  soa.mailbox = r.Name();
-  for (uint32_t* field : {&soa.serial, &soa.refresh_seconds, &soa.retry_seconds,
-                          &soa.expire_seconds, &soa.minimum_seconds})
-    *field = r.U32();
-  return soa;
+void SkipSoa(DnsReader& r) {
+  r.Name();  // The primary server.
+  r.Name();  // The mailbox.
+  r.Bytes(5 * sizeof(uint32_t));  // The serial number and four durations.
 }
 
 void ReadData(DnsReader& r, std::size_t size, DnsRecord& record) {
@@ -109,12 +105,12 @@ void ReadData(DnsReader& r, std::size_t size, DnsRecord& record) {
       while (r.at() < end && r.defect().empty()) record.texts.emplace_back(r.Bytes(r.U8()));
       return;
     case DnsType::kSoa:
-      record.soa = ReadSoa(r);
+      SkipSoa(r);
       return;
     default:
       break;
   }
-  if (record.value.empty()) record.data = r.Bytes(size);
+  if (record.value.empty()) r.Bytes(size);  // Skips the data.
 }
 
 // Reads a record, OPT or not, to its very end.

@@ -42,12 +42,6 @@ struct DnsQuery {
   int sends = 3;     // how often at most, over UDP, while nobody answers
 };
 
-struct DnsSoa {
-  std::string primary, mailbox;
-  uint32_t serial = 0;
-  uint32_t refresh_seconds = 0, retry_seconds = 0, expire_seconds = 0, minimum_seconds = 0;
-};
-
 struct DnsRecord {
   std::string name;
   DnsType type{};
@@ -55,8 +49,6 @@ struct DnsRecord {
   uint32_t ttl_seconds = 0;        // 0 also for what has the highest bit set (RFC 2181, 8)
   std::string value;               // A, AAAA: the address. CNAME, NS, PTR: the name
   std::vector<std::string> texts;  // TXT: its strings, bytes as sent
-  std::optional<DnsSoa> soa;       // SOA
-  std::string data;                // of all other types (HTTPS, SVCB, ...): bytes as sent
 };
 
 // Why an answer is as it is. The text is UTF-8 without control characters, 256 bytes at most.

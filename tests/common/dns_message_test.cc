@@ -118,17 +118,10 @@ TEST(DnsMessage, RecordsOfEachType) {
   EXPECT_EQ(m.answers[1].value, "::1");
   EXPECT_EQ(m.answers[2].value, "www.a.example");
   EXPECT_EQ(m.answers[3].texts, (std::vector<std::string>{"10.0.0.1#53 68 7", ""}));
-  EXPECT_EQ(m.answers[4].data, std::string("\0\1\0", 3));
-  EXPECT_EQ(m.answers[5].data, "abc");
   EXPECT_EQ(m.answers[5].dns_class, DnsClass::kChaos);
   ASSERT_EQ(m.authority.size(), 2u);
   EXPECT_EQ(m.authority[0].value, "ns1.a.example");
-  ASSERT_TRUE(m.authority[1].soa.has_value());
   EXPECT_EQ(m.authority[1].ttl_seconds, 0u);
-  EXPECT_EQ(m.authority[1].soa->primary, "a.example");
-  EXPECT_EQ(m.authority[1].soa->mailbox, "hostmaster.a.example");
-  EXPECT_EQ(m.authority[1].soa->serial, 2024010101u);
-  EXPECT_EQ(m.authority[1].soa->minimum_seconds, 300u);
   ASSERT_EQ(m.additional.size(), 1u);
   EXPECT_EQ(m.additional[0].value, "a.example");
 }

@@ -73,7 +73,7 @@ class Simulation {
     } else {
       const bool is_ad = std::count(kWellKnownAds.begin(), kWellKnownAds.end(), name) > 0;
       const std::string address = is_ad ? "0.0.0.0" : name.starts_with("nas") ? "10.0.0.9" : "203.0.113.1";
-      answer.message.answers.push_back({name, question.type, DnsClass::kInternet, 60, address, {}, {}, ""});
+      answer.message.answers.push_back({name, question.type, DnsClass::kInternet, 60, address, {}});
     }
     return answer;
   }

@@ -71,7 +71,7 @@ class Server {
     const bool is_blocked = blocks && std::count(kWellKnownAds.begin(), kWellKnownAds.end(), name) > 0;
     const std::string address = "203.0.113." + std::to_string(1 + std::hash<std::string>()(name) % 250);
     answer.message.answers.push_back(
-        {name, question.type, DnsClass::kInternet, 60, is_blocked ? "0.0.0.0" : address, {}, {}, ""});
+        {name, question.type, DnsClass::kInternet, 60, is_blocked ? "0.0.0.0" : address, {}});
     return {answer, 1};
   }
 

@@ -34,8 +34,7 @@ DnsOutcome OutcomeOf(const Answer& a, DnsType type = DnsType::kA) {
   answer.message.rcode = a.rcode;
   answer.message.question = DnsQuestion{"name.example", type};
   for (auto& address : a.addresses)
-    answer.message.answers.push_back({"name.example", type, DnsClass::kInternet, 2, address, {}, {},
-                                      ""});
+    answer.message.answers.push_back({"name.example", type, DnsClass::kInternet, 2, address, {}});
   if (a.error) answer.message.errors.push_back({*a.error, "gravity"});
   answer.round_trip = a.round_trip;
   return {answer, 1};

@@ -127,7 +127,7 @@ class Home {
     answer.message.question = query.question;
     if (!address.empty())
       answer.message.answers.push_back(
-          {query.question.name, query.question.type, DnsClass::kInternet, 60, address, {}, {}, ""});
+          {query.question.name, query.question.type, DnsClass::kInternet, 60, address, {}});
     if (error) answer.message.errors.push_back({*error, ""});
     answer.round_trip = 1ms;
     answer.sent = 1;

@@ -24,8 +24,6 @@ void CheckRecords(const std::vector<DnsRecord>& records) {
     Demand(r.type != DnsType::kOpt && r.ttl_seconds <= INT32_MAX);
     bool name = r.type == DnsType::kNs || r.type == DnsType::kCname || r.type == DnsType::kPtr;
     if (name) CheckName(r.value);
-    Demand(r.soa.has_value() == (r.type == DnsType::kSoa));
-    if (r.soa) CheckName(r.soa->primary);
     Demand(r.texts.empty() || r.type == DnsType::kTxt);
   }
 }
