@@ -14,12 +14,11 @@ struct PatroniMember {
   bool nosync = false;             // tagged nosync, nostream or with sync_priority 0: never a synchronous standby
   bool cascades = false;           // tagged replicatefrom
 };
-// A line of /history: `leader` ("" where the line does not say) began a new timeline.
+// A line of /history: a leader began a new timeline.
 struct Promotion {
   int ended_timeline = 0;          // the new one is the next number
   long long switch_position = 0;   // bytes of WAL at which the old one ended
   std::optional<double> unix_seconds;
-  std::string leader;
 };
 // What is in force by /config; absent what could not be read.
 struct PatroniConfig {

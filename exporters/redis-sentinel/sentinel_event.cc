@@ -14,7 +14,6 @@ void ReadSwitch(const std::vector<std::string_view>& words, SentinelEvent& event
   auto from = ToAddress(words[1], words[2]), to = ToAddress(words[3], words[4]);
   if (!from || !to) return;
   event.master_name = words[0];
-  event.from = std::move(from);
   event.address = std::move(to);
 }
 

@@ -18,7 +18,6 @@ struct SentinelEvent {
   std::string master_name;         // "" if it is about none
   std::string instance_type;       // "master", "slave", "sentinel", or ""
   std::optional<HostPort> address; // of the instance; of +switch-master the new master
-  std::optional<HostPort> from;    // of +switch-master the old one
 };
 
 // Never fails: what cannot be understood is an event with a name alone.

@@ -54,9 +54,8 @@ absl::StatusOr<Promotion> ToPromotion(JsonView line) {
   if (!timeline || *timeline < 1 || *timeline >= std::numeric_limits<int>::max())
     return absl::DataLossError("history: a line without a timeline");
   if (!position || *position < 0) return absl::DataLossError("history: a line without a position");
-  Promotion p{static_cast<int>(*timeline), *position, std::nullopt, ""};
+  Promotion p{static_cast<int>(*timeline), *position, std::nullopt};
   if (fields.size() > 3) p.unix_seconds = ParseIsoTime(fields[3].String().value_or(""));
-  if (fields.size() > 4) p.leader = std::string(fields[4].String().value_or(""));
   return p;
 }
 

@@ -94,7 +94,7 @@ TEST(ChangingNames, OnlyTheNewestTimelinesAreKept) {
   TimelineEnds ends;
   for (int timeline = 1; timeline <= 5000; ++timeline) {
     ends.Saw(timeline, {0, 100});
-    ends.Learn({{timeline, 50, {}, ""}});
+    ends.Learn({{timeline, 50, {}}});
   }
   EXPECT_FALSE(ends.Of(3000));
   EXPECT_TRUE(ends.Of(3001).value().exact());

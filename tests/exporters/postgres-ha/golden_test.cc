@@ -162,7 +162,7 @@ Samples Healthy() {
   std::swap(look.members[0].role, look.members[1].role);
   look.scheduled_switchover_unix_seconds = kOrigin + 3600;
   look.config = PatroniConfig{30, 10, 10, 1048576, false, false};
-  look.history = {{13, 1000, kOrigin - 3600, "pg1"}};
+  look.history = {{13, 1000, kOrigin - 3600}};
   look.dcs_last_seen_unix_seconds = kOrigin;
   step(patroni);
   return MetricsOf(set, 0.3);

@@ -152,14 +152,14 @@ TEST(Loss, BoundsHoldInTenThousandRandomDeaths) {
 TEST(TimelineEnds, HistoryNarrowsWhatLooksHaveBounded) {
   TimelineEnds ends;
   EXPECT_FALSE(ends.Of(1));
-  ends.Learn({{1, 100, {}, ""}});
+  ends.Learn({{1, 100, {}}});
   EXPECT_TRUE(ends.Of(1)->exact());
   // The number is used again: what history said before is of another attempt.
   ends.Saw(1, {500, 600});
   EXPECT_EQ(ends.Of(1)->low, 500);
-  ends.Learn({{1, 100, {}, ""}});
+  ends.Learn({{1, 100, {}}});
   EXPECT_FALSE(ends.Of(1)->exact());
-  ends.Learn({{1, 550, {}, ""}});
+  ends.Learn({{1, 550, {}}});
   EXPECT_EQ(ends.Of(1)->middle(), 550);
   EXPECT_TRUE(ends.Of(1)->exact());
 }

@@ -28,7 +28,6 @@ TEST_P(HistoryTest, ReadsTheRecordedAnswer) {
   for (std::size_t i = 0; i < c.lines; ++i)
     EXPECT_EQ((*history)[i].ended_timeline, static_cast<int>(i) + 1);
   EXPECT_EQ(history->back().switch_position, c.last.switch_position);
-  EXPECT_EQ(history->back().leader, c.last.leader);
   ASSERT_TRUE(history->back().unix_seconds);
   EXPECT_NEAR(*history->back().unix_seconds, *c.last.unix_seconds, 1e-6);
 }
@@ -37,21 +36,19 @@ INSTANTIATE_TEST_SUITE_P(
     Recorded, HistoryTest,
     testing::Values(
         Case{"normal.pg1", 0, {}},
-        Case{"etcd_frozen.pg1", 14, {14, 185617776, 1795369841.506539, "pg1"}},
-        Case{"ka1", 4, {4, 117642120, 1795368582.238496, "pg1"}},
-        Case{"kl1", 13, {13, 185292432, 1795369769.598537, "pg2"}},
-        Case{"kp1", 7, {7, 134217888, 1795368847.814505, "pg1"}},
-        Case{"site_cloud_after_promote.pgc1", 17, {17, 202379216, 1795371028.614580, "pgc1"}},
-        Case{"spat1", 10, {10, 184549536, 1795369032.582512, "pg1"}},
-        Case{"sw1", 1, {1, 83886240, 1795368433.738491, "pg2"}}));
+        Case{"etcd_frozen.pg1", 14, {14, 185617776, 1795369841.506539}},
+        Case{"ka1", 4, {4, 117642120, 1795368582.238496}},
+        Case{"kl1", 13, {13, 185292432, 1795369769.598537}},
+        Case{"kp1", 7, {7, 134217888, 1795368847.814505}},
+        Case{"site_cloud_after_promote.pgc1", 17, {17, 202379216, 1795371028.614580}},
+        Case{"spat1", 10, {10, 184549536, 1795369032.582512}},
+        Case{"sw1", 1, {1, 83886240, 1795368433.738491}}));
 
 TEST(History, InheritedLinesHaveNeitherTimeNorLeader) {
   auto history = ParseHistory(Recorded("site_cloud_after_promote.pgc1"));
   ASSERT_TRUE(history.ok());
-  EXPECT_EQ((*history)[15].leader, "");
   EXPECT_EQ((*history)[15].unix_seconds, std::nullopt);
   EXPECT_EQ((*history)[15].switch_position, 201858624);
-  EXPECT_EQ((*history)[16].leader, "pgc1");
 }
 
 TEST(History, KeepsTheLastThousand) {
@@ -77,7 +74,6 @@ TEST(History, WhatCannotBeReadIsAbsent) {
   ASSERT_TRUE(history.ok()) << history.status();
   for (auto& promotion : *history) {
     EXPECT_EQ(promotion.unix_seconds, std::nullopt);
-    EXPECT_EQ(promotion.leader, "");
   }
 }
 

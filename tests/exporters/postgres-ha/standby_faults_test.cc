@@ -98,8 +98,7 @@ TEST(Divergence, ReplacesTheLag) {
   Cluster c(OneSite());
   c.sql["pg1"].timeline = 2;
   PatroniLook history;
-  history.history =
-      std::vector<Promotion>{{.ended_timeline = 1, .switch_position = 900, .unix_seconds = 0, .leader = "pg1"}};
+  history.history = std::vector<Promotion>{{.ended_timeline = 1, .switch_position = 900, .unix_seconds = 0}};
   Deliver(c.set, EvidenceOf("patroni", kOnPremise, 0, 0, history));
   c.Play(20, [](long long) {});
   EXPECT_THAT(c.Causes(),
@@ -143,8 +142,7 @@ TEST(StuckStandby, StaysDivergedAcrossARestart) {
   Cluster c(OneSite());
   c.sql["pg1"].timeline = 2;
   PatroniLook history;
-  history.history =
-      std::vector<Promotion>{{.ended_timeline = 1, .switch_position = 900, .unix_seconds = 0, .leader = "pg1"}};
+  history.history = std::vector<Promotion>{{.ended_timeline = 1, .switch_position = 900, .unix_seconds = 0}};
   Deliver(c.set, EvidenceOf("patroni", kOnPremise, 0, 0, history));
   c.Play(25, [](long long) {});
   Restart(c);

@@ -46,7 +46,7 @@ void ExpectTheRecordedLoss(Evidence (*history)(double, std::vector<Promotion>)) 
   EXPECT_GE(*before.loss.high_bytes, 20'352);
   EXPECT_TRUE(set.history().WantsHistory("on-premise"));
 
-  set.Step(history(40, {{12, 185'137'288, {}, "pg1"}, {13, 185'292'432, {}, "pg2"}}), NowAt(40));
+  set.Step(history(40, {{12, 185'137'288, {}}, {13, 185'292'432, {}}}), NowAt(40));
   FailoverFact after = set.postgres().failovers().back();
   EXPECT_FALSE(set.history().WantsHistory("on-premise"));
   EXPECT_LE(*after.loss.low_bytes, 20'352);

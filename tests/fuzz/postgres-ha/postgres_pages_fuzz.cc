@@ -136,7 +136,7 @@ struct Cluster {
       changes.Vary(*flag);
     changes.Vary(config.synchronous_mode, {std::nullopt, false, true});
     changes.Vary(config.ttl_seconds, {std::nullopt, 0, 30});
-    changes.Vary(history, {{}, {{1, 500, kOrigin, "pg2"}}});
+    changes.Vary(history, {{}, {{1, 500, kOrigin}}});
     changes.VaryUpTo(lock.what, DcsLook::What::kHistory);
     changes.Vary(write_route, {0, 1, 2});
     changes.VaryUpTo(application.result, ApplicationLook::Result::kSequenceExhausted);

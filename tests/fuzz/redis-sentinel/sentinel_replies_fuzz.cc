@@ -51,9 +51,9 @@ void CheckEvent(std::string_view bytes) {
   const std::size_t end = std::min(bytes.find('\n'), bytes.size());
   SentinelEvent event = ParseSentinelEvent(bytes.substr(0, end), bytes.substr(end));
   Require(event.name == bytes.substr(0, end));
-  for (auto& address : {event.address, event.from})
-    Require(!address || (!address->host.empty() && address->port >= 0 && address->port <= 65535));
-  Require(event.address || (!event.from && event.instance_type.empty()));
+  const auto& address = event.address;
+  Require(!address || (!address->host.empty() && address->port >= 0 && address->port <= 65535));
+  Require(event.address || event.instance_type.empty());
   Require(!AnnouncesMaster(event) || event.address);
 }
 
