@@ -41,5 +41,7 @@ std::string PercentEncoded(std::string_view text, std::string_view keep = "");
 // Reverses that. A '%' that begins no escape stands for itself.
 std::string PercentDecoded(std::string_view text);
 
+std::string QuoteIdentifier(const std::string& name);  // For SQL.
+
 // Returns the null-terminated array that exec() and getopt() take. It points into `words`.
 std::vector<char*> ArgumentPointers(const std::vector<std::string>& words);

@@ -3,6 +3,7 @@
 
 #include "common/app/configuration.h"
 #include "common/endpoint/host_port.h"
+#include "common/text/strings.h"
 #include "exporters/postgres-ha/groups.h"
 #include "exporters/postgres-ha/verdict/snapshot.h"
 
@@ -62,17 +63,11 @@ void AddReadPortsWithoutServer(const ClusterSnapshot& cluster, std::vector<Cover
            .commands = {"option httpchk GET /read-only"}});
 }
 
-std::string SqlIdentifier(const std::string& name) {
-  std::string quoted = "\"";
-  for (char c : name) quoted.append(c == '"' ? 2 : 1, c);
-  return quoted + "\"";
-}
-
 void AddMissingRights(const ClusterSnapshot& cluster, std::vector<CoverageGap>& gaps) {
   const MemberSnapshot* leader = cluster.leader();
   if (leader == nullptr) return;
   const std::string& user = cluster.site(leader->id.site).connection.user;
-  const std::string role = user.empty() ? "EXPORTER_ROLE" : SqlIdentifier(user);
+  const std::string role = user.empty() ? "EXPORTER_ROLE" : QuoteIdentifier(user);
   const std::string to_role = " TO " + role + ";";
   const std::string where = " Run as a superuser on " + leader->label + ", in the exporter's database:";
   if (const ServerHealth* health = leader->health.At(cluster.now.at); health != nullptr && health->lacks_pg_monitor)

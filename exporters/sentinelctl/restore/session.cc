@@ -121,12 +121,6 @@ std::string Session::QuoteLiteral(const std::string& text) const {
   return quoted ? quoted.get() : "NULL";
 }
 
-std::string QuoteIdentifier(const std::string& name) {
-  std::string quoted = "\"";
-  for (const char c : name) quoted.append(c == '"' ? 2 : 1, c);
-  return quoted + "\"";
-}
-
 std::optional<std::string> DatabaseNameIn(const std::string& argument) {
   const bool is_connection_string = argument.find('=') != argument.npos || argument.starts_with("postgresql://") ||
                                     argument.starts_with("postgres://");

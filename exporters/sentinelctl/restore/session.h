@@ -53,8 +53,6 @@ class Session {
   std::unique_ptr<pg_conn, Closer> connection_;
 };
 
-std::string QuoteIdentifier(const std::string& name);
-
 // The database that an argument of psql's \connect names, which may be a connection string or a URI. Its host, port and
 // all other parts are dropped.
 std::optional<std::string> DatabaseNameIn(const std::string& argument);
