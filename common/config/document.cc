@@ -1,4 +1,3 @@
-#include "common/config/config.h"
 
 #include <algorithm>
 #include <deque>

@@ -9,7 +9,6 @@
 
 #include "absl/status/statusor.h"
 #include "common/deadline.h"
-#include "common/utf8.h"
 
 // What config.cc makes of YAML and Fields reads: a tree with positions. Internal to config*.cc.
 

@@ -10,7 +10,6 @@
 #include "common/config/document.h"
 #include "common/text/redact.h"
 #include "common/text/strings.h"
-#include "common/utf8.h"
 
 namespace config_internal {
 namespace {

@@ -7,7 +7,6 @@
 #include "common/sha256.h"
 #include "common/text/strings.h"
 #include "common/verdict/report.h"
-#include "exporters/redis-sentinel/answer_text.h"
 
 namespace {
 

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "common/endpoint/host_port.h"
 #include "common/net/lookup.h"
 #include "common/net/net.h"
 

@@ -8,7 +8,6 @@
 #include "exporters/backup-status/eyes/custom_dump.h"
 #include "exporters/backup-status/eyes/kinds.h"
 #include "exporters/backup-status/eyes/manifests.h"
-#include "exporters/backup-status/listed_file.h"
 
 namespace {
 

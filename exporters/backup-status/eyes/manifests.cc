@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "common/dumps/names.h"
 #include "common/dumps/wal_names.h"
 #include "common/json.h"
 #include "common/text/quantity.h"

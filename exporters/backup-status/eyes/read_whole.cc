@@ -12,7 +12,6 @@
 #include "exporters/backup-status/eyes/etags.h"
 #include "exporters/backup-status/eyes/kinds.h"
 #include "exporters/backup-status/eyes/several_files.h"
-#include "exporters/backup-status/listed_file.h"
 
 using namespace std::chrono_literals;
 

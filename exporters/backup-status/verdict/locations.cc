@@ -6,7 +6,6 @@
 
 #include "common/endpoint/host_port.h"
 #include "common/endpoint/machines.h"
-#include "common/forecast/without.h"
 
 namespace {
 

@@ -3,7 +3,6 @@
 #include "common/json.h"
 #include "common/sha256.h"
 #include "common/system/errors.h"
-#include "common/text/strings.h"
 #include "exporters/pihole/eyes/api_answers.h"
 
 namespace {

@@ -4,7 +4,6 @@
 #include <string>
 #include <vector>
 
-#include "exporters/pihole/config.h"
 #include "exporters/pihole/evidence.h"
 
 // When a Pi-hole is asked what over DNS: a fold over the looks, at times of the caller's.

@@ -1,6 +1,5 @@
 #include "exporters/postgres-ha/eyes/etcd_client.h"
 
-#include "common/json.h"
 #include "common/endpoint/host_port.h"
 #include "common/text/json_writer.h"
 #include "common/net/net.h"

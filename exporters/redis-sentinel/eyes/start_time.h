@@ -2,7 +2,6 @@
 #include <optional>
 #include <string>
 
-#include "common/deadline.h"
 #include "exporters/redis-sentinel/info.h"
 
 // When a server started, from its uptime in whole seconds: up to a second late. Kept until its run

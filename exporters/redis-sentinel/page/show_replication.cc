@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "common/metric_table.h"
-#include "exporters/redis-sentinel/address.h"
 #include "exporters/redis-sentinel/verdict/diagnosis.h"
 #include "exporters/redis-sentinel/verdict/replication_lag.h"
 

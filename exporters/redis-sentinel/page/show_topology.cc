@@ -1,6 +1,5 @@
 #include "exporters/redis-sentinel/page/show_parts.h"
 
-#include "exporters/redis-sentinel/address.h"
 #include "exporters/redis-sentinel/verdict/diagnosis.h"
 
 using namespace std::chrono_literals;

@@ -1,7 +1,5 @@
 #include "exporters/redis-sentinel/verdict/failover_phases.h"
 
-#include "exporters/redis-sentinel/address.h"
-
 namespace {
 
 void KeepFirst(std::optional<Instant>& mark, Instant at) {

@@ -6,7 +6,6 @@
 #include <string_view>
 #include <vector>
 
-#include "common/verdict/board.h"
 #include "exporters/redis-sentinel/evidence.h"
 
 // How long each step of the last change of master took, by what the Sentinels said while it went on

@@ -3,7 +3,6 @@
 #include <set>
 #include <string>
 
-#include "common/deadline.h"
 #include "exporters/redis-sentinel/evidence.h"
 
 // What tells of health, failovers and changes of the configuration.

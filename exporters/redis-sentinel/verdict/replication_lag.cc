@@ -2,8 +2,6 @@
 
 #include <algorithm>
 
-#include "exporters/redis-sentinel/address.h"
-
 namespace {
 
 // The master's offsets from before the poll of the replica began. Empty if the replica has another replication ID, or

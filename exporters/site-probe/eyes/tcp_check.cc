@@ -1,6 +1,4 @@
-#include "common/http/client.h"
 #include "common/net/stream.h"
-#include "common/system/network_fault.h"
 #include "exporters/site-probe/eyes/check.h"
 
 using namespace std::chrono_literals;

@@ -2,8 +2,6 @@
 
 #include <algorithm>
 
-#include "exporters/site-probe/network.h"
-
 namespace {
 
 constexpr int kFailuresUntilDown = 3;
