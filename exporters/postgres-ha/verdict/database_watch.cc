@@ -38,9 +38,10 @@ bool HasCollapsed(const DatabaseSize& present, const DatabaseSize& usual) {
 
 // Empty tables may take much of the size of a small database, so the rows decide where they are known.
 bool IsRepaired(const DatabaseSize& present, const DatabaseSize& usual) {
-  const auto bytes = IsMeasurable(usual) ? RatioOf(present.bytes, usual.bytes) : std::nullopt;
-  const auto rows = RatioOf(present.rows, usual.rows);
-  return rows ? IsBack(*rows, 1) || bytes >= kNearlyAllRatio : IsBack(bytes.value_or(1), 1);
+  const auto bytes = RatioOf(present.bytes, usual.bytes);
+  if (const auto rows = RatioOf(present.rows, usual.rows))
+    return IsBack(*rows, 1) || (IsMeasurable(usual) && bytes.value_or(0) >= kNearlyAllRatio);
+  return !IsMeasurable(usual) || IsBack(bytes.value_or(1), 1);
 }
 
 }  // namespace

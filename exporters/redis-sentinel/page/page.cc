@@ -133,9 +133,14 @@ void ExportDeployment(const Deployment& deployment, const Now& now, Samples& out
 std::vector<Report> DescribeDeployment(const Deployment& deployment, const Now& now) {
   const DeploymentSnapshot snapshot = deployment.Snapshot(now);
   const std::string errors = SentinelErrors(snapshot);
-  if (snapshot.sets.empty())
-    return {{NoMastersCard(snapshot, errors), {}, {}, {}, {}, snapshot.options.name, "Redis masters"}};
   std::vector<Report> reports;
+  if (snapshot.sets.empty()) {
+    Report& report = reports.emplace_back();
+    report.now = NoMastersCard(snapshot, errors);
+    report.name = snapshot.options.name;
+    report.all = "Redis masters";
+    return reports;
+  }
   for (auto& [name, set] : snapshot.sets)
     reports.push_back(DescribeMaster(
         set, set.removed ? "no Sentinel monitors '" + name + "'; they monitor " + MonitoredMasters(snapshot) : errors));
