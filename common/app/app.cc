@@ -143,8 +143,9 @@ constexpr char kProxyVariablesIgnored[] = "proxy variables are ignored: only sit
 
 // Returns the configuration of a drop-in, which is empty for another exporter, and the warnings about ignored settings.
 absl::StatusOr<UsualConfiguration> ReadUsualSettings(const Exporter& exporter, const std::string& config_file,
-                                                     const SplitArguments& arguments) {
-  const bool has_usual_flags = !arguments.usual_flags.empty();
+                                                     const SplitArguments& arguments, bool has_usual_port) {
+  // The usual port in --web.listen-address may be all that a sidecar was given.
+  const bool has_usual_flags = !arguments.usual_flags.empty() || (has_usual_port && exporter.replaces->has_default_server);
   auto read = IsDropIn(exporter, config_file, has_usual_flags) ? exporter.replaces->configuration() : UsualConfiguration();
   if (!read.ok()) return read;
   for (auto& more : {IgnoredVariables(exporter, config_file, has_usual_flags), arguments.flag_warnings})
@@ -208,12 +209,13 @@ int Main(const Exporter& exporter, int argc, char** argv) {
   if (!arguments->usual_flags.empty() && !IsDropIn(exporter, Value(flags, "config.file"), true))
     return Complain(exporter.name, arguments->usual_flags.front() + " is a flag of " + std::string(exporter.replaces->name) +
                                        ", and cannot be combined with --config.file or this exporter's own variables", 2);
-  auto drop_in = ReadUsualSettings(exporter, Value(flags, "config.file"), *arguments);
+  const bool has_usual_port = exporter.replaces && HasPort(Value(flags, "web.listen-address"), exporter.replaces->port);
+  auto drop_in = ReadUsualSettings(exporter, Value(flags, "config.file"), *arguments, has_usual_port);
   // The variable may be meant for another program, so a command that started without it must still start. The usual
   // port then stays closed, which its scrape job reports.
   if (!drop_in.ok() && !on("check-config") && arguments->usual_flags.empty() &&
-      !HasPort(Value(flags, "web.listen-address"), exporter.replaces->port)) {
-    Log(Level::kError, "cannot replace " + std::string(exporter.replaces->name) + ": its port stays closed",
+      !(has_usual_port && NamesUsualServer(*exporter.replaces))) {
+    Log(Level::kError, "cannot replace " + std::string(exporter.replaces->name) + ": its series are not served",
         {{"error", Redacted(std::string(drop_in.status().message()))}});
     drop_in = UsualConfiguration();
   }

@@ -184,12 +184,15 @@ absl::StatusOr<SplitArguments> TakeUsualFlags(const Exporter& exporter, const st
   return split;
 }
 
-bool IsDropIn(const Exporter& exporter, const std::string& config_file, bool has_usual_flags) {
-  if (!exporter.replaces || !config_file.empty() || HasOwnVariables(exporter)) return false;
-  if (has_usual_flags || UsesDefaultServer(exporter)) return true;
-  return std::ranges::any_of(exporter.replaces->settings, [](const UsualSetting& setting) {
+bool NamesUsualServer(const UsualExporter& usual) {
+  return std::ranges::any_of(usual.settings, [](const UsualSetting& setting) {
     return setting.use == UsualSetting::kServer && !Listed(std::string(setting.variable)).empty();
   });
+}
+
+bool IsDropIn(const Exporter& exporter, const std::string& config_file, bool has_usual_flags) {
+  if (!exporter.replaces || !config_file.empty() || HasOwnVariables(exporter)) return false;
+  return has_usual_flags || UsesDefaultServer(exporter) || NamesUsualServer(*exporter.replaces);
 }
 
 void IgnoreUsualConfigFile(const Exporter& exporter, std::vector<Flag>& flags, SplitArguments& arguments) {

@@ -20,6 +20,9 @@ struct SplitArguments {
 // lacks its value, or has a secret.
 absl::StatusOr<SplitArguments> TakeUsualFlags(const Exporter& exporter, const std::vector<std::string>& arguments);
 
+// Whether a variable of the usual exporter names a server.
+bool NamesUsualServer(const UsualExporter& usual);
+
 // Our own configuration file and variables take precedence. Any flag of the usual exporter suffices, because that
 // exporter may have a default address.
 bool IsDropIn(const Exporter& exporter, const std::string& config_file, bool has_usual_flags = false);
