@@ -86,19 +86,29 @@ bool UsesDefaultServer(const Exporter& exporter) {
   return usual.has_default_server && std::ranges::none_of(names, is_address) && std::ranges::any_of(names, is_usual);
 }
 
+// What an ignored setting means beside our own configuration, or "" if the user need not know.
+std::string LostWithSetting(const UsualExporter& usual, const UsualSetting& setting) {
+  using enum UsualSetting::Use;
+  if (setting.use == kServer) return ", so nothing is served on the port of " + std::string(usual.name);
+  if (setting.use == kListenAddress || setting.use == kListenHost)
+    return ", so only --web.listen-address chooses the host on which the exporter listens";
+  const bool protects = setting.use == kWebUser || setting.use == kWebCertificateFile;
+  return protects ? ", so only --web.config.file protects the exporter" : "";
+}
+
 // Returns why a variable of the usual exporter has no effect in a program that is not a drop-in, or "".
 std::string WhyNotADropIn(const Exporter& exporter, const std::string& name, const UsualSetting& setting,
                           const std::string& config_file) {
   const UsualExporter& usual = *exporter.replaces;
-  const bool names_server = setting.use == UsualSetting::kServer;
-  const std::string consequence = ", so nothing is served on the port of " + std::string(usual.name);
+  const std::string lost = IsSet(name) ? LostWithSetting(usual, setting) : "";
   if (!config_file.empty()) {
     const bool is_used = ReadFileToString(config_file).value_or("").find(name + "}") != std::string::npos;
-    return names_server && IsSet(name) && !is_used ? name + " is ignored beside --config.file" + consequence : "";
+    return lost.empty() || is_used ? "" : name + " is ignored beside --config.file" + lost;
   }
   if (HasOwnVariables(exporter))
-    return names_server && IsSet(name) ? name + " is ignored beside the exporter's own variables" + consequence : "";
-  if (names_server) return name + " is empty" + consequence;
+    return lost.empty() ? "" : name + " is ignored beside the exporter's own variables" + lost;
+  const std::string consequence = LostWithSetting(usual, {UsualSetting::kServer});
+  if (setting.use == UsualSetting::kServer) return name + " is empty" + consequence;
   // A name such as PORT or DEBUG may be meant for another program.
   const bool is_distinctive = name.find('_') != name.npos && IsSet(name);
   return is_distinctive ? name + " is ignored without " + std::string(ServerVariable(usual)) + consequence : "";
