@@ -35,7 +35,7 @@ WebConfig UsualWebConfig(const UsualExporter& usual, std::vector<std::string>& w
   WebConfig config;
   const std::string user = UsualValue(usual, kWebUser);
   const std::string password = UsualValue(usual, kWebPassword);
-  const std::string hash = UsualValue(usual, kWebPasswordHash);
+  const std::string hash(Trim(UsualValue(usual, kWebPasswordHash)));  // A secret often ends in a newline.
   const bool has_password = !password.empty() || !hash.empty();
   if (user.empty() == has_password)
     warnings.emplace_back("basic authentication is IGNORED without both a user name and a password");

@@ -274,7 +274,7 @@ HttpResponse Running::RouteOnUsualPort(const HttpRequest& request, ServedSeries 
     return UsualMetrics(request, series == ServedSeries::kBoth && request.path == options_.metrics_path);
   if (usual.is_monitored != nullptr && request.path == usual.target_path) {
     if (usual.is_monitored(QueryParameter(request.query, "target"))) return UsualMetrics(request, false);
-    return TextResponse(400, "the exporter monitors only the server that it was started with\n");
+    return TextResponse(400, "this path is disabled, or the exporter was not started with that server\n");
   }
   // A job that got only our own series from this port would stay green, and see nothing.
   if (series == ServedSeries::kUsual && request.path == options_.metrics_path) return TextResponse(404, "not found\n");

@@ -81,13 +81,17 @@ absl::StatusOr<std::string> AuthEntry(const RedisUrl& server, std::vector<std::s
   return MapOf("redis_auth", {user.empty() ? "" : "user: " + Quoted(user), *password});
 }
 
+bool IsSwitchedOn(const char* variable) {
+  const std::string value = AsciiLower(VariableText(variable));
+  return value == "true" || value == "t" || value == "1";
+}
+
 std::string RedisTlsEntry() {
-  const std::string skips = AsciiLower(VariableText("REDIS_EXPORTER_SKIP_TLS_VERIFICATION"));
   return "redis_tls: " + MapOf({Given("ca_file", "REDIS_EXPORTER_TLS_CA_CERT_FILE"),
                                 Given("cert_file", "REDIS_EXPORTER_TLS_CLIENT_CERT_FILE"),
                                 Given("key_file", "REDIS_EXPORTER_TLS_CLIENT_KEY_FILE"),
                                 Given("server_name", "REDIS_EXPORTER_TLS_SERVER_NAME"),
-                                skips == "true" || skips == "t" || skips == "1" ? "verify: none" : ""});
+                                IsSwitchedOn("REDIS_EXPORTER_SKIP_TLS_VERIFICATION") ? "verify: none" : ""});
 }
 
 absl::StatusOr<std::string> KeysEntry(std::vector<std::string>& warnings) {
@@ -136,6 +140,7 @@ absl::StatusOr<UsualConfiguration> RedisExporterConfiguration() {
 }
 
 bool IsGivenServer(std::string_view address) {
+  if (IsSwitchedOn("REDIS_EXPORTER_DISABLE_SCRAPE_ENDPOINT")) return false;
   const auto given = GivenServer();
   const auto asked = ParseRedisUrl(address);
   return !address.empty() && given.ok() && asked.ok() && asked->NamesSameServer(*given);
@@ -163,6 +168,7 @@ std::vector<UsualSetting> RedisExporterSettings() {
       {kObeyed, "REDIS_EXPORTER_CHECK_SINGLE_STREAMS", "check-single-streams"},
       {kObeyed, "REDIS_EXPORTER_CHECK_STREAMS", "check-streams"},
       {kObeyed, "REDIS_EXPORTER_INCL_SYSTEM_METRICS", "include-system-metrics", "", kSwitch},  // Always served.
+      {kObeyed, "REDIS_EXPORTER_DISABLE_SCRAPE_ENDPOINT", "disable-scrape-endpoint", "", kSwitch},
       {kListenAddress, "REDIS_EXPORTER_WEB_LISTEN_ADDRESS"},
       {kMetricsPath, "REDIS_EXPORTER_WEB_TELEMETRY_PATH"},
       {kWebUser, "REDIS_EXPORTER_BASIC_AUTH_USERNAME", "basic-auth-username"},
@@ -190,8 +196,6 @@ std::vector<UsualSetting> RedisExporterSettings() {
       {kIgnored, "REDIS_EXPORTER_INCL_METRICS_FOR_EMPTY_DATABASES", "include-metrics-for-empty-databases",
        "db0 to db15 are always served", kSwitch},
       {kIgnored, "REDIS_EXPORTER_INCL*", "include-*", kNoSeries, kSwitch},
-      {kIgnored, "REDIS_EXPORTER_DISABLE_SCRAPE_ENDPOINT", "disable-scrape-endpoint",
-       "/scrape serves only the server in REDIS_ADDR", kSwitch},
       {kIgnored, "REDIS_EXPORTER_SKIP_CHECKKEYS_FOR_ROLE_MASTER", "skip-checkkeys-for-role-master",
        "the lengths of keys are read on a master, too", kSwitch},
 
