@@ -17,7 +17,7 @@ import suite
 from inhibitions import inhibit_entries
 from preflight import matched_files, warnings
 from settings import Settings, SettingsError
-from wiring import DISCARD, route, scrape_jobs
+from wiring import DISCARD, alertmanagers, route, scrape_jobs
 
 # The next patch finds its entries by these comments, so their wording must not change.
 BEGIN = "# Begin of the entries of sentinel-rules. Its next patch replaces them."
@@ -71,8 +71,7 @@ def _prometheus_entries(config: Any, folder: pathlib.Path, settings: Settings) -
         if settings.jobs[exporter] in _names(config, "scrape_configs", "job_name"):
             raise CannotPatch(f"scrape_configs: already has the job {settings.jobs[exporter]!r}; remove it, or choose another "
                               f"name with jobs.{exporter} in the settings")
-    alertmanagers = f"- static_configs:\n    - targets: {json.dumps(settings.alertmanagers)}\n"
-    return {("alerting", "alertmanagers"): alertmanagers if settings.alertmanagers else "",
+    return {("alerting", "alertmanagers"): alertmanagers(settings),
             ("rule_files",): _rule_file_entries(config, folder),
             ("scrape_configs",): "" if loads_jobs else scrape_jobs(settings)}
 

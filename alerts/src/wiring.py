@@ -1,4 +1,4 @@
-"""The scrape jobs and the route, which connect the exporters to Prometheus and its alerts to the user's receivers."""
+"""The scrape jobs, Alertmanagers and route, which connect the exporters to Prometheus and its alerts to the user's receivers."""
 import json
 from collections.abc import Sequence
 
@@ -17,6 +17,18 @@ def scrape_jobs(settings: Settings) -> str:
     return "".join(f"- job_name: {json.dumps(job, ensure_ascii=False)}\n  scrape_interval: 15s\n"
                    f"  static_configs:\n    - targets: {json.dumps(addresses)}\n{labels}"
                    for job, addresses in jobs.items())
+
+
+def alertmanagers(settings: Settings) -> str:
+    """The entries of `alerting.alertmanagers`.
+
+    Prometheus sends no further alert until every Alertmanager has responded or timed out. The default of 10 s would use up the
+    group_wait of a P0 while a site is lost, so a consequence could page before the alert that holds it back has arrived."""
+    if not settings.alertmanagers:
+        return ""
+    timeout = "  timeout: 3s    # A silent Alertmanager delays the alerts to the others for so long.\n"
+    entry = f"- static_configs:\n    - targets: {json.dumps(settings.alertmanagers)}\n"
+    return entry + timeout if len(settings.alertmanagers) > 1 else entry
 
 
 def route(settings: Settings, alerts: Sequence[dict[str, str]]) -> str:
