@@ -70,7 +70,10 @@ void FailoverHistory::UpdateActiveSite(const SiteList& sites, const Routing& rou
   if (from.empty() || from == *to) return all_clients.Hold(*to);
 
   const SiteTracker* former = sites.Find(from);
-  const bool failed = all_clients.open_outage() || (former != nullptr && former->WasDownRecently(now));
+  const SiteTracker* successor = sites.Find(*to);
+  // A move to a site that is down begins an outage, which no poll may have confirmed yet. It must not count as planned.
+  const bool failed = all_clients.open_outage() || (former != nullptr && former->WasDownRecently(now)) ||
+                      (successor != nullptr && successor->service().open_outage());
   const char* observed_kind = failed ? "failover" : "switchover";
   all_clients.Failover({now.unix_seconds, from, *to, all_clients.holder().empty() ? "unseen" : observed_kind, {}});
   if (IsPreferred(sites, *to, from)) ++failbacks_;

@@ -286,6 +286,20 @@ TEST(Sites, AChangeOfTheRecordWithoutAReasonIsUnexpected) {
   EXPECT_EQ(ValueOf(sites, 60, "ha_failovers_total{service=\"site\",scope=\"all\",kind=\"switchover\"}"), "1");
 }
 
+// Home passes the provider's check without its database, so the record returns too early.
+TEST(Sites, AMoveToASiteThatIsDownIsNoSwitchover) {
+  Sites sites(TwoSites());
+  Each(0, 120, 1, [&](double at) {
+    const Reason home = at < 90 ? Reason::kStatus : Reason::kPassed;
+    Step(sites, Check(at, "home", "public", home));
+    Step(sites, Check(at, "cloud", "public"));
+    for (auto* r : {"record", "a", "b", "c"})
+      Step(sites, at < 30 ? Path(at + 0.1, r, "cloud") : Path(at + 0.1, r, "home", home));
+  });
+  EXPECT_EQ(ValueOf(sites, 120, "ha_failovers_total{service=\"site\",scope=\"all\",kind=\"failover\"}"), "1");
+  EXPECT_EQ(ValueOf(sites, 120, "ha_failovers_total{service=\"site\",scope=\"all\",kind=\"switchover\"}"), "0");
+}
+
 // A filter admits the provider but not the exporter, or this host cannot resolve the provider's URL.
 TEST(Sites, AProviderCheckThatProvesNothingExpectsNoFailover) {
   const std::string expected = "site_failover_expected_timestamp_seconds{target_site=\"home\"}";
