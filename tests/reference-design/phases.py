@@ -264,7 +264,7 @@ def leads_with_takeover(site):
     site.machine.write("service.log", page)
     headline, rest = (re.sub("<.*?>", "", part) for part in re.search("(?s)(<h1.*?</h1>)(.*?)</section>", page).groups())
     assert headline.startswith("Site cloud serves the users") and "must stay stopped" in headline, headline
-    assert "any failover manager on site on-premise" in rest, rest
+    assert "On site on-premise: PostgreSQL and any failover manager" in rest, rest
     return True
 
 
