@@ -205,6 +205,17 @@ class SiteChecklist {
       list_.Met("active_serves", "No request to " + active->name + " is failing.", check.polled);
   }
 
+  // A move from a healthy site to one that is down is a failover too, but no health check has caused it.
+  bool FollowedFailureOf(const SiteSnapshot& site, const FailoverFact& change) const {
+    if (change.kind != "failover" || change.from != site.name) return false;
+    const std::optional<Outage>& open = site.service.open_outage();
+    if (open && snapshot_.now.Unix(open->Start()) <= change.unix_seconds) return true;
+    return std::ranges::any_of(site.service.outages(), [&](const OutageFact& outage) {
+      return outage.start_unix_seconds <= change.unix_seconds &&
+             change.unix_seconds <= outage.end_unix_seconds + TimeoutsSeconds();
+    });
+  }
+
   // Only an observed failover proves that the provider's health check is enabled and changes the record.
   void CheckProviderWouldAct(const SiteSnapshot& site) {
     constexpr char kName[] = "automatic_failover";
@@ -221,8 +232,8 @@ class SiteChecklist {
 
     const std::string drill = "Measure a failover from " + site.name + " with sentinelctl drill.";
     auto& changes = snapshot_.all_clients.failovers();
-    const auto last = std::find_if(changes.rbegin(), changes.rend(),
-                                   [&](auto& change) { return change.kind == "failover" && change.from == site.name; });
+    const auto last =
+        std::find_if(changes.rbegin(), changes.rend(), [&](auto& change) { return FollowedFailureOf(site, change); });
     if (last == changes.rend())
       return list_.Unknown(kName, "No automatic DNS failover from " + site.name + " has been observed.", drill);
     if (last->outage_seconds > TimeoutsSeconds() + snapshot_.objectives.failover_overdue_seconds)

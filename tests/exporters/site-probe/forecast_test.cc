@@ -105,6 +105,30 @@ TEST_F(SiteForecast, ALateFailoverMayHaveBeenManual) {
   EXPECT_EQ(Outcome("home"), "unknown automatic_failover");
 }
 
+// In a failback, the operator changes the record before the first site has its database again.
+TEST_F(SiteForecast, AMoveFromAHealthySiteProvesNoAutomaticFailover) {
+  record_ = "cloud";
+  Stop("home");
+  Run(30);
+  record_ = "home";
+  Run(10);
+  failures_.clear();
+  Run(60);
+  record_ = "cloud";
+  Run(30);
+  EXPECT_EQ(Outcome("cloud"), "unknown automatic_failover");
+
+  Stop("cloud");
+  Run(30);
+  record_ = "home";
+  Run(10);
+  failures_.clear();
+  Run(60);
+  record_ = "cloud";
+  Run(30);
+  EXPECT_EQ(Outcome("cloud"), "takes_over");
+}
+
 TEST_F(SiteForecast, TheStandbyMustServeAndPassTheProviderCheck) {
   FailOverAndBack();
   const std::pair<std::map<std::string, Reason>, std::string> cases[] = {
