@@ -87,6 +87,9 @@ def site_advice_link_down(scene: Scene) -> None:
     sites = cut_link(scene, has_own_checks=True)
     until("the RTO has passed", lambda: scene.prometheus.query('ha_open_outage_seconds{service="postgres"} > 135'), pause=2)
     sites.repair_link()
+    # TCP doubles the pause between the standby's attempts to connect, so the next one can be a minute away.
+    streaming = "select 1 from pg_stat_wal_receiver where status = 'streaming'"
+    until("the standby streams again", lambda: sql(sites.cloud.address, streaming), 90)
 
 
 @setup(seconds=20, pages="SiteLinkDown", says="do not promote")
