@@ -34,7 +34,7 @@ RESTART_EXCEPTIONS: dict[str, str] = {
     "pg-empty-successor": "Without the order of events, the new primary may be a standby that was wiped before the leader failed.",
     "kubernetes-pods-come-and-go": "The leader has moved and DNS fails, so that exporter finds no server, as any new client.",
     "redis-often-down": "The outages are over when that exporter returns.",
-    **dict.fromkeys(("redis-older-snapshot", "redis-data-killed-between-snapshots"),
+    **dict.fromkeys(("redis-older-snapshot", "redis-data-killed-between-snapshots", "pg-advice-paused-for-lost-commits"),
                     "The lost writes were made while that exporter was stopped."),
     "redis-data-cache-database-flushed": "That exporter finds two empty databases, and Redis does not say which one was flushed.",
 }
@@ -42,7 +42,7 @@ ONLY_ONE_EXPORTER = {"pg-pool-of-one": "Further exporters would compete for thei
 FIRST_START_EXCEPTIONS: dict[str, str] = {
     **_ONLY_EVENTS_SHOW_IT,
     "kubernetes-zalando": "Neither Patroni nor DNS lists the failed member any more, and no number of members is configured.",
-    "redis-older-snapshot": "The servers keep no sign of the lost writes.",
+    **dict.fromkeys(("redis-older-snapshot", "pg-advice-paused-for-lost-commits"), "The servers keep no sign of the lost writes."),
     **dict.fromkeys(("redis-data-undeclared-volume-lost", "redis-data-store-loses-configuration", "redis-data-queue-flushed",
                      "redis-data-killed-between-snapshots", "pg-data-empty-volume", "pg-data-older-copy", "pg-data-empty-upgrade", "pg-data-dropped"),
                     "The server keeps no sign of the data that it had."),
