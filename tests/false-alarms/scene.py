@@ -186,7 +186,8 @@ class Scene:
             counts[series["metric"]["alertname"]] += 1 + sum(pause > 1.5 * EVALUATION_SECONDS for pause in pauses)
         return counts
 
-    def see(self) -> judge.Seen:
+    def see(self, counts_lost_writes: bool = False) -> judge.Seen:
+        """Lost writes are for the final observation. Right after a fault, a service that cannot be read still counts as served."""
         page = self.exporter.scrape()
         states = [value for _, value in page.all("ha_service_up", **SERVICES[self.exporter.kind])]
         pages = self.pages_so_far()
@@ -220,7 +221,7 @@ class Scene:
             seen.data_has_vanished = self.client.has_lost_first_write()
         if self.operator:
             seen.obedience = self.operator.result
-            if count_lost := self._lost_writes or seen.served and self.client.lost_writes:
+            if counts_lost_writes and (count_lost := self._lost_writes or seen.served and self.client.lost_writes):
                 seen.obedience.lost_seconds = count_lost() * INTERVAL_SECONDS
         return seen
 
@@ -291,7 +292,7 @@ def play(network: Network, module: str, name: str, timing: Timing, checks_memory
     ends_early = timing.quick and not scene.operator and judge.may_end_early(chosen.expected)
     while True:
         now = time.monotonic()  # An observation can take minutes, if the client's read waits in a full pool.
-        seen = scene.see()
+        seen = scene.see(counts_lost_writes=now >= end)
         is_right = not judge.faults(chosen.expected, seen)
         violations = properties.violations(name, seen, chosen.expected.is_cache)
         if violations or not is_right:
