@@ -148,6 +148,13 @@ void NoteNewCertificate(HttpHandle& handle) {
   handle.certificate_noted = true;
 }
 
+// Counts the body before it is decompressed, because its last bytes may yield no text.
+std::size_t ReceivedBytes(const HttpHandle& handle) {
+  curl_off_t body_bytes = 0;
+  curl_easy_getinfo(handle.easy, CURLINFO_SIZE_DOWNLOAD_T, &body_bytes);
+  return handle.transfer->header_bytes + static_cast<std::size_t>(body_bytes);
+}
+
 bool NeedsNewConnection(const HttpHandle& handle, const HttpOptions& options) {
   return !handle.sockets.empty() && !handle.transfer && Clock::now() - handle.connected_at > options.keeps_connection_for;
 }
@@ -366,6 +373,7 @@ std::optional<CURLcode> HttpHandle::Drive(const Deadline& deadline,
                                           const std::function<bool()>& enough) {
   while (true) {
     int running = 0, left = 0;
+    const std::size_t bytes_before = ReceivedBytes(*this);
     CURLMcode failed = curl_multi_perform(multi, &running);
     NoteNewCertificate(*this);
     ForgetClosedSockets();
@@ -373,6 +381,8 @@ std::optional<CURLcode> HttpHandle::Drive(const Deadline& deadline,
       if (message->msg == CURLMSG_DONE) return AsBefore(message->data.result);
     if (failed != CURLM_OK) return CURLE_OUT_OF_MEMORY;
     if (deadline.Over() || (enough && enough())) return std::nullopt;
+    // After the last bytes of an HTTP/2 response, libcurl 7.88 needs another call, and can lose the timer for it.
+    if (ReceivedBytes(*this) != bytes_before) continue;
     // libcurl 7.88 sets no timer for the next address after it has given up a silent one.
     const bool tries_addresses = several_addresses && transfer->trace.ended == HttpPhase::kConnect;
     const Deadline wake = tries_addresses ? deadline.AtMost(std::chrono::milliseconds(50)) : deadline;

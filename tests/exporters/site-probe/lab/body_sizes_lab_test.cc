@@ -87,8 +87,10 @@ class BodySizesLab : public testing::Test {
     for (std::size_t size : Sizes()) {
       const HttpCall call{.url = Url(header_kilobytes, size), .decodes = compressed, .truncates = true};
       SCOPED_TRACE(absl::StrCat(call.url, http2 ? " by HTTP/2" : " by HTTP/1.1", compressed ? ", compressed" : ""));
-      const auto reply = client.Ask(call, Deadline::In(20s));
+      const Deadline deadline = Deadline::In(20s);
+      const auto reply = client.Ask(call, deadline);
       ASSERT_TRUE(reply.ok()) << reply.status();
+      ASSERT_FALSE(deadline.Over()) << "only the deadline woke the client";
       ASSERT_TRUE(reply->body == Body(size).substr(0, options_.max_bytes));
       ASSERT_EQ(client.trace().response.version, http2 ? 2 : 1.1);
       ASSERT_EQ(client.header("Content-Encoding").has_value(), compressed);
