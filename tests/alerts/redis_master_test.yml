@@ -221,6 +221,7 @@ tests:
         values: 1x8 0x40
       - series: 'redis_sentinel_failover_blocked{master_name="a",reason="no_eligible_replica"}'
         values: 0x48
+      - {series: 'redis_sentinel_failover_blocked{master_name="a",reason="pause"}', values: 0x48}
       - {series: 'redis_sentinel_failover_possible{master_name="b",instance="x"}', values: 0x48}
       - {series: 'redis_sentinel_failover_possible{master_name="b",instance="y"}', values: 1x48}
       - series: 'redis_sentinel_failover_blocked{master_name="b",reason="no_majority",instance="x"}'
