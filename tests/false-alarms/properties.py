@@ -34,7 +34,8 @@ RESTART_EXCEPTIONS: dict[str, str] = {
     "pg-empty-successor": "Without the order of events, the new primary may be a standby that was wiped before the leader failed.",
     "kubernetes-pods-come-and-go": "The leader has moved and DNS fails, so that exporter finds no server, as any new client.",
     "redis-often-down": "The outages are over when that exporter returns.",
-    **dict.fromkeys(("redis-older-snapshot", "redis-data-killed-between-snapshots", "pg-advice-paused-for-lost-commits"),
+    **dict.fromkeys(("redis-older-snapshot", "redis-data-killed-between-snapshots", "pg-advice-paused-for-lost-commits",
+                     "kubernetes-redis-ha"),
                     "The lost writes were made while that exporter was stopped."),
     "redis-data-cache-database-flushed": "That exporter finds two empty databases, and Redis does not say which one was flushed.",
 }
