@@ -25,8 +25,11 @@ AGREEMENT_EXCEPTIONS: dict[str, str] = {
     "redis-retired": "The status warns that no master is left, which was intended.",
 }
 _ONLY_EVENTS_SHOW_IT = {"redis-advice-master-outlives-aborted-failover": "Only the Sentinels' events show their pause after an attempt."}
+_RESTARTS_ARE_OVER = dict.fromkeys(("pg-incident-restart-loop", "pg-incident-standby-crash-loop"),
+                                   "The restarts are over when that exporter starts, and PostgreSQL does not count them.")
 RESTART_EXCEPTIONS: dict[str, str] = {
     **_ONLY_EVENTS_SHOW_IT,
+    **_RESTARTS_ARE_OVER,
     **dict.fromkeys(("pg-healthy-new-authority", "pg-incident-exporter-locked-out", "pg-expired",
                      "pg-incident-certificate-of-other-host", "pg-incident-certificate-of-other-authority",
                      "pg-advice-hung-last-member"),
@@ -42,6 +45,7 @@ RESTART_EXCEPTIONS: dict[str, str] = {
 ONLY_ONE_EXPORTER = {"pg-pool-of-one": "Further exporters would compete for their role's only session."}
 FIRST_START_EXCEPTIONS: dict[str, str] = {
     **_ONLY_EVENTS_SHOW_IT,
+    **_RESTARTS_ARE_OVER,
     "kubernetes-zalando": "Neither Patroni nor DNS lists the failed member any more, and no number of members is configured.",
     **dict.fromkeys(("redis-older-snapshot", "pg-advice-paused-for-lost-commits"), "The servers keep no sign of the lost writes."),
     **dict.fromkeys(("redis-data-undeclared-volume-lost", "redis-data-store-loses-configuration", "redis-data-queue-flushed",
