@@ -32,7 +32,7 @@ RESTART_EXCEPTIONS: dict[str, str] = {
     **_RESTARTS_ARE_OVER,
     **dict.fromkeys(("pg-healthy-new-authority", "pg-incident-exporter-locked-out", "pg-expired",
                      "pg-incident-certificate-of-other-host", "pg-incident-certificate-of-other-authority",
-                     "pg-advice-hung-last-member"),
+                     "pg-advice-hung-last-member", "pg-incident-monitoring-database-limit"),
                     "Only a session from before the fault still works. Without it, the exporter pages that it is blind."),
     "pg-empty-successor": "Without the order of events, the new primary may be a standby that was wiped before the leader failed.",
     "kubernetes-pods-come-and-go": "The leader has moved and DNS fails, so that exporter finds no server, as any new client.",
