@@ -1154,19 +1154,19 @@ groups:
           site: all
         annotations:
           summary: >-
-            No client reaches the public service.{{ range printf "topk(1,
+            No client reaches the public service{{ range printf "topk(1,
             site:active_down:fresh{namespace=%q,env=%q,environment=%q,team=%q})" $labels.namespace $labels.env
-            $labels.environment $labels.team | query }} Users are sent to {{ .Labels.target_site }}, which is down{{ with
+            $labels.environment $labels.team | query }}. Users are sent to {{ .Labels.target_site }}, which is down{{ with
             printf
             "ha_cause_info{service='site',scope=%q,who!='',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}
             unless on (job, instance, scope)
             ha_cause_info{cause=~'never_seen_from_inside|behind_proxy|no_ipv6|own_network_fails',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}"
             .Labels.target_site $labels.namespace $labels.env $labels.environment $labels.team $labels.namespace $labels.env
-            $labels.environment $labels.team | query }} ({{ first . | label "is" }}){{ end }}.{{ else }}{{ with printf "group
+            $labels.environment $labels.team | query }} ({{ first . | label "is" }}){{ end }}{{ else }}{{ with printf "group
             by (cause, who, is)
             (ha_cause_info{service='site',scope='all',who!='',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
             $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" | sortByLabel "cause"
-            }}{{ with first . }} {{ .Labels.who }}: {{ .Labels.is }}.{{ end }}{{ end }}{{ end }}
+            }}{{ with first . }}. {{ .Labels.who }}: {{ .Labels.is }}{{ end }}{{ end }}{{ end }}
           description: >-
             The site that should be active is up, but no resolver sends its clients to an address that serves them. Check the
             DNS record of the public name first.{{ with query "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks"

@@ -438,10 +438,10 @@ RULES: list[Rule] = [
                 and on (target_site) site_check_up{check="provider"} == 1
                 unless on () max by (scope) (ha_service_up{service="postgres"}) == 0))""",
         summary="""
-            No client reaches the public service.{{ range query "topk(1, site:active_down:fresh)" }} Users are sent to {{
-            .Labels.target_site }}, which is down""" + why_down(".Labels.target_site") + ".{{ else }}"
+            No client reaches the public service{{ range query "topk(1, site:active_down:fresh)" }}. Users are sent to {{
+            .Labels.target_site }}, which is down""" + why_down(".Labels.target_site") + "{{ else }}"
         + one_cause(cause_query("ha_cause_info{service='site',scope='all',who!=''}", arguments=""),
-                    " {{ .Labels.who }}: {{ .Labels.is }}.") + "{{ end }}",
+                    ". {{ .Labels.who }}: {{ .Labels.is }}") + "{{ end }}",
         description="""
             The site that should be active is up, but no resolver sends its clients to an address that serves them.
             Check the DNS record of the public name first.""",

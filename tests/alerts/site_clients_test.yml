@@ -17,7 +17,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, priority: P0, component: site, site: all}
             exp_annotations:
-              summary: "No client reaches the public service. a: says that the public name does not exist."
+              summary: "No client reaches the public service. a: says that the public name does not exist"
       - {eval_time: 10m, alertname: SiteUnreachable}
       - {eval_time: 4m, alertname: SiteClientsNotServed}
 

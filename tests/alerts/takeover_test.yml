@@ -23,7 +23,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, priority: P0, component: site, site: all}
             exp_annotations:
-              summary: "No client reaches the public service. Users are sent to home, which is down (reports that its database is down)."
+              summary: "No client reaches the public service. Users are sent to home, which is down (reports that its database is down)"
       - {eval_time: 12m, alertname: SiteUnreachable}
 
   - name: "SitesDown: quiet if DNS has moved before the promotion, and SiteLost then does not hold back the call for it"
