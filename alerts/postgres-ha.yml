@@ -2137,10 +2137,12 @@ groups:
             )
           )
 
-      # Each environment needs an exporter if it has a target in this job, or had an exporter in any job within the last day.
-      # An exporter whose labels have changed is not missing. It is missing if its target is down, or if its address was in
-      # several environments at once. Another program's target in this job does not replace an exporter. Thresholds:
-      # postgres:shared_address_seconds = 900.
+      # Without an exporter, an outage would go unnoticed. The rule reads postgres_ha_replication_lag_objective_seconds only
+      # to recognise the exporter, so another program in this job does not replace it. An environment needs an exporter if it
+      # has a target in this job, or had an exporter in any job within the last day. If the same job and instance now respond
+      # with other environment labels, the exporter was only relabelled, and the old environment does not page. It does page
+      # if a target with that job and instance is down, or if several environments have used that address at once.
+      # Thresholds: postgres:shared_address_seconds = 900.
       - alert: PostgresNoExporter
         expr: >-
           (

@@ -116,10 +116,12 @@ def no_exporter(begin: str, job: str, marker: str, unwatched: str, priority: str
     return [shared, out_of_reach, alert(
         f"{begin}NoExporter", priority, for_=for_, labels={"job": job},
         when=f"no {job}-exporter of an environment has responded for {for_.replace('s', ' s')}",
-        why="""
-            Each environment needs an exporter if it has a target in this job, or had an exporter in any job within the last
-            day. An exporter whose labels have changed is not missing. It is missing if its target is down, or if its address
-            was in several environments at once. Another program's target in this job does not replace an exporter.""",
+        why=f"""
+            Without an exporter, an outage would go unnoticed. The rule reads {marker} only to recognise the exporter, so
+            another program in this job does not replace it. An environment needs an exporter if it has a target in this job, or
+            had an exporter in any job within the last day. If the same job and instance now respond with other environment
+            labels, the exporter was only relabelled, and the old environment does not page. It does page if a target with
+            that job and instance is down, or if several environments have used that address at once.""",
         expr=f"""
             (group(({lately}) unless on (ANY_ENVIRONMENT, job, instance) (
               ({marker}) unless on (ANY_ENVIRONMENT, job, instance) (up == 0 or in_other_jobs({shared_address}))))
