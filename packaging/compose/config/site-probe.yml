@@ -18,4 +18,6 @@ resolvers:
   - {name: provider, address: "${?NAME_SERVER}", role: authoritative}
 anchors: [{name: resolver, tcp: "${PUBLIC_RESOLVER}:53"}]
 provider: {interval: 30s, failures: 3, timeout: 10s, ttl: 60s}
-objectives: {rto: 5m}
+objectives:
+  rto: 5m
+  down: 90s    # The provider's three failed checks. A shorter break, such as a router's restart, does not page.
