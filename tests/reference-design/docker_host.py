@@ -86,11 +86,14 @@ class DockerHost:
     def running_containers(self):
         return set(self.run("docker", "ps", "--filter=status=running", "--format={{.Names}}").split())
 
-    def reboot(self):
-        """The machine gets a new network namespace, so it loses every address that is not set at boot."""
+    def shut_down(self):
         self.run("systemctl", "--no-block", "poweroff")
         until("the host is off", lambda: not self.machine.pid("systemd"))
         self.machine.lose_power()
+
+    def reboot(self):
+        """The machine gets a new network namespace, so it loses every address that is not set at boot."""
+        self.shut_down()
         self.boot()
 
     def boot(self):

@@ -8,10 +8,14 @@ import viewer
 from installation import MANUAL, blocks_of
 from rig.name_servers import PUBLIC_NAME, resolve
 from rig.waiting import http, until
-from world import PUBLIC_ADDRESSES, RESOLVER
+from world import PUBLIC_ADDRESSES, RESOLVER, SECONDS_OF_DOUBT
 
 # These tickets report a past event, and stay open for an hour or more.
 EVENTS = {"PostgresFailover", "PostgresRtoMissed", "RedisRtoMissed", "SiteRtoMissed", "MonthBudgetBurning"}
+# These report that DNS has moved the users. The first is for a standby that has not been promoted.
+DNS_TICKETS = {"SiteProviderCheckMisleads", "SiteFailoverUnexpected"}
+DOWN_SECONDS = 90  # objectives.down in the example's site-probe.yml
+LATEST_PAGE_SECONDS = DOWN_SECONDS + 30 + SECONDS_OF_DOUBT
 
 
 def eventually(what, condition, seconds=600):
@@ -34,6 +38,19 @@ def arrived_once(world, name, priority, text):
     assert "<title>" in http(found[0]["status_url"], seconds=10)
     board = re.match(r"http://10.0.0.2:3000/d/([\w-]+)", found[0]["dashboard_url"])[1]
     assert (world.cloud.example.folder / f"dashboards/{board}.json").exists()
+
+
+def check_page_on_lost_site(world, began, ended=None):
+    """The loss and the promotion are one message, which waits for three failed checks. The site went down between those times."""
+    lost_site = {"SiteDown", "PostgresPromoteByHand"}
+    found = [message for message in world.messages if message.at > began and lost_site & {one["alertname"] for one in message.firing}]
+    assert [sorted(one["alertname"] for one in message.firing) for message in found] == [sorted(lost_site)], "\n".join(map(str, found))
+    at = found[0].at
+    assert began + DOWN_SECONDS <= at <= (ended or began) + LATEST_PAGE_SECONDS, f"the lost site paged after {at - began:.0f} s"
+
+
+def has_reported_dns_move(alerts, tickets=DNS_TICKETS):
+    return any(one["alertname"] in tickets and re.search("DNS has moved", one["summary"]) for one in alerts)
 
 
 def await_quiet(world):
@@ -174,7 +191,7 @@ def tunnel_cut(world):
     assert sorted((one["sender"], one["site"]) for one in link_pages) == [("10.0.0.1", "cloud"), ("10.0.0.2", "on-premise")], link_pages
     assert all(re.search("link.*do not promote", one["summary"]) for one in link_pages), link_pages
     assert [one["alertname"] for one in world.notifications if one["alertname"] not in EVENTS] == ["SiteLinkDown"] * 2, world.notifications
-    # Alertmanager may have held these back, and an alert that is only pending now would fire later.
+    # These must not even fire unnoticed, and an alert that is only pending now would fire later.
     for site in world.sites:
         untrue = site.query('max_over_time(ALERTS{alertname=~"PostgresPromoteByHand|PostgresNoLeader|PostgresRtoMissed",'
                             f'alertstate="firing"}}[{time.time() - began:.0f}s]) or ALERTS{{alertname="PostgresRtoMissed"}}')
@@ -205,7 +222,7 @@ def boot_without_tunnel(world):
             expression = f"count({series} == 1 and timestamp({series}) > {rebooted}) == {count}"
             eventually(expression, lambda: site.query(expression), 120)
         assert "ready" in http(f"http://{site.address}:9093/api/v2/status")
-        # The cloud has rightly reported a lost site during the reboot.
+        # The cloud has rightly reported a lost site if the reboot was slow.
         eventually("the cloud reports the link, and no longer asks for a promotion", lambda: (
             world.cloud.firing() & {"SiteLinkDown", "PostgresPromoteByHand"} == {"SiteLinkDown"}), 420)
     finally:
@@ -271,17 +288,18 @@ def leads_with_takeover(site):
 def site_lost(world):
     """The owner's test 2: the project goes down on-premise, DNS moves, and the standby is promoted. The cloud's dashboards show it."""
     cloud = world.cloud
-    # Alertmanager does not repeat a page whose end it has not sent. It never sends the end of one that was inhibited.
+    # Alertmanager does not repeat a page whose end it has not sent.
     with suppress(TimeoutError):
         eventually("earlier pages are resolved", lambda: not world.open_pages, 200)
-    lost = time.monotonic()
+    lost = time.time()
     world.on_premise.stop_project()
+    stopped = time.time()
     eventually("the operator is asked to promote the standby", lambda: notified(world, "PostgresPromoteByHand"), 300)
     http(f"http://{cloud.address}:8008/config", "PATCH", {"standby_cluster": None})
     until("the cloud accepts writes", lambda: cloud.sql("insert into beats values (now())"))
-    print(f"  the cloud accepted writes after {time.monotonic() - lost:.0f} s")
+    print(f"  the cloud accepted writes after {time.time() - lost:.0f} s")
     until("DNS leads to the cloud", lambda: resolve(RESOLVER, PUBLIC_NAME) == PUBLIC_ADDRESSES["cloud"])
-    downtime = time.monotonic() - lost
+    downtime = time.time() - lost
     for expression in ('site_mode{mode="takeover"} == 1', 'ha_service_up{service="postgres_rw"} == 1',
                        f'0 < ha_last_outage_low_seconds{{service="site",scope="all"}} <= {downtime}',
                        'ha_last_failover_lost_high_seconds{service="postgres"} < 300'):
@@ -295,12 +313,15 @@ def site_lost(world):
     wrong = {title: panels[title] for title, rows in AFTER_THE_LOSS.items()
              if not all(any(re.search(row, shown) for shown in panels[title]) for row in rows)}
     assert not wrong, wrong
-    assert cloud.query('ha_last_outage_low_seconds{service="postgres"} < ha_rto_objective_seconds'), "the page left no time to promote"
+    assert cloud.query('ha_last_outage_low_seconds{service="site",scope="all"} < scalar(max(ha_rto_objective_seconds{service="site"}))'), \
+        "the page left no time to promote"
     arrived_once(world, "SiteDown", "P0", "on-premise")
     arrived_once(world, "PostgresPromoteByHand", "P0", "postgres-primary")
     eventually("the waiting times of the pages have passed", lambda: cloud.query(
         'min_over_time(ALERTS{alertname="SiteDown",alertstate="firing"}[1m] offset 6m)'))
     assert pages(world) == ["PostgresPromoteByHand", "SiteDown"], pages(world)
+    check_page_on_lost_site(world, lost, stopped)
+    assert has_reported_dns_move(world.notifications), world.notifications
 
 
 # Rows that each panel must have on the surviving site.

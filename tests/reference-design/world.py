@@ -5,19 +5,21 @@ import shutil
 import time
 import urllib.parse
 from contextlib import closing, contextmanager, suppress
+from dataclasses import dataclass
 
 import psycopg2
 
 from docker_host import DockerHost
-from rig import receiver
+from rig import ROOT, receiver
 from rig.compose_example import ADDRESSES, Example
 from rig.distance import Distance
 from rig.host import Host
-from rig.name_servers import PUBLIC_NAME, add_dns_provider, add_dnsmasq, add_knot
+from rig.name_servers import PUBLIC_NAME, add_dns_provider, add_dnsmasq, add_knot, resolve
 from rig.piholes import Pihole
 from rig.waiting import http, repeat, until
 
 HERE = pathlib.Path(__file__).resolve().parent
+LOGS = ROOT + "/build/reference-design"
 PUBLIC_ADDRESSES = {"on-premise": "203.0.113.10", "cloud": "198.51.100.20"}
 RESOLVER = "192.0.2.53"
 BACKUPS = "/var/backups/sentinel/postgres"
@@ -26,6 +28,8 @@ VALUES = {"PAGE_URL": "http://10.77.0.1:9999/page", "TICKET_URL": "http://10.77.
           "POSTGRES_EXPORTER_PASSWORD": "'exporter $ecret #1'", "REDIS_PASSWORD": "redis-secret",
           "PIHOLE_1": "10.1.0.10", "PIHOLE_2": "10.1.0.11", "PIHOLE_3": "10.1.0.12", "PIHOLE_PASSWORD": "pihole-secret",
           "HAPROXY_STATS_PORT": "7000", "S3_PREFIX": "postgres/", "S3_ACCESS_KEY": "owner", "S3_SECRET_KEY": "bucket-secret", "PUBLIC_URL": "http://" + PUBLIC_NAME}
+# At each end of an outage, the exporter may be one poll of 5 s and one timeout away from the user.
+SECONDS_OF_DOUBT = 15
 TUNNEL_PORT = 51820
 TUNNEL_PACKETS = f"ipproto udp dport {TUNNEL_PORT}"
 TUNNEL = """
@@ -42,6 +46,30 @@ AllowedIPs = {other.address}/32
 
 def replace_in(path, old, new):
     path.write_text(path.read_text().replace(old, new))
+
+
+def log(event):
+    print(f"  {time.strftime('%X')} == {event}")
+    return time.time()
+
+
+@dataclass
+class Message:
+    """One request of an Alertmanager to a webhook. Each alert has its labels, its annotations and its status."""
+    at: float
+    receiver: str
+    sender: str
+    alerts: list[dict[str, str]]
+    were_users_moved: bool  # Whether DNS led to the cloud at that time.
+
+    @property
+    def firing(self):
+        return [alert for alert in self.alerts if alert["status"] == "firing"]
+
+    def __str__(self):
+        site = next(name for name, address in ADDRESSES.items() if address == self.sender)
+        lines = [f"{alert['status']} {alert.get('priority', '')} {alert['alertname']}: {alert['summary']}" for alert in self.alerts]
+        return f"  {time.strftime('%X', time.localtime(self.at))} {self.receiver} from {site}, " + "\n           and ".join(lines)
 
 
 class Site:
@@ -127,7 +155,8 @@ class Site:
 class World:
     def __init__(self, network, host_root, kind_of_site):
         self.network = network
-        self.notifications = []
+        self.messages = []
+        self.notifications = []  # The firing alerts of the present phase.
         self.open_pages = {}
         receiver.serve(self._receive, network.observer.address, 9999)
         self.provider = network.machine("provider", address="198.51.100.53")
@@ -140,19 +169,28 @@ class World:
         self.sites = self.on_premise, self.cloud = [kind_of_site(network, name, host_root) for name in ADDRESSES]
 
     def _receive(self, path, body):
-        message = json.loads(body)
-        sender = urllib.parse.urlsplit(message["externalURL"]).hostname
-        for alert in message["alerts"]:
-            one = alert["labels"] | alert["annotations"] | {"receiver": path[1:], "sender": sender}
-            print(f"  {time.strftime('%X')} {path[1:]} from {sender}, {alert['status']}: "
-                  f"{one.get('priority', '')} {one['alertname']}: {one['summary']}")
-            if alert["status"] == "firing":
-                self.notifications.append(one)
-            if alert["status"] == "firing" and path == "/page":
-                self.open_pages[alert["fingerprint"]] = one
+        content = json.loads(body)
+        origin = {"receiver": path[1:], "sender": urllib.parse.urlsplit(content["externalURL"]).hostname}
+        alerts = [alert["labels"] | alert["annotations"] | origin | {key: alert[key] for key in ("status", "fingerprint")}
+                  for alert in content["alerts"]]
+        message = Message(at=time.time(), **origin, alerts=alerts, were_users_moved=self.sends_users_to(self.cloud))
+        print(message)
+        self.messages.append(message)
+        self.notifications += message.firing
+        for alert in alerts:
+            if alert["status"] == "firing" and message.receiver == "page":
+                self.open_pages[alert["fingerprint"]] = alert
             else:
                 self.open_pages.pop(alert["fingerprint"], None)
         return 200, ""
+
+    def sends_users_to(self, site):
+        """Whether the provider's record or the resolver's cache has this site's address."""
+        for server in (self.provider.address, RESOLVER):
+            with suppress(OSError):
+                if resolve(server, PUBLIC_NAME) == PUBLIC_ADDRESSES[site.name]:
+                    return True
+        return False
 
     def connect_hosts(self):
         for own, other in (self.sites, reversed(self.sites)):

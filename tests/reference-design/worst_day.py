@@ -1,32 +1,23 @@
 """The day on which the on-premise site is lost, from the first page to the failback, with the procedure's own commands."""
 import csv
-import itertools
 import re
 import time
 from contextlib import suppress
 
 import psycopg2
 
-from phases import EVENTS, await_quiet, eventually, notified, pages, refusal_of
+from phases import DNS_TICKETS, EVENTS, await_quiet, check_page_on_lost_site, eventually, has_reported_dns_move, notified, pages, refusal_of
 from rig.client import Client
 from rig.name_servers import PUBLIC_NAME, resolve
 from rig.site_procedure import commands_of_step
-from rig.sites import serves
 from rig.waiting import until
-from world import PUBLIC_ADDRESSES, RESOLVER, TUNNEL_PACKETS
+from user import User
+from world import PUBLIC_ADDRESSES, RESOLVER, SECONDS_OF_DOUBT, TUNNEL_PACKETS, log
 
 MEMBERS = ("postgres-primary", "postgres-replica")
 WORDS = {"MEMBERS": " ".join(MEMBERS), "APPLICATION": "backend", "DATA": "/data/postgres", "REPLICATOR": "replicator",
          "BIN": "/usr/local/postgres", "SETTINGS": "/data/postgres",
          "CLOUD_MEMBER": "10.0.0.2", "CLOUD_PORT": "5441", "HOST": "10.0.0.1", "PORT": "5432", "SLOT": "cloud"}
-NUMBERS = itertools.count(1)
-# At each end of an outage, the exporter may be one poll of 5 s and one timeout away from the user.
-SECONDS_OF_DOUBT = 15
-
-
-def log(event):
-    print(f"  {time.strftime('%X')} == {event}")
-    return time.time()
 
 
 def type_step(site, number, containing="docker compose", part=slice(None), member=MEMBERS[0], stdin=""):
@@ -45,14 +36,10 @@ class Day:
         self.world, self.home, self.cloud = world, *world.sites
         await_quiet(world)
         world.open_pages.clear()  # The power fails before the test notifications have ended.
-        self.home.sql("create table if not exists writes (number int)")
-        self.user = Client(self._write, interval_seconds=1, at_once=5, numbers=NUMBERS)
+        self.user = User(self.home)
         self.leader_count = Client(self._refuse_two_leaders, interval_seconds=2)
         self.await_service()
         self.began = log("the day begins")
-
-    def _write(self, number):
-        assert serves(resolve(RESOLVER, PUBLIC_NAME), f"/write/{number}", 4, PUBLIC_NAME)
 
     def _refuse_two_leaders(self, _):
         def leads(site):
@@ -77,7 +64,7 @@ class Day:
     def lose_power(self):
         self.home.machine.lose_power()
         self.lost = log("the power fails")
-        until("the operator is asked to promote", lambda: notified(self.world, "PostgresPromoteByHand"), 120)
+        until("the operator is asked to promote", lambda: notified(self.world, "PostgresPromoteByHand"), 180)
 
     def promote(self):
         hours, minutes, seconds = map(float, type_step(self.cloud, 2, "psql").split(":"))
@@ -100,8 +87,6 @@ class Day:
 
     def start_monitoring(self):
         until("the link works", lambda: self.home.host.run("timeout", "5", "bash", "-c", ": </dev/tcp/10.0.0.2/5441") == "")
-        silence, = commands_of_step(5, "amtool", ALERTMANAGER=f"http://{self.cloud.address}:9093")
-        self.cloud.type("docker compose exec alertmanager " + silence)
         self.home.suite("up", "-d")
         log("its monitoring runs")
 
@@ -144,16 +129,11 @@ class Day:
         log("the day ends")
         assert self.leader_count.taken() == self.leader_count.attempts, "there were two leaders"
         tickets = {one["alertname"] for one in self.world.notifications if one["receiver"] == "ticket"}
-        assert tickets <= EVENTS, tickets
-
-    def outages(self):
-        """Returns the beginning and the end of each, as the user saw them."""
-        times = sorted(attempt.wall for attempt in self.user.taken())
-        return [(before, after) for before, after in itertools.pairwise(times) if after - before > 8]
+        assert tickets <= EVENTS | DNS_TICKETS, tickets
+        assert has_reported_dns_move(self.world.notifications), tickets
 
     def lost_seconds(self):
-        stored = {number for number, in self.home.sql("select number from writes")}
-        lost = [attempt.wall for attempt in self.user.taken() if attempt.number not in stored]
+        lost = [attempt.wall for attempt in self.user.missing_writes()]
         seconds = max(lost) - min(lost) if lost else 0
         print(f"  {len(lost)} writes of {seconds:.0f} s are lost; step 2 had announced {self.announced_loss_seconds:.0f} s")
         assert all(at < self.promoted for at in lost), "writes were lost after the promotion"
@@ -167,7 +147,7 @@ class Day:
         return text
 
     def check_reports(self):
-        lost_seconds, outages = self.lost_seconds(), self.outages()
+        lost_seconds, outages = self.lost_seconds(), self.user.outages()
         print("  the user could not write for", [round(end - begin) for begin, end in outages], "s")
         rows = list(csv.DictReader(self.report("month", "--csv").splitlines()))
         down = {row["name"]: float(row["seconds"]) for row in rows if row["kind"] == "down"}
@@ -190,7 +170,7 @@ def own_status(world):
 
 
 def worst_day(world):
-    """The tunnel breaks, and then the power fails. The old host is back before DNS has moved."""
+    """The tunnel breaks, and then the power fails. The old host is back right after the promotion."""
     day = Day(world)
     with world.tunnel_cut([day.cloud]):
         day.home.machine.drop(TUNNEL_PACKETS)  # This direction returns with the next boot.
@@ -208,8 +188,10 @@ def worst_day(world):
     day.fail_back()
     day.end()
     assert pages(world) == ["PostgresPromoteByHand", "SiteDown", "SiteLinkDown", "SiteLinkDown"], pages(world)
+    check_page_on_lost_site(world, day.lost)
     assert not re.search(r"loses\D*\d", notified(world, "PostgresPromoteByHand")[0]["summary"])
-    assert not [begin for begin, _ in day.outages() if day.promoted < begin < day.failback - SECONDS_OF_DOUBT], day.outages()
+    outages = day.user.outages()
+    assert not [begin for begin, _ in outages if day.promoted < begin < day.failback - SECONDS_OF_DOUBT], outages
     day.check_reports()
 
 
@@ -217,6 +199,7 @@ def slow_day(world):
     """DNS moves before the promotion. The old leader begins a timeline while it is unplugged, and its application is started too early."""
     day = Day(world)
     day.lose_power()
+    check_page_on_lost_site(world, day.lost)
     until("DNS has moved", lambda: resolve(RESOLVER, PUBLIC_NAME) == PUBLIC_ADDRESSES["cloud"], 300)
     day.let_alerts_ripen(60)
     day.promote()

@@ -9,7 +9,7 @@ import shutil
 import signal
 import subprocess
 from contextlib import contextmanager, suppress
-from typing import Callable, ContextManager, Iterator, Optional
+from typing import Callable, ContextManager, Iterator, Optional, Sequence
 
 from .distance import Distance, DistantLink
 from .host import SHUTDOWN_LIMIT_SECONDS, Host
@@ -93,6 +93,18 @@ class Switch:
     def reconnect(self, number: int) -> None:
         self._configure(f"link set port{number} master {self._bridge}")
 
+    @contextmanager
+    def cut_off(self, numbers: Sequence[int]) -> Iterator[None]:
+        """Within the block, these ports reach only each other."""
+        self._configure("link add island type bridge\nlink set island arp off up\n"
+                        + "\n".join(f"link set port{number} master island" for number in numbers))
+        try:
+            yield
+        finally:
+            for number in numbers:
+                self.reconnect(number)
+            self._configure("link delete island")
+
     def _configure(self, commands: str) -> None:
         execute([*self._enter, "ip", "-batch", "-"], commands + "\n")
 
@@ -158,6 +170,10 @@ class Network:
         self.add_name(name, machine.address)
         machine.boot()
         return machine
+
+    def cut_off(self, machines: Sequence["Machine"]) -> ContextManager[None]:
+        """Within the block, these machines of one switch reach only each other, like a LAN without its router."""
+        return machines[0]._switch.cut_off([machine._number for machine in machines])
 
     def save_logs(self, destination: str) -> None:
         """Copies the logs and configurations, which would otherwise vanish with the network."""
