@@ -58,6 +58,19 @@ const Cause kFailoverIsOverdue{"failover_overdue", "is down, and DNS still retur
 const Cause kProviderCheckFails{"provider_check_fails", "serves clients, but fails the DNS provider's check",
                                 "Compare provider_url with what the provider checks, and let the exporter request it.",
                                 "SiteNeedsAttention", FaultLevel::kDefect};
+const Cause kAwaitsPromotion{"awaits_promotion", "awaits its promotion", "", "", FaultLevel::kNote};
+const Cause kProviderCheckMisleads{
+    "provider_check_misleads", "passes the DNS provider's check, although it cannot serve users before its promotion",
+    "Let the provider check a URL that fails without the database, such as /health/ready, and set provider_url to it.",
+    "SiteProviderCheckMisleads", FaultLevel::kDefect};
+const Cause kSentToStandby{
+    "sent_to_standby", "sends clients to a standby that awaits its promotion",
+    "If another site is up, move DNS back there, and do not promote. If none is up, wait for the "
+    "lost site, or promote the standby as the procedure for a lost site describes.",
+    "SiteUnreachable", FaultLevel::kOutage};
+const Cause kDnsReturnAwaited{"dns_return_awaited", "sends clients to a standby, although a preferred site is up again",
+                              "Wait for DNS to return to the site that is up again. Do not promote the standby.",
+                              "SiteUnreachable", FaultLevel::kOutage};
 constexpr char kCompareOutages[] =
     "Look for what the outages on this page have in common, and read the server's log at those times.";
 const Cause kOftenDown{"often_down", "users are without the service again and again", kCompareOutages, "SiteOftenDown",
@@ -163,6 +176,8 @@ Found CauseOf(const CheckResult& result) {
     found.wording = std::string(found.cause->is) + " (" + std::to_string(result.status) + ")";
   return found;
 }
+
+std::string LackInWords(const std::string& need) { return "reports that its " + need.substr(1) + " is down"; }
 
 const Cause& FaultOfPath(const Cause& why, bool others_serve) {
   if (!others_serve) return kNoClientServed;

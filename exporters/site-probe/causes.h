@@ -7,6 +7,8 @@
 // Why a request failed. It has the level of a check that does not page.
 Found CauseOf(Reason reason);
 Found CauseOf(const CheckResult& result);
+// "reports that its database is down", for the path "/database" under `needs`.
+std::string LackInWords(const std::string& need);
 // The fault as which a result of CauseOfPath() counts, for a path that is down.
 const Cause& FaultOfPath(const Cause& why, bool others_serve);
 
@@ -16,6 +18,8 @@ const Cause* CauseOfPath(const PathLook& look, Result result, bool has_responded
 
 // For a site that is up.
 extern const Cause kAddressFails, kSomeRequestsFail, kSlow, kStandbyNotReady, kProviderCheckFails;
+// For a standby that lacks only what its promotion will provide, and for the clients that are sent there.
+extern const Cause kAwaitsPromotion, kProviderCheckMisleads, kSentToStandby, kDnsReturnAwaited;
 // For a site that is down.
 extern const Cause kActiveSiteDown, kAllSitesDown, kFormerSiteDown, kFailoverIsOverdue;
 // For a site whose state is unknown.

@@ -30,6 +30,9 @@ struct WireDetails {
   std::optional<DnsRecordCounts> records = {};  // In the response to the A query.
 };
 
+// Whether an HTTP status rejects the client, whatever the state of the server.
+bool IsDenial(int http_status);
+
 // The result of one attempt of a check.
 struct CheckResult {
   Reason reason = Reason::kLocalError;
@@ -48,11 +51,12 @@ struct CheckResult {
   std::string ended_at = {};     // The last URL, without its query. Empty unless a redirect has led to another page.
   double lost_ratio = 0;         // Of the counted echoes of a ping that passed.
   Duration allowance = {};       // What the distance of the server adds to the check's timeout.
-  // The path of a needed dependency that is reported as down. The verdict decides whether that fails the check.
-  std::string lacks = {};
+  // The paths of the needed dependencies that are reported as down. The verdict decides whether that fails the check.
+  std::vector<std::string> lacks = {};
 
   bool responded() const { return status > 0 || certificate; }  // The server responded, whatever that proves.
   bool passed() const { return reason == Reason::kPassed; }
+  bool is_server_error() const { return reason == Reason::kStatus && status >= 500 && !IsDenial(status); }
   // What the attempt means for the service. A certificate that the configured ca_file does not cover proves nothing,
   // because that file may be out of date and users do not have it.
   PollOutcome outcome() const;
@@ -68,6 +72,3 @@ struct CheckResult {
   // The result as the log and the status page report it.
   absl::Status ToStatus() const;
 };
-
-// Whether an HTTP status rejects the client, whatever the state of the server.
-bool IsDenial(int http_status);

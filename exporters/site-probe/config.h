@@ -150,6 +150,8 @@ struct ProviderPolicy {
   Duration ttl{};                   // The TTL of the record.
   // The longest time from the first failure until the provider acts.
   Duration detection_time() const { return failures * interval + timeout; }
+  // The longest time from the recovery of a site until the clients are sent there.
+  Duration return_time() const { return successes * interval + timeout + ttl; }
   bool operator==(const ProviderPolicy&) const = default;
 };
 

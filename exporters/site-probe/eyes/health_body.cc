@@ -142,7 +142,7 @@ HealthBody ReadHealthBody(const HttpCheck& check, const std::string& body) {
     else if (read.unreported.empty())
       read.unreported = path;
   }
-  const auto is_down = [&](auto& path) { return IsHealthy(JsonAt(json->view(), path)) == false; };
-  if (const auto path = std::ranges::find_if(check.needs, is_down); path != check.needs.end()) read.lacks = *path;
+  for (auto& path : check.needs)
+    if (IsHealthy(JsonAt(json->view(), path)) == false) read.lacks.push_back(path);
   return read;
 }

@@ -73,6 +73,7 @@ struct HealthBody {
   // Named by the last segment of the path, or else by the whole path.
   std::vector<std::pair<std::string, bool>> dependencies;
   std::string unreported;  // The first dependency whose state the response does not report.
-  std::string lacks;       // The first of the check's `needs` that is reported as unhealthy.
+  // Those of the check's `needs` that are reported as unhealthy.
+  std::vector<std::string> lacks;
 };
 HealthBody ReadHealthBody(const HttpCheck& check, const std::string& body);

@@ -270,10 +270,14 @@ class SiteChecklist {
 
   // The public URL of an idle site may pass without the database or backend that users will need.
   void CheckOwnChecksPass(const SiteSnapshot& site) {
+    if (site.awaits_promotion)
+      return list_.Unknown(
+          "dependencies",
+          "Site " + site.name + " " + site.awaits_promotion->wording + ", and serves users only after its promotion.",
+          "Switch over to that site first.");
     for (auto& check : site.checks) {
       const auto is_down = [](auto& dependency) { return !dependency.second; };
-      const bool lacks_dependency =
-          check.fresh && (!check.last.value().lacks.empty() || std::ranges::any_of(check.last->dependencies, is_down));
+      const bool lacks_dependency = check.fresh && std::ranges::any_of(check.last.value().dependencies, is_down);
       const bool fails = !check.dependency_host.empty() && check.up.IsNo();
       if (!fails && !lacks_dependency) continue;
       return list_.Unknown("dependencies", "The check " + check.name + " of site " + site.name + " reports a failure.",
@@ -292,7 +296,7 @@ class SiteChecklist {
     const SiteSnapshot* rejected = nullptr;  // A site that would serve users, but that the provider would not choose.
     for (auto& site : snapshot_.sites) {
       if (IsLost(site)) continue;
-      const Tri accepted = site.provider_check().up;
+      const Tri accepted = site.ProviderAwaitsPromotion() ? Tri() : site.provider_check().up;
       if (accepted.IsNo() && site.up.IsYes()) rejected = &site;
       if (accepted.IsNo() || (accepted.IsUnknown() && site.up.IsNo())) continue;
       candidates.push_back(site.name);
@@ -326,6 +330,7 @@ class SiteChecklist {
     else
       list_.Met("standby_serves", name + " serves " + snapshot_.record + ".", check.polled);
 
+    if (site.ProviderAwaitsPromotion()) return;  // CheckOwnChecksPass() reports that.
     if (site.provider_check().up.IsYes())
       list_.Met("provider_accepts", name + " passes the DNS provider's check.", site.provider_check().polled);
     else

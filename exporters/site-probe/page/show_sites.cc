@@ -64,6 +64,7 @@ void ExportSite(const SiteSnapshot& site, const SitesSnapshot& snapshot, Samples
   for (auto& [address, up] : site.address_up) out.Add(kAddressUp, {site.name, address}, up);
   if (site.failure_ratio) out.Add(kFailureShare, {site.name}, *site.failure_ratio);
   ShowCauses("site", site.name, site.causes, out);
+  if (site.awaits_promotion) ShowCauses("site", site.name, {*site.awaits_promotion}, out);
   if (site.repeated_outages) ShowCauses("site", site.name, {*site.repeated_outages}, out);
 }
 

@@ -106,10 +106,16 @@ std::string FailoverAdvice(const SiteSnapshot& site, const std::string& standby,
     return "Wait: DNS points to " + snapshot.record_site + " already, and clients follow as their caches expire.";
   const std::optional<CheckResult>& last = site.public_check().last;
   if (last && last->passed()) return "Wait for the next polls.";
+  if (snapshot.FindSite(standby)->ProviderAwaitsPromotion())
+    return "Request " + snapshot.record + " from another network. If that fails too, repair " + site.name +
+           ", or promote " + standby + " as the runbook describes. DNS moves the clients only after the promotion.";
   const std::string checks = ChecksBeforeManualMove(site.name, standby, snapshot.record);
   if (auto& deadline = site.failover_deadline) {
     const std::string time = ClockText(deadline->unix_seconds, snapshot.now);
     if (deadline->missed.IsYes()) return checks + " The DNS provider should have moved the clients by " + time + ".";
+    if (snapshot.FindSite(standby)->awaits_promotion)
+      return "The DNS provider should send clients to " + standby + " by " + time +
+             ", but that site serves them only after its promotion.";
     return "Wait: the DNS provider should send clients to " + standby + " by " + time + ".";
   }
   if (site.provider_check().passed_unix_seconds > site.declared_unix_seconds)
@@ -139,6 +145,27 @@ ReportCard ActiveSiteDownCard(const SiteSnapshot& site, const SitesSnapshot& sna
   // A name server that keeps this site has its own advice, and waiting would not help then.
   if (std::ranges::count(snapshot.name_server_faults, &kNameServerKeepsFailedSite, &Found::cause) == 0)
     card.rows.emplace_back(kAdviceHeading, up.empty() ? "Repair it." : FailoverAdvice(site, up.at(0), snapshot));
+  return card;
+}
+
+// Clients are sent to a standby that awaits its promotion. The cause of their path has the advice.
+ReportCard StandbyCard(const Found& why, const SitesSnapshot& snapshot) {
+  const std::vector<std::string> down = snapshot.SitesWith(false);
+  const bool some_served = std::ranges::any_of(snapshot.paths, [](auto& path) { return path.up.IsYes(); });
+  const double since = snapshot.all_clients.Summary(snapshot.now).down_unix_seconds;
+  ReportCard card{Grade::kDown,
+                  std::string(some_served ? "Some clients" : "Clients") + " of " + snapshot.record +
+                      " are sent to a standby that is not promoted",
+                  "They have not been served " + ForSince(since, snapshot.now) + ".",
+                  {{"Why", "Resolver " + why.who + " " + why.WithDetail() + "."}},
+                  std::string(why.fault().runbook)};
+  if (!down.empty()) card.rows.push_back(DownSitesRow(down, snapshot));
+  card.rows.emplace_back("Clients", WhereClientsGo(snapshot));
+  card.rows.emplace_back(kAdviceHeading, why.cause->do_now);
+  for (const Found& fault : snapshot.other_faults)
+    if (fault.cause == &kProviderCheckMisleads)
+      card.rows.emplace_back("Afterwards",
+                             "Site " + fault.who + " " + fault.WithDetail() + ". " + std::string(fault.cause->do_now));
   return card;
 }
 
@@ -274,6 +301,11 @@ ReportCard ServiceCard(const SitesSnapshot& snapshot) {
 
   if (down.size() == snapshot.sites.size()) return AllSitesDownCard(snapshot);
   if (active != nullptr && active->up.IsNo()) return ActiveSiteDownCard(*active, snapshot);
+  const std::vector<Found> path_causes = snapshot.PathCauses(false);
+  for (const Cause* cause : {&kSentToStandby, &kDnsReturnAwaited}) {
+    const auto why = std::ranges::find(path_causes, cause, &Found::cause);
+    if (served.IsNo() && why != path_causes.end()) return StandbyCard(*why, snapshot);
+  }
   if (served.IsNo()) return ClientsNotServedCard(snapshot);
   if (served.IsYes() && !any_up && down.empty()) return SitesUnknownCard(snapshot);
   const bool active_unproven = active != nullptr && active->up.IsUnknown() && served.IsUnknown();

@@ -37,7 +37,10 @@ std::vector<ReportCell> SiteRow(const SiteSnapshot& site, const SitesSnapshot& s
     const Tri accepted = site.provider_check().up;
     if (accepted.IsYes()) could_take_over = {"yes"};
     if (accepted.IsNo()) could_take_over = {"no: it fails the DNS provider's check", true};
-    if (is_active) could_take_over = {""};
+    if (site.awaits_promotion && (accepted.IsYes() || site.ProviderAwaitsPromotion()))
+      could_take_over = {"after its promotion: it " + site.awaits_promotion->wording};
+    if (site.fails_users) serves = {"no, but they are sent there", true};
+    if (is_active && !site.awaits_promotion) could_take_over = {""};
   } else if (site.up.IsNo()) {
     state = {"Down since " + ClockText(site.service.Summary(snapshot.now).down_unix_seconds, snapshot.now), true};
     could_take_over = {"no: " + std::string(last ? ReasonWords(last->reason) : "it fails"), true};
@@ -52,7 +55,8 @@ std::optional<ReportCell> CheckProblem(const CheckSnapshot& check, const Now& no
     std::vector<std::string> addresses;
     for (auto& found : check.causes)
       if (!found.who.empty()) addresses.push_back(found.who);
-    return ReportCell{std::string(check.causes.at(0).is()), !check.up.IsUnknown(), Joined(addresses)};
+    const bool is_bad = !check.up.IsUnknown() && check.causes.at(0).cause != &kAwaitsPromotion;
+    return ReportCell{std::string(check.causes.at(0).is()), is_bad, Joined(addresses)};
   }
   if (!check.last) return ReportCell{"not checked yet"};
   if (!check.fresh) return ReportCell{"no recent result"};

@@ -28,11 +28,11 @@ ClientAvailability::PathOutcome ClientAvailability::ClassifyPath(const DnsResult
   return dns.reason == Reason::kDnsError ? PathOutcome::kDnsError : PathOutcome::kNotServed;
 }
 
-std::optional<Outage> ClientAvailability::Observe(const PathLook& look, const Attempt& attempt, const Cause* cause,
+std::optional<Outage> ClientAvailability::Observe(const PathLook& look, const Attempt& attempt, const Found& why,
                                                   bool network_worked, const Now& now) {
   Path* path = paths_.Find(look.resolver);
   if (path == nullptr) return std::nullopt;
-  if (cause != nullptr) path->cause = cause;
+  if (why.cause != nullptr) path->why = why;
   // A failure of the exporter's own network leaves what is known about the path unchanged.
   if (attempt.result == Result::kVoid && !network_worked) return std::nullopt;
 
@@ -48,7 +48,7 @@ std::optional<Outage> ClientAvailability::Observe(const PathLook& look, const At
     all_.Looked(combined->begin);
   }
   // An old failure must not explain why the path is unknown later.
-  if (cause == nullptr && path->service.state() == OutageWatch::State::kUp) path->cause = nullptr;
+  if (why.cause == nullptr && path->service.state() == OutageWatch::State::kUp) path->why = why;
   return ended;
 }
 
@@ -89,6 +89,7 @@ std::vector<const Service*> ClientAvailability::PathServices() const {
 std::vector<PathSnapshot> ClientAvailability::Snapshot(const Now& now) const {
   std::vector<PathSnapshot> snapshots;
   for (auto& path : paths_)
-    snapshots.push_back({path.service.options().scope, path.service, Tri(path.service.Summary(now).up), path.cause});
+    snapshots.push_back({path.service.options().scope, path.service, Tri(path.service.Summary(now).up), path.why.cause,
+                         path.why.wording, path.why.who});
   return snapshots;
 }

@@ -53,6 +53,19 @@ void FailoverHistory::ObserveRecovery(const Outage& outage, const Now& now) {
   ++saved_revision_;
 }
 
+void FailoverHistory::ObserveFormerSite(const SiteList& sites) {
+  const SiteTracker* former = last_ && !last_->has_returned ? sites.Find(last_->from) : nullptr;
+  if (former == nullptr) return;
+  // Older state files have only the outages.
+  const auto ended_later = [&](const OutageFact& outage) {
+    return !outage.end_unknown && outage.end_unix_seconds > last_->dns_flip;
+  };
+  const Service& service = former->service();
+  last_->has_returned =
+      service.state() == OutageWatch::State::kUp || std::ranges::any_of(service.outages(), ended_later);
+  if (last_->has_returned) ++saved_revision_;
+}
+
 void FailoverHistory::UpdateActiveSite(const SiteList& sites, const Routing& routing, Service& all_clients,
                                        const Now& now) {
   const std::map<std::string, int> votes = routing.Votes(sites, now.at);
@@ -87,6 +100,7 @@ JsonValue FailoverHistory::Save() const {
                     {"declared", phases.declared.value_or(0)},
                     {"dns_flip", phases.dns_flip},
                     {"restored", phases.restored.value_or(0)},
+                    {"returned", phases.has_returned},
                     {"followed", JsonObject(phases.followed.begin(), phases.followed.end())}};
 }
 
@@ -100,7 +114,8 @@ void FailoverHistory::Restore(JsonView saved) {
                          .dns_flip = *dns_flip,
                          .first_failure = ReadUnixSeconds(saved["first_failure"]),
                          .declared = ReadUnixSeconds(saved["declared"]),
-                         .restored = ReadUnixSeconds(saved["restored"])};
+                         .restored = ReadUnixSeconds(saved["restored"]),
+                         .has_returned = saved["returned"].Bool().value_or(false)};
   for (auto& [resolver, value] : saved["followed"].Members())
     if (const auto at = ReadUnixSeconds(value); at >= dns_flip) last_->followed[std::string(resolver)] = *at;
 }

@@ -39,8 +39,28 @@ std::optional<Found> FaultOfProviderCheck(const SiteSnapshot& site, const SitesS
     return Found{&kFailoverIsOverdue};
   }
   if (check.up.IsUnknown()) return FaultOfOwnCheck(check);
-  if (check.up.IsYes()) return std::nullopt;
-  return Found{snapshot.IsStandby(site) ? &kStandbyNotReady : &kProviderCheckFails};
+  if (check.up.IsYes()) return site.fails_users ? std::optional(Found{&kProviderCheckMisleads}) : std::nullopt;
+  if (site.ProviderAwaitsPromotion()) return std::nullopt;
+  return Found{snapshot.IsStandby(site) || site.awaits_promotion ? &kStandbyNotReady : &kProviderCheckFails};
+}
+
+// Whether the provider's settings and the TTL leave time for this resolver to return to a site that is up again.
+bool IsReturnAwaited(const PathSnapshot& path, const SitesSnapshot& snapshot) {
+  const auto resolver = std::ranges::find(snapshot.resolvers, path.resolver, &ResolverSnapshot::name);
+  const std::string destination = resolver != snapshot.resolvers.end() ? resolver->destination : "";
+  const std::optional<FailoverPhases>& change = snapshot.failovers.last;
+  const auto is_within = [&](Duration time, double since) {
+    return snapshot.now.unix_seconds <= since + Seconds(time);
+  };
+  for (const SiteSnapshot& site : snapshot.sites) {
+    if (site.name == path.standby) break;  // The provider prefers this standby to the remaining sites.
+    if (!site.up.IsYes() || site.awaits_promotion) continue;
+    if (destination == site.name) return true;  // The next polls end the outage.
+    if (change && change->to == site.name && is_within(snapshot.provider.ttl, change->dns_flip)) return true;
+    const bool provider_may_act = site.up_since_unix_seconds && !site.provider_check().up.IsNo();
+    if (provider_may_act && is_within(snapshot.provider.return_time(), *site.up_since_unix_seconds)) return true;
+  }
+  return false;
 }
 
 const Cause* FaultOfTunnel(bool drops_large_packets) { return drops_large_packets ? &kTunnelTooNarrow : &kTunnelDown; }
@@ -103,13 +123,16 @@ std::vector<Found> OtherFaults(const SitesOptions& options, const SitesSnapshot&
 void AssignLevels(const SitesOptions& options, SitesSnapshot& snapshot) {
   BlameTunnels(options.wireguard, snapshot);
   for (auto& site : snapshot.sites) {
+    if (site.ProviderAwaitsPromotion()) snapshot.FindCheck(site.name, kProviderCheck)->causes = {{&kAwaitsPromotion}};
     if (site.up.IsYes()) continue;
     for (Found& found : site.causes) found.judged_as = &FaultOfSite(site, snapshot);
   }
   const bool any_serves = snapshot.all_clients_up.IsYes() ||
                           std::ranges::any_of(snapshot.paths, [](auto& path) { return path.up.IsYes(); });
-  for (auto& path : snapshot.paths)
+  for (auto& path : snapshot.paths) {
+    if (path.cause == &kSentToStandby && IsReturnAwaited(path, snapshot)) path.cause = &kDnsReturnAwaited;
     if (path.cause != nullptr) path.judged_as = path.up.IsNo() ? &FaultOfPath(*path.cause, any_serves) : &kStateUnknown;
+  }
   FindRepeatedOutages(options, snapshot);
   snapshot.other_faults = OtherFaults(options, snapshot);
   for (auto& site : snapshot.sites) RecallLastFailures(site.checks);

@@ -53,7 +53,7 @@ void NameServers::Observe(const std::string& name, const std::optional<RecordCha
 bool NameServers::ReturnsFailedSite(const ResolverTracker& server, const SiteList& sites, Instant now) const {
   const auto is_down = [&](const std::string& name) {
     const SiteTracker* site = sites.Find(name);
-    return site != nullptr && site->service().state() == OutageWatch::State::kDown;
+    return site != nullptr && (site->service().state() == OutageWatch::State::kDown || site->needs().fails_users());
   };
   const auto leads_to_failed_site = [&](auto& address) { return is_down(SiteAt(address, addresses_)); };
   return is_down(server.last_returned()) || std::ranges::any_of(server.Response(now)->addresses, leads_to_failed_site);

@@ -5,7 +5,9 @@
 
 namespace {
 
-bool IsUp(const SiteTracker* site) { return site != nullptr && site->service().state() == OutageWatch::State::kUp; }
+bool Serves(const SiteTracker* site) {
+  return site != nullptr && site->service().state() == OutageWatch::State::kUp && !site->needs().fails_users();
+}
 
 }  // namespace
 
@@ -23,7 +25,7 @@ std::optional<RecordChange> Routing::Observe(const PathLook& look, Instant begin
                                              const Now& now) {
   ResolverTracker& resolver = *resolvers_.Find(look.resolver);
   const bool sites_stable = std::all_of(sites.begin(), sites.end(), [&](auto& site) {
-    return IsUp(&site) && !site.WasDownRecently(now, resolver.max_ttl_seconds());
+    return Serves(&site) && !site.WasDownRecently(now, resolver.max_ttl_seconds());
   });
   const bool changed = resolver.Observe(look, begin, end, sites_stable, now);
   const bool updates_record = resolver.role() == record_role_ && (changed || record_site_.empty());
@@ -52,7 +54,7 @@ bool Routing::LeadsToSeveralSites(Instant now) const {
 bool Routing::IsSplit(const SiteList& sites, Instant now) const {
   std::vector<const ResolverTracker*> serving;
   for (auto& resolver : resolvers_) {
-    if (resolver.role() != voting_role_ || !IsUp(sites.Find(resolver.Destination(now)))) continue;
+    if (resolver.role() != voting_role_ || !Serves(sites.Find(resolver.Destination(now)))) continue;
     for (const ResolverTracker* other : serving) {
       const std::chrono::seconds ttl(std::max(resolver.max_ttl_seconds(), other->max_ttl_seconds()));
       const bool disagree = resolver.last_destination() != other->last_destination();

@@ -16,6 +16,8 @@ void SiteTracker::Configure(const SitesOptions& all, const SiteOptions& site) {
   timeout_ = all.path.timeout;
   failure_window_.Configure(all.path.interval);
   dns_reaction_time_ = all.policy.detection_time() + all.policy.ttl;
+  dns_return_time_ = all.policy.return_time() + FromSeconds(all.objectives.failover_overdue_seconds);
+  if (site.name == all.sites.at(0).name) needs_.Forget();  // A reload may have made a standby the preferred site.
   ConfigureChecks(site.name, site.checks, all, checks_);
   addresses_.Configure(site.addresses);
   addresses_.KeepResolvers(all.resolvers);
@@ -26,7 +28,9 @@ void SiteTracker::Configure(const SitesOptions& all, const SiteOptions& site) {
 
 void SiteTracker::Observe(const CheckLook& look, const Attempt& attempt, bool network_worked, const Now& now) {
   CheckTracker& check = *checks_.Find(look.check);
-  check.CountAttempt(look, attempt, now);
+  const bool fails_as_expected = look.check == kProviderCheck && needs_.awaited() && look.result.is_server_error();
+  if (fails_as_expected) held_out_of_dns_until_ = attempt.end + dns_return_time_;
+  check.CountAttempt(look, fails_as_expected ? Attempt{Result::kOk, attempt.begin, attempt.end} : attempt, now);
   if (look.check != kPublicCheck) return check.SetResult(look.result, attempt.end, network_worked, now);
 
   if (!look.result.passed()) address_failures_.insert_or_assign(look.address, CauseOf(look.result));
@@ -49,6 +53,26 @@ void SiteTracker::Observe(const ForeignAddressLook& look) {
   addresses_.ObserveForeign(look.resolver, look.site == name() ? look.results : decltype(look.results)());
 }
 
+void SiteTracker::ObserveState(bool is_isolated, const Now& now) {
+  const std::optional<double> before = up_since_unix_seconds_;
+  if (is_isolated || service_.open_outage())
+    up_since_unix_seconds_.reset();
+  else if (!up_since_unix_seconds_ && service_.state() == OutageWatch::State::kUp)
+    up_since_unix_seconds_ = now.unix_seconds;
+  if (up_since_unix_seconds_ != before) ++saved_revision_;
+}
+
+JsonValue SiteTracker::Save(bool with_up_since) const {
+  JsonObject saved{{"excused_needs", needs_.Save()}};
+  if (with_up_since && up_since_unix_seconds_) saved.emplace_back("up_since", *up_since_unix_seconds_);
+  return saved;
+}
+
+void SiteTracker::Restore(JsonView saved) {
+  needs_.Restore(saved["excused_needs"]);
+  up_since_unix_seconds_ = saved["up_since"].Number();
+}
+
 bool SiteTracker::WasDownRecently(const Now& now, double cached_seconds) const {
   if (service_.open_outage()) return true;
   if (service_.outages().empty()) return false;
@@ -62,8 +86,13 @@ SiteSnapshot SiteTracker::Snapshot(const SiteOptions& options, const Now& now) c
   site.address_up = addresses_.States();
   if (service_.Known(now)) site.failure_ratio = site.public_check().failure_ratio;
   site.declared_unix_seconds = declared_unix_seconds_;
+  site.up_since_unix_seconds = up_since_unix_seconds_;
   if (!site.up.IsYes()) return site;
 
+  if (const std::optional<std::string>& need = needs_.awaited())
+    site.awaits_promotion = {.cause = &kAwaitsPromotion, .who = name(), .wording = LackInWords(*need)};
+  site.fails_users = needs_.fails_users();
+  site.is_held_out_of_dns = now.at < held_out_of_dns_until_;
   for (auto& address : addresses_.Broken()) {
     const auto own = address_failures_.find(address);
     site.causes.push_back({&kAddressFails, address});

@@ -18,6 +18,7 @@
 #include "exporters/site-probe/verdict/failure_streak.h"
 #include "exporters/site-probe/verdict/named_list.h"
 #include "exporters/site-probe/verdict/snapshot.h"
+#include "exporters/site-probe/verdict/standby_needs.h"
 
 // The certificates that one check has seen lately. Several addresses, or several servers behind one address, may
 // present different ones, so a later handshake must not hide a certificate that is about to expire.
@@ -153,12 +154,17 @@ class SiteTracker {
   // `attempt` is what the look proves, see Reachability.
   void Observe(const CheckLook& look, const Attempt& attempt, bool network_worked, const Now& now);
   void Observe(const ForeignAddressLook& look);
+  // Records since when the site has been up without a break. It may seem so from inside while its connection is down,
+  // so a failure of the exporter's own network (`is_isolated`) is a break, too.
+  void ObserveState(bool is_isolated, const Now& now);
 
   const std::string& name() const { return service_.options().scope; }
   const Service& service() const { return service_; }
   Service& service() { return service_; }
   const CheckList& checks() const { return checks_; }
   CheckList& checks() { return checks_; }
+  const StandbyNeeds& needs() const { return needs_; }
+  StandbyNeeds& needs() { return needs_; }
   const std::optional<Found>& last_failure() const { return last_failure_; }
   std::optional<double> declared_unix_seconds() const { return declared_unix_seconds_; }
   // Whether the site is down, or recovered so recently that DNS may still react to the outage. `cached_seconds` allows
@@ -167,6 +173,11 @@ class SiteTracker {
 
   // The causes cover partial failures only. Reachability explains a site that is not up.
   SiteSnapshot Snapshot(const SiteOptions& options, const Now& now) const;
+
+  // What the state file holds besides the service.
+  int saved_revision() const { return saved_revision_ + needs_.saved_revision(); }
+  JsonValue Save(bool with_up_since) const;
+  void Restore(JsonView saved);
 
  private:
   Service service_;
@@ -179,6 +190,11 @@ class SiteTracker {
   std::map<std::string, Found> address_failures_;  // Of the last attempt that did not pass, by address.
   std::optional<Found> last_failure_;              // At any address.
   std::optional<double> declared_unix_seconds_;
+  std::optional<double> up_since_unix_seconds_;
+  StandbyNeeds needs_;
+  int saved_revision_ = 0;
+  Duration dns_return_time_{};  // How late DNS may be in choosing the site once it passes the provider's check.
+  Instant held_out_of_dns_until_ = Instant::min();
 };
 
 // The sites in the order of preference.

@@ -2,6 +2,11 @@
 
 #include <algorithm>
 
+bool SiteSnapshot::ProviderAwaitsPromotion() const {
+  const CheckSnapshot& check = provider_check();
+  return awaits_promotion && check.up.IsNo() && check.last.value().is_server_error();
+}
+
 const SiteSnapshot* SitesSnapshot::FindSite(const std::string& name) const {
   const auto site = std::find_if(sites.begin(), sites.end(), [&](auto& each) { return each.name == name; });
   return site == sites.end() ? nullptr : &*site;
@@ -38,7 +43,8 @@ std::vector<std::string> SitesSnapshot::SitesWith(Tri up) const {
 std::vector<Found> SitesSnapshot::PathCauses(Tri up) const {
   std::vector<Found> causes;
   for (auto& path : paths)
-    if (path.up == up && path.cause != nullptr) causes.push_back({path.cause, path.resolver, path.judged_as});
+    if (path.up == up && path.cause != nullptr)
+      causes.push_back({path.cause, path.resolver, path.judged_as, path.wording});
   return causes;
 }
 

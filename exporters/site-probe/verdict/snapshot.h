@@ -66,9 +66,17 @@ struct SiteSnapshot {
   std::optional<double> declared_unix_seconds = {};  // When its last outage had lasted long enough to count.
   std::optional<FailoverDeadline> failover_deadline = {};
   std::optional<Found> repeated_outages = {};
+  std::optional<double> up_since_unix_seconds = {};  // See SiteTracker.
+  // The note on a standby that is up, and lacks only what its promotion will provide. See StandbyNeeds.
+  std::optional<Found> awaits_promotion = {};
+  bool fails_users = false;  // DNS leads users to such a standby.
+  // It has failed the provider's check for lack of a promotion so recently that DNS need not lead there yet.
+  bool is_held_out_of_dns = false;
 
   const CheckSnapshot& public_check() const { return checks[0]; }
   const CheckSnapshot& provider_check() const { return checks[1]; }
+  // Whether the provider checks a URL such as /health/ready, which fails until the promotion.
+  bool ProviderAwaitsPromotion() const;
 };
 
 struct ResolverSnapshot {
@@ -89,6 +97,8 @@ struct PathSnapshot {
   Service service;
   Tri up;
   const Cause* cause = nullptr;      // The cause of the last request that did not pass.
+  std::string wording = {};          // As in Found.
+  std::string standby = {};          // The standby to which that request was sent, if it awaited its promotion.
   const Cause* judged_as = nullptr;  // As in Found.
   std::optional<Found> repeated_outages = {};
 };
@@ -101,6 +111,7 @@ struct FailoverPhases {
   std::optional<double> declared = {};          // That failure had lasted long enough to count.
   std::optional<double> restored = {};          // The outage ended for all clients. Absent if there was none.
   std::map<std::string, double> followed = {};  // When each resolver began to return the new site.
+  bool has_returned = false;                    // The site `from` has been up since the change.
 };
 
 struct FailoverSnapshot {
@@ -160,9 +171,10 @@ struct SitesSnapshot {
   const SiteSnapshot* FindSite(const std::string& name) const;
   // `site` may be kNoSite. Null if there is no such check.
   CheckSnapshot* FindCheck(const std::string& site, const std::string& name);
-  // Whether the last change of the record followed a failure of this site.
+  // Whether the last change of the record followed a failure of this site that has not ended.
   bool FailedOverFrom(const std::string& site) const {
-    return failovers.last && failovers.last->first_failure && failovers.last->from == site;
+    const std::optional<FailoverPhases>& last = failovers.last;
+    return last && last->first_failure && last->from == site && !last->has_returned;
   }
   // Without a known active site, clients are assumed to use the preferred one.
   bool ReceivesClients(const SiteSnapshot& site) const;

@@ -25,15 +25,27 @@ bool GotNoResponse(const SiteEvidence& evidence) {
 }
 
 // A health URL may respond with 200 while it reports that users cannot be served.
-void RequireDependencies(CheckResult& result) {
-  if (!result.passed() || result.lacks.empty()) return;
+void FailForLackOf(const std::string& need, CheckResult& result) {
   result.reason = Reason::kDependencyDown;
-  result.detail = "reports that its " + result.lacks.substr(1) + " is down";
+  result.detail = LackInWords(need);
+}
+
+void RequireDependencies(CheckResult& result) {
+  if (result.passed() && !result.lacks.empty()) FailForLackOf(result.lacks.front(), result);
+}
+
+// The provider cannot move the clients to a standby that fails its check until the promotion.
+void DropDeadlinesWithoutSuccessor(std::vector<SiteSnapshot>& sites) {
+  for (SiteSnapshot& site : sites) {
+    const auto is_no_successor = [&](auto& other) { return &other == &site || other.is_held_out_of_dns; };
+    if (sites.size() > 1 && std::ranges::all_of(sites, is_no_successor)) site.failover_deadline.reset();
+  }
 }
 
 SiteMode ModeOf(const SitesSnapshot& snapshot, const SiteList& sites, const Routing& routing) {
   using enum SiteMode;
-  const std::size_t down = snapshot.SitesWith(false).size();
+  const std::size_t down =
+      snapshot.SitesWith(false).size() + std::ranges::count_if(snapshot.sites, &SiteSnapshot::fails_users);
   if (down == snapshot.sites.size()) return kDegraded;
   const SiteSnapshot* active = snapshot.FindSite(snapshot.active_site());
   if (active == nullptr && snapshot.several_sites_in_dns) {
@@ -43,7 +55,7 @@ SiteMode ModeOf(const SitesSnapshot& snapshot, const SiteList& sites, const Rout
   }
   if (active == nullptr || active->up.IsUnknown()) return kUnknown;
   if (routing.IsSplit(sites, snapshot.now.at)) return kSplit;
-  if (active->up.IsNo()) return kFailingOver;
+  if (active->up.IsNo() || active->fails_users) return kFailingOver;
   if (active != &snapshot.sites.front())
     return IsPreferred(sites, snapshot.record_site, active->name) ? kFailback : kTakeover;
   std::map<std::string, int> votes_elsewhere = routing.Votes(sites, snapshot.now.at);
@@ -77,7 +89,7 @@ void Sites::Step(SiteEvidence evidence, const Now& now) {
   auto& observation = evidence.observation;
   if (auto* check = std::get_if<CheckLook>(&observation)) {
     clocks_.Correct(check->result, now);
-    if (!check->result.lacks.empty() && MustServe(check->site, now.at)) RequireDependencies(check->result);
+    JudgeNeeds(*check, now.at);
     if (check->check == kPublicCheck)
       pending_.push_back(std::move(evidence));
     else
@@ -102,6 +114,8 @@ void Sites::Step(SiteEvidence evidence, const Now& now) {
     ObserveTunnels(*wireguard, now);
   }
   EvaluatePending(now);
+  for (auto& site : sites_) site.ObserveState(anchors_.Isolated(), now);
+  failovers_.ObserveFormerSite(sites_);
 }
 
 void Sites::ObserveTunnels(const WireguardLook& look, const Now& now) {
@@ -183,11 +197,10 @@ void Sites::Evaluate(const Look& times, const PathLook& look, bool network_worke
 
   const Attempt attempt{reachability_.Observe(look, {network_worked, ServedByProxy()}), times.begin, times.end};
   if (look.http) {
-    const Cause* cause = CauseOfPath(look, attempt.result, reachability_.HasResponded(look.resolver));
     clients_.SetMisled(std::ranges::any_of(name_servers_.Faults(routing_, sites_, now.at), [](auto& fault) {
       return fault.cause == &kNameServerKeepsFailedSite || fault.cause == &kNameServerLacksName;
     }));
-    if (const auto ended = clients_.Observe(look, attempt, cause, network_worked, now))
+    if (const auto ended = clients_.Observe(look, attempt, ExplainPath(look, attempt.result), network_worked, now))
       failovers_.ObserveRecovery(*ended, now);
   }
   failovers_.UpdateActiveSite(sites_, routing_, clients_.all(), now);
@@ -203,9 +216,31 @@ bool Sites::RecordMovedTo(const std::vector<std::string>& addresses, Instant now
   });
 }
 
-bool Sites::MustServe(const std::string& site, Instant now) const {
-  const bool is_preferred = !options_.sites.empty() && options_.sites.front().name == site;
-  return is_preferred || routing_.Votes(sites_, now).contains(site) || routing_.LeadsToSeveralSites(now);
+Tri Sites::HasUsers(const std::string& site, Instant now) const {
+  const std::map<std::string, int> votes = routing_.Votes(sites_, now);
+  if (votes.contains(site) || routing_.LeadsToSeveralSites(now)) return true;
+  return votes.empty() ? Tri() : Tri(false);
+}
+
+void Sites::JudgeNeeds(CheckLook& look, Instant now) {
+  SiteTracker* site = sites_.Find(look.site);
+  if (site == nullptr || look.check != kPublicCheck || !look.result.passed()) return;
+  // DNS returns to the preferred site as soon as that responds.
+  if (look.site == options_.sites.front().name) return RequireDependencies(look.result);
+  if (const auto lost = site->needs().Observe(look.result.lacks, HasUsers(look.site, now)))
+    FailForLackOf(*lost, look.result);
+}
+
+Found Sites::ExplainPath(const PathLook& look, Result result) const {
+  const bool lacks_need = look.http->reason == Reason::kDependencyDown && result == Result::kFail;
+  for (auto& site : sites_) {
+    const bool leads_there = look.destination == site.name() || look.destination == kSeveralSites;
+    if (lacks_need && leads_there && site.needs().Excuses(look.http->lacks))
+      return {.cause = &kSentToStandby,
+              .who = site.name(),
+              .wording = "sends clients to " + site.name() + ", which " + look.http->detail};
+  }
+  return {CauseOfPath(look, result, reachability_.HasResponded(look.resolver))};
 }
 
 bool Sites::ServedByProxy() const {
@@ -244,6 +279,7 @@ SitesSnapshot Sites::Snapshot(const Now& now) const {
     if (!why && site.up.IsNo()) why = sites_.Find(site.name)->last_failure().value_or(Found{&kActiveSiteDown});
     if (why) site.causes = {{.cause = why->cause, .who = site.name, .wording = why->wording}};
   }
+  DropDeadlinesWithoutSuccessor(snapshot.sites);
   for (auto& check : standalone_checks_) snapshot.standalone_checks.push_back(check.Snapshot(now.at));
   for (const CheckTracker* check : AllChecks())
     if (const Service* outages = check->outages()) snapshot.check_outages.push_back(*outages);
@@ -284,14 +320,21 @@ std::vector<const Service*> Sites::Services() const {
 }
 
 int Sites::DetailsRevision() const {
-  return failovers_.saved_revision() + reachability_.saved_revision() + name_servers_.saved_revision() +
-         paced_revision_;
+  int revision = failovers_.saved_revision() + reachability_.saved_revision() + name_servers_.saved_revision();
+  for (auto& site : sites_) revision += site.saved_revision();
+  return revision + paced_revision_;
 }
 
 JsonObject Sites::SaveDetails(const Now& now) const {
   JsonObject details = reachability_.Save();
   details.emplace_back("phases", failovers_.Save());
   details.emplace_back("lagging_name_servers", name_servers_.Save());
+  // The exporter's host may be about to reboot, and its site with it. So the time since which a site is up is kept only
+  // while users wait for it.
+  const bool users_wait = std::ranges::any_of(sites_, [](auto& site) { return site.needs().fails_users(); });
+  JsonObject sites;
+  for (auto& site : sites_) sites.emplace_back(site.name(), site.Save(users_wait));
+  details.emplace_back("sites", sites);
   std::vector<std::pair<std::string, const Downtimes*>> downtimes = {{kTunnelsScope, &tunnel_downtimes_}};
   const std::vector<const CheckTracker*> checks = AllChecks();
   for (const CheckTracker* check : checks) downtimes.emplace_back(check->scope(), &check->downtimes());
@@ -309,6 +352,8 @@ void Sites::RestoreDetails(JsonView file, const Now& now) {
   name_servers_.Configure(options_);
   reachability_.Restore(file);
   reachability_.Configure(options_);
+  for (auto& site : sites_) site.Restore(file["sites"][site.name()]);
+  if (!options_.sites.empty()) sites_.begin()->needs().Forget();  // It may have been a standby.
 
   std::map<std::string_view, CheckTracker*> checks;
   for (auto& site : sites_)

@@ -26,9 +26,9 @@ class ClientAvailability {
   explicit ClientAvailability(const SitesOptions& options);
   void Configure(const SitesOptions& options);
 
-  // Takes a look that includes a request, and what it proves. `cause` explains a request that did not pass. Returns the
-  // outage of all clients that this look ended, if any.
-  std::optional<Outage> Observe(const PathLook& look, const Attempt& attempt, const Cause* cause, bool network_worked,
+  // Takes a look that includes a request, and what it proves. `why` has a cause if the request did not pass. Returns
+  // the outage of all clients that this look ended, if any.
+  std::optional<Outage> Observe(const PathLook& look, const Attempt& attempt, const Found& why, bool network_worked,
                                 const Now& now);
 
   // Whether an authoritative name server gives its share of all resolvers a response that does not serve their clients.
@@ -49,7 +49,7 @@ class ClientAvailability {
   struct Path {
     Service service;
     FailureStreak streak = {};
-    const Cause* cause = nullptr;
+    Found why = {nullptr};
     std::optional<LastAttempt> last = {};
     FailureWindow failure_window = {};
   };
@@ -77,6 +77,8 @@ class FailoverHistory {
   void ObserveDestination(const std::string& resolver, const std::string& destination, double unix_seconds);
   // Records that an outage of all clients has ended.
   void ObserveRecovery(const Outage& outage, const Now& now);
+  // Records whether the site that the record has left is up again.
+  void ObserveFormerSite(const SiteList& sites);
   // Makes the site to which most resolvers lead the holder of `all_clients`. A tie changes nothing.
   void UpdateActiveSite(const SiteList& sites, const Routing& routing, Service& all_clients, const Now& now);
 
@@ -137,9 +139,11 @@ class Sites final : public ServiceVerdict {
   std::vector<const CheckTracker*> AllChecks() const;
   // Whether an authoritative name server has changed from a site to one of these addresses, which belong to none.
   bool RecordMovedTo(const std::vector<std::string>& addresses, Instant now) const;
-  // Whether DNS sends users to the site, or will as soon as it responds. A standby lacks its database until a
-  // promotion.
-  bool MustServe(const std::string& site, Instant now) const;
+  // Whether DNS sends users to the site. Unknown while it leads to no site.
+  Tri HasUsers(const std::string& site, Instant now) const;
+  // Fails a public check whose response lacks a need, unless the site is a standby that awaits its promotion.
+  void JudgeNeeds(CheckLook& look, Instant now);
+  Found ExplainPath(const PathLook& look, Result result) const;
   bool ServedByProxy() const;
   WireguardSnapshot TunnelSnapshot(const Now& now) const;
   std::vector<const Service*> Services() const override;

@@ -98,11 +98,12 @@ TEST(HttpCheck, NamesANeededDependencyOnlyIfItIsReportedAsDown) {
     check.needs = {"/database", "/redis"};
     const CheckResult result = Ask(check);
     EXPECT_TRUE(result.passed()) << body;
-    return result.lacks;
+    return Joined(result.lacks);
   };
   EXPECT_EQ(lacks(R"({"database":false,"redis":true})"), "/database");
   EXPECT_EQ(lacks(R"({"database":"ok","redis":"error: timeout"})"), "/redis");
   EXPECT_EQ(lacks(R"({"database":true,"ollama":false})"), "");
+  EXPECT_EQ(lacks(R"({"database":false,"redis":false})"), "/database and /redis");
   EXPECT_EQ(lacks("ok"), "");
 }
 
