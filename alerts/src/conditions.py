@@ -10,7 +10,7 @@ HEADING = "## Condition\n"
 WIDTH = 125
 # What rewrite.py accepts beyond PromQL.
 MACROS = {"fresh": "ignores old samples", "true_time": "corrects a timestamp for the exporter's clock",
-          "in_other_jobs": "is left out if sentinel-rules wrote the scrape jobs",
+          "in_other_jobs": "is left out with the setting `only_generated_jobs`",
           "ANY_ENVIRONMENT": "matches across environments", "KEPT": "stands for the labels of the environment"}
 
 

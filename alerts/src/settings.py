@@ -58,6 +58,7 @@ class Settings:
     exporters: tuple[str, ...] = EXPORTERS
     jobs: dict[str, str] = field(default_factory=lambda: {name: name for name in EXPORTERS})
     targets: dict[str, tuple[str, ...]] = field(default_factory=dict)
+    only_generated_jobs: bool = False  # Prometheus scrapes the exporters with no other jobs than those written for `targets`.
     node_targets: tuple[str, ...] = ()
     alertmanagers: tuple[str, ...] = ()
     target_labels: dict[str, str] = field(default_factory=dict)
@@ -269,6 +270,12 @@ def _targets(value: _Value) -> dict[str, tuple[str, ...]]:
             for exporter, one in value.entries(EXPORTERS, "exporter").items()}
 
 
+def _check_generated_jobs(value: _Value, settings: Settings) -> None:
+    if missing := [exporter for exporter in settings.exporters if exporter not in settings.targets]:
+        value.fail(f"needs every exporter in targets, which lacks {', '.join(missing)}; "
+                   "remove this key if you write a scrape job yourself")
+
+
 def _target_label(name: str, value: _Value, known: Known) -> str:
     if not re.fullmatch(r"(?!__)[a-zA-Z_]\w*", name, re.ASCII):
         value.fail("is not the name of a label")
@@ -340,7 +347,7 @@ def read_settings(path: pathlib.Path, known: Known) -> Settings:
     """Raises SettingsError."""
     document = _document(path)
     keys = ("selector", "node_selector", "keep_labels", "exporters", "jobs", "targets", "target_labels", "receivers", "links",
-            "thresholds", "for", "leave_out", "kubernetes", "node_targets", "alertmanagers")
+            "thresholds", "for", "leave_out", "kubernetes", "node_targets", "alertmanagers", "only_generated_jobs")
     fields: dict[str, Any] = {"file": path.resolve()}
     entries = _Value(document, str(path), "").entries(keys) if document else {}
     for key, value in entries.items():
@@ -354,6 +361,8 @@ def read_settings(path: pathlib.Path, known: Known) -> Settings:
             fields[key] = _jobs(value)
         elif key == "targets":
             fields[key] = _targets(value)
+        elif key == "only_generated_jobs":
+            fields[key] = value.text("(?i)true|false", "true or false").lower() == "true"
         elif key in ("node_targets", "alertmanagers"):
             fields[key] = _addresses(value, NODE_PORT if key == "node_targets" else ALERTMANAGER_PORT)
         elif key == "target_labels":
@@ -380,6 +389,8 @@ def read_settings(path: pathlib.Path, known: Known) -> Settings:
     for exporter in settings.targets:
         if exporter not in settings.exporters:
             entries["targets"].entries()[exporter].fail("is not in exporters, so it would have no alerts")
+    if settings.only_generated_jobs:
+        _check_generated_jobs(entries["only_generated_jobs"], settings)
     if settings.selector:
         _check_selector(entries["selector"], settings, known)
     # Otherwise the rules for two values of a label would record the same series in a store that has both.

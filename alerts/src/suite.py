@@ -74,11 +74,10 @@ def _listed(key: str, entries: str) -> str:
 
 
 def rule_files(settings: Settings) -> dict[str, str]:
-    writes_all_jobs = bool(settings.targets) and settings.targets.keys() == set(settings.exporters)
     files = {}
     for file, rules in sources(settings):
         is_for_other_store = file == all_sites.FILE
-        groups = groups_of(file, rules, settings, has_own_jobs=writes_all_jobs and not is_for_other_store)
+        groups = groups_of(file, rules, settings, has_own_jobs=settings.only_generated_jobs and not is_for_other_store)
         files[file.path] = rule_file(f"{file.about.strip()}\n\n{MARK}", groups)
     files["links.yml"] = rule_file(LINKS, [links_group(settings)])
     if settings.targets or settings.node_targets:

@@ -10,6 +10,10 @@ targets:
   backup-status: 10.0.0.9
 target_labels: {cluster: eu1, namespace: shop-prod}
 
+# Set this to true if Prometheus scrapes the exporters only with the jobs that the tool writes, unchanged. The rules are then
+# cheaper, but miss outages in a job that renames the exporters' labels. It needs every exporter in `targets`.
+only_generated_jobs: false
+
 # The Alertmanagers that `sentinel-rules patch` adds to a prometheus.yml that has none, as HOST or HOST:PORT.
 # alertmanagers: [10.0.0.9, 10.1.0.9]
 

@@ -1,6 +1,7 @@
 """Runs sentinel-rules with the values of .env, for the rules, the dashboards, and the configurations of Prometheus and Alertmanager."""
 import json
 import pathlib
+import re
 import shutil
 import string
 import subprocess
@@ -21,12 +22,18 @@ def _run(*command: object, stdin: bytes = b"") -> bytes:
 def _settings(env: Env) -> str:
     """Each Prometheus scrapes all exporters, but only its own node_exporter, because node alerts take its label `site`."""
     hosts = [env[name] for name in ("ON_PREMISE_ADDRESS", "CLOUD_ADDRESS") if env[name]]
-    added = {"targets": {name: hosts[:1] if name == "pihole" else hosts for name, switch in SWITCHES.items() if env[switch]},
-             "node_targets": env["LISTEN_ADDRESS"],
-             "alertmanagers": hosts,
-             "links": {"dashboards": env["GRAFANA_URL"]}}
+    added: dict[str, object] = {
+        "targets": {name: hosts[:1] if name == "pihole" else hosts for name, switch in SWITCHES.items() if env[switch]},
+        "node_targets": env["LISTEN_ADDRESS"],
+        "alertmanagers": hosts,
+        "links": {"dashboards": env["GRAFANA_URL"]}}
+    own = (EXAMPLE / "config/sentinel-rules.yml").read_text()
+    # The user's own Prometheus may have other jobs for the exporters, and `exporters` may name one that is not in .env.
+    may_have_other_jobs = env["PROMETHEUS_DIRECTORY"] or re.search(r"(?m)^(exporters|only_generated_jobs) *:", own)
+    if not may_have_other_jobs:
+        added["only_generated_jobs"] = True
     lines = "".join(f"{key}: {json.dumps(value)}\n" for key, value in added.items())
-    return f"{(EXAMPLE / 'config/sentinel-rules.yml').read_text()}\n{lines}"
+    return f"{own}\n{lines}"
 
 
 def try_files(env: Env) -> None:
