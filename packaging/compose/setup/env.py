@@ -72,8 +72,8 @@ def lines_read_by(exporter: str, env: Env) -> str:
     """Says where to look when a server has refused a value, such as a password."""
     path = EXAMPLE / "config" / (f"{exporter}.{env['SITE']}.yml" if exporter == "backup-status" else f"{exporter}.yml")
     names = {name for _, name in VARIABLE.findall(path.read_text())}
-    lines = [f"\n  .env:{line.number}: {line.name}" for line in env.lines if line.name in {*names, SWITCHES[exporter], "NETWORK"}]
-    return f"{exporter} reads config/{path.name}, with these values:{''.join(lines)}"
+    lines = [f".env:{line.number}: {line.name}" for line in env.lines if line.name in {*names, SWITCHES[exporter], "NETWORK"}]
+    return f"{exporter} reads config/{path.name}, with {', '.join(lines)}"
 
 
 def _is_wanted(node: Any, env: Env) -> bool:
