@@ -54,13 +54,15 @@ void AddClientGaps(const DataSetOptions& options, const CoverageGap::Entry& entr
 }
 
 void AddReadPortsWithoutServer(const ClusterSnapshot& cluster, std::vector<CoverageGap>& gaps) {
-  for (auto& session : cluster.routes.sessions)
-    if (session.lacks_replica)
-      gaps.push_back(
-          {.why = "The read port of site " + session.site +
-                  " closes each connection, and that site has no replica. To serve reads from its leader, "
-                  "also after a promotion, set routes.ro_accepts_primary and replace HAProxy's check /replica with:",
-           .commands = {"option httpchk GET /read-only"}});
+  for (auto& session : cluster.routes.sessions) {
+    if (!session.lacks_replica) continue;
+    std::string why = "The read port of site " + session.site +
+                      " closes each connection, and that site has no replica. To serve reads from its leader, "
+                      "also after a promotion, ";
+    if (!cluster.site(session.site).read_only_accepts_primary) why += "set routes.ro_accepts_primary and ";
+    why += "replace HAProxy's check /replica with:";
+    gaps.push_back({.why = why, .commands = {"option httpchk GET /read-only"}});
+  }
 }
 
 void AddMissingRights(const ClusterSnapshot& cluster, std::vector<CoverageGap>& gaps) {

@@ -81,12 +81,14 @@ TEST(StandbySite, OnlyWritePortMustNotAlternateBetweenBothLeaders) {
 // Both sites have a read port, and pgc1 is the cloud's only member.
 class StandbyReadPort : public testing::Test {
  protected:
-  static DataSetOptions Options() {
+  explicit StandbyReadPort(bool accepts_primary = true) : set_(Options(accepts_primary)) {}
+
+  static DataSetOptions Options(bool accepts_primary) {
     DataSetOptions options = TwoSites();
     for (auto& site : options.sites) {
       site.route_interval = std::chrono::seconds(5);
       site.routes = {{RouteKind::kReadOnly, "proxy", 5433}};
-      site.read_only_accepts_primary = true;
+      site.read_only_accepts_primary = accepts_primary;
     }
     return options;
   }
@@ -117,10 +119,14 @@ class StandbyReadPort : public testing::Test {
       return !gap.commands.empty() && gap.commands.at(0).ends_with("/read-only");
     });
   }
+  bool AsksForKey() const {
+    return std::ranges::any_of(
+        CoverageGapsOf(set_), [](auto& gap) { return gap.why.find("routes.ro_accepts_primary") != std::string::npos; });
+  }
 
   const SqlLook closed_ = Failed(Answer::kUnreachable);
   const SqlLook promoted_ = Primary(1000, 2, 13);
-  DataSet set_{Options()};
+  DataSet set_;
   double at_ = 0;
 };
 
@@ -138,6 +144,22 @@ TEST_F(StandbyReadPort, WithoutServerGetsAHintAndIsNotDownAfterThePromotion) {
   Pass(false, "leader", promoted_);
   EXPECT_EQ(IsUp(), true);
   EXPECT_FALSE(HasHint());
+}
+
+TEST_F(StandbyReadPort, HintDoesNotAskForTheKeyThatIsSet) {
+  Pass(true, "standby_leader", closed_);
+  EXPECT_TRUE(HasHint());
+  EXPECT_FALSE(AsksForKey());
+}
+
+class ReplicaOnlyReadPort : public StandbyReadPort {
+ protected:
+  ReplicaOnlyReadPort() : StandbyReadPort(false) {}
+};
+
+TEST_F(ReplicaOnlyReadPort, HintAsksForTheMissingKey) {
+  Pass(true, "standby_leader", closed_);
+  EXPECT_TRUE(AsksForKey());
 }
 
 TEST_F(StandbyReadPort, IsDownIfItStopsServing) {
