@@ -222,7 +222,10 @@ groups:
             )
           )
           unless on (namespace, env, environment, team) (
-            ALERTS{alertname=~"PostgresNoLeader|PostgresPromoteByHand",alertstate="firing"}
+            (
+              ALERTS{alertname=~"Postgres(NoLeader|PromoteByHand|ArchiverFailing)",alertstate="firing"}
+              or ALERTS{alertname="SiteLost",others="unknown"}
+            )
             unless on (namespace, env, environment, team) ALERTS{alertname="BackupWalOld",alertstate="firing"}
           )
         for: 2m

@@ -157,7 +157,7 @@ groups:
           )
           and on () sentinel_exporter_build_info
         for: 15m
-        keep_firing_for: 2m
+        keep_firing_for: 1m
         labels:
           severity: info
           priority: P3

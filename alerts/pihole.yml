@@ -40,22 +40,30 @@ groups:
       - alert: PiholesDown
         expr: >-
           (
-            count by (namespace, env, environment, team) (
-              pihole:not_resolving and present_over_time(pihole:not_resolving[89s])
-            ) > 1
-          )
-          or (
             (
               count by (namespace, env, environment, team) (
                 pihole:not_resolving and present_over_time(pihole:not_resolving[89s])
-              )
-              == count by (namespace, env, environment, team) (
-                max by (namespace, env, environment, team, pihole) (pihole_dns_up and present_over_time(pihole_dns_up[89s]))
-              )
+              ) > 1
             )
-            unless max by (namespace, env, environment, team) (pihole_configured) > 1
+            or (
+              (
+                count by (namespace, env, environment, team) (
+                  pihole:not_resolving and present_over_time(pihole:not_resolving[89s])
+                )
+                == count by (namespace, env, environment, team) (
+                  max by (namespace, env, environment, team, pihole) (
+                    pihole_dns_up and present_over_time(pihole_dns_up[89s])
+                  )
+                )
+              )
+              unless max by (namespace, env, environment, team) (pihole_configured) > 1
+            )
+            or count by (namespace, env, environment, team) (pihole:route_down and present_over_time(pihole:route_down[89s]))
           )
-          or count by (namespace, env, environment, team) (pihole:route_down and present_over_time(pihole:route_down[89s]))
+          unless on (namespace, env, environment, team) (
+            ALERTS{alertname="SiteLost",others="unknown"}
+            unless on (namespace, env, environment, team) ALERTS{alertname="PiholesDown",alertstate="firing"}
+          )
         for: 90s
         keep_firing_for: 2m
         labels:
@@ -87,18 +95,16 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # The lowest share of downtime, if all exporters have just seen a failure. One alone may have network problems.
-      # Thresholds: pihole:recent_failure_seconds = 75.
+      # The lowest share of downtime if all exporters have just seen a failure, or else 0. One alone may have network
+      # problems. Thresholds: pihole:recent_failure_seconds = 75.
       - record: pihole:failing_again
         expr: >-
           min by (namespace, env, environment, team, service, scope) (
-            ha_downtime_ratio{service=~"dns|dns_route|dns_redundancy",exported_service=""}
-            and present_over_time(ha_downtime_ratio[89s])
-          )
-          unless on (namespace, env, environment, team, service, scope) (
-            ha_downtime_ratio{service=~"dns|dns_route|dns_redundancy",exported_service=""}
-            and present_over_time(ha_downtime_ratio[89s])
-            unless ha_since_last_failure_seconds{exported_service=""} < 75
+            (
+              ha_downtime_ratio{service=~"dns|dns_route|dns_redundancy",exported_service=""}
+              and present_over_time(ha_downtime_ratio[89s])
+            )
+            * (ha_since_last_failure_seconds{exported_service=""} < bool 75 or 0 * ha_downtime_ratio{exported_service=""})
           )
 
       # Each outage may be too short for its own alert, but together they do as much harm as a long one. Thresholds:
@@ -306,8 +312,8 @@ groups:
             and present_over_time(ha_cause_level_info[89s])
           )
 
-      # An outage would go unnoticed. PiholeBlockingUnknown covers a Pi-hole that is known to resolve.
-      - alert: PiholeNobodyLooking
+      # The Pi-holes and shared addresses of which it is unknown whether they resolve names.
+      - record: pihole:without_verdict
         expr: >-
           (
             max by (namespace, env, environment, team, service, scope) (
@@ -325,7 +331,7 @@ groups:
                 max by (namespace, env, environment, team) (pihole_dns_up and present_over_time(pihole_dns_up[89s])),
                 "scope", "all", "", ""
               )
-              or pihole:only_defective
+              or (pihole:only_defective and present_over_time(pihole:only_defective[89s]))
             )
           )
           or (
@@ -340,6 +346,22 @@ groups:
               ha_service_up{service="dns_route",exported_service=""} and present_over_time(ha_service_up[89s])
             )
             and on (namespace, env, environment, team) (pihole_dns_up and present_over_time(pihole_dns_up[89s]))
+          )
+
+      # An outage would go unnoticed. PiholeBlockingUnknown covers a Pi-hole that is known to resolve.
+      - alert: PiholeNobodyLooking
+        expr: >-
+          pihole:without_verdict and present_over_time(pihole:without_verdict[89s])
+          unless on (namespace, env, environment, team) (
+            (
+              ALERTS{alertname="PiholesDown",alertstate="firing"}
+              or (
+                ALERTS{alertname=~"PiholesDown"}
+                unless ignoring (alertstate) changes(ALERTS_FOR_STATE{alertname=~"PiholesDown"}[8m]) > 0
+              )
+              or ALERTS{alertname="SiteLost",others="unknown"}
+            )
+            unless on (namespace, env, environment, team) ALERTS{alertname="PiholeNobodyLooking",alertstate="firing"}
           )
         for: 90s
         keep_firing_for: 1m
@@ -429,7 +451,7 @@ groups:
             == count by (namespace, env, environment, team) (up{job="pihole"})
           )
         for: 90s
-        keep_firing_for: 1m
+        keep_firing_for: 2m
         labels:
           severity: critical
           priority: P1
@@ -720,9 +742,15 @@ groups:
       # A state counts if every exporter that sees the Pi-hole reports it.
       - alert: PiholeUpstreamDead
         expr: >-
-          min by (namespace, env, environment, team, pihole, state) (
-            pihole_state{state="upstream_dead"} and present_over_time(pihole_state[89s])
-          ) == 1
+          (
+            min by (namespace, env, environment, team, pihole, state) (
+              pihole_state{state="upstream_dead"} and present_over_time(pihole_state[89s])
+            ) == 1
+          )
+          unless on (namespace, env, environment, team) (
+            ALERTS{alertname="SiteLost",others="unknown"}
+            unless on (namespace, env, environment, team) ALERTS{alertname="PiholeUpstreamDead",alertstate="firing"}
+          )
         for: 2m
         keep_firing_for: 1m
         labels:

@@ -323,6 +323,116 @@ groups:
             )
           )
 
+      # The service has failed with a site that no longer responds, and SiteDown decides whether that is more than a short
+      # break. Or all sites are lost, which SitesDown reports. Or a host has just returned, and its servers are starting. Or
+      # the outage has paged together with SiteDown. An outage that began while this Prometheus could not see it. The host
+      # has just returned, and its servers are starting. Thresholds: postgres:return_seconds = 55,
+      # postgres:unseen_outage_seconds = 65.
+      - record: postgres:page_awaited
+        expr: >-
+          group by (namespace, env, environment, team, scope) (
+            (
+              (
+                (
+                  label_join(
+                    max by (namespace, env, environment, team, pg_cluster, target_site) (postgres_ha_member_up) == 0,
+                    "scope", "", "pg_cluster"
+                  )
+                  and on (namespace, env, environment, team, target_site) (
+                    (postgres:site_up:fresh and present_over_time(postgres:site_up:fresh[89s])) == 0
+                  )
+                  unless on (namespace, env, environment, team, target_site) (
+                    label_join(
+                      min by (namespace, env, environment, team, scope) (
+                        ha_open_outage_seconds{service="site",exported_service=""} offset 10s
+                      )
+                      > on (namespace, env, environment, team) group_left ()
+                        max by (namespace, env, environment, team) (site_down_objective_seconds),
+                      "target_site", "", "scope"
+                    )
+                    or (
+                      site_http_status_code{check="public"}
+                      unless on (namespace, env, environment, team, target_site) ALERTS{alertname="SiteLost"}
+                    )
+                  )
+                )
+                or label_join(ALERTS{alertname="SiteLost",others="fail",pg_cluster!=""}, "scope", "", "pg_cluster")
+                or (
+                  min_over_time(ha_open_outage_seconds{service="postgres",exported_service=""}[90s])
+                  > clamp_min(ha_open_outage_seconds{service="postgres",exported_service=""} - 55, 65)
+                )
+              )
+              unless on (namespace, env, environment, team, scope)
+                ALERTS{alertname=~"PostgresNoLeader|PostgresPromoteByHand",target_site=""}
+            )
+            or ALERTS{alertname=~"PostgresNoLeader|PostgresPromoteByHand",target_site!=""}
+          )
+
+      # There is no automatic failover to wait for. The service is down if no exporter sees it up. The value is the shortest
+      # outage that one of them reports. Thresholds: postgres:promotion_margin_seconds = 15.
+      - alert: PostgresPromoteByHand
+        expr: >-
+          (
+            (
+              min by (namespace, env, environment, team, service, scope) (
+                (
+                  ha_open_outage_seconds{service="postgres",exported_service=""}
+                  and present_over_time(ha_open_outage_seconds[89s])
+                )
+                or (
+                  postgres:outage_seconds:old_exporters{service="postgres"}
+                  and present_over_time(postgres:outage_seconds:old_exporters[89s])
+                )
+              )
+              and (
+                max by (namespace, env, environment, team, service, scope) (
+                  ha_service_up{service="postgres",exported_service=""} and present_over_time(ha_service_up[89s])
+                ) == 0
+              )
+            ) > 15
+          )
+          and on (namespace, env, environment, team, scope)
+            ha_cause_info{service="postgres",cause="only_by_hand",exported_service=""}
+          unless on (namespace, env, environment, team, scope) (
+            ha_cause_info{service="postgres",cause=~"about_to_take_over|not_taken_over",exported_service=""}
+            or (postgres:behind_link and present_over_time(postgres:behind_link[89s]))
+            or (postgres:planned_outage and present_over_time(postgres:planned_outage[89s])) >= time()
+            or (postgres:page_awaited and present_over_time(postgres:page_awaited[89s]))
+          )
+        keep_firing_for: 150s
+        labels:
+          severity: critical
+          priority: P0
+          component: postgres
+          site: all
+          pg_cluster: "{{ $labels.scope }}"
+        annotations:
+          summary: >-
+            {{ $labels.scope }}: {{ with printf
+            "ha_cause_info{service='postgres',cause='site_silent',scope=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}
+            unless on (who)
+            label_replace(ha_service_up{service='site',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''} == 0,
+            'who', '$1', 'scope', '(.+)')" $labels.scope $labels.namespace $labels.env $labels.environment $labels.team
+            $labels.namespace $labels.env $labels.environment $labels.team | query }}site {{ first . | label "who" }} or the
+            link to it is down; check by another path that its leader is off before you promote{{ range printf "topk(1,
+            ha_cause_info{service='postgres',cause='only_by_hand',scope=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query }} {{ .Labels.who }}{{ end
+            }}{{ else }}writes fail and there is no automatic failover{{ range printf "topk(1,
+            ha_cause_info{service='postgres',cause='only_by_hand',scope=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query }}; promote {{ .Labels.who
+            }} once the old leader is off, which loses all writes that have not reached it{{ end }}{{ end }}
+          description: >-
+            Only a manual failover can help. A leader that does not respond may still accept writes, so first confirm at its
+            console or its provider that it is off and stays off. Then promote the other site as the runbook describes.{{
+            with query "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks" }}runbooks/PostgresPromoteByHand.md{{
+            end }}
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresPromoteByHand.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover?var-scope={{ $labels.scope }}{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
       # A failover or a planned restart that ends in time needs no operator. A leader behind a broken link may still serve
       # its users. The service is down if no exporter sees it up. The value is the shortest outage that one of them reports.
       - alert: PostgresNoLeader
@@ -352,6 +462,11 @@ groups:
           unless on (namespace, env, environment, team, scope) (
             (postgres:planned_outage and present_over_time(postgres:planned_outage[89s])) >= time()
             or (postgres:behind_link and present_over_time(postgres:behind_link[89s]))
+            or (postgres:page_awaited and present_over_time(postgres:page_awaited[89s]))
+            or (
+              ALERTS{alertname="PostgresPromoteByHand",alertstate="firing"}
+              unless on (namespace, env, environment, team, scope) ALERTS{alertname="PostgresNoLeader",alertstate="firing"}
+            )
           )
         keep_firing_for: 2m
         labels:
@@ -390,77 +505,6 @@ groups:
             }}runbooks/PostgresNoLeader.md{{ end }}
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresNoLeader.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover?var-scope={{ $labels.scope }}{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
-      # There is no automatic failover to wait for. A clean shutdown is no reason to wait if the whole active site is lost,
-      # because DNS then moves the users. The service is down if no exporter sees it up. The value is the shortest outage
-      # that one of them reports. Thresholds: postgres:promotion_margin_seconds = 15.
-      - alert: PostgresPromoteByHand
-        expr: >-
-          (
-            (
-              min by (namespace, env, environment, team, service, scope) (
-                (
-                  ha_open_outage_seconds{service="postgres",exported_service=""}
-                  and present_over_time(ha_open_outage_seconds[89s])
-                )
-                or (
-                  postgres:outage_seconds:old_exporters{service="postgres"}
-                  and present_over_time(postgres:outage_seconds:old_exporters[89s])
-                )
-              )
-              and (
-                max by (namespace, env, environment, team, service, scope) (
-                  ha_service_up{service="postgres",exported_service=""} and present_over_time(ha_service_up[89s])
-                ) == 0
-              )
-            ) > 15
-          )
-          and on (namespace, env, environment, team, scope)
-            ha_cause_info{service="postgres",cause="only_by_hand",exported_service=""}
-          unless on (namespace, env, environment, team, scope) (
-            ha_cause_info{service="postgres",cause=~"about_to_take_over|not_taken_over",exported_service=""}
-            or (postgres:behind_link and present_over_time(postgres:behind_link[89s]))
-            or (
-              (postgres:planned_outage and present_over_time(postgres:planned_outage[89s])) >= time()
-              unless on (namespace, env, environment, team, scope) label_replace(
-                ALERTS{alertname="SiteLost"} and present_over_time(ALERTS[89s]),
-                "scope", "$1", "pg_cluster", "(.+)"
-              )
-            )
-          )
-        keep_firing_for: 150s
-        labels:
-          severity: critical
-          priority: P0
-          component: postgres
-          site: all
-          pg_cluster: "{{ $labels.scope }}"
-        annotations:
-          summary: >-
-            {{ $labels.scope }}: {{ with printf
-            "ha_cause_info{service='postgres',cause='site_silent',scope=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}
-            unless on (who)
-            label_replace(ha_service_up{service='site',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''} == 0,
-            'who', '$1', 'scope', '(.+)')" $labels.scope $labels.namespace $labels.env $labels.environment $labels.team
-            $labels.namespace $labels.env $labels.environment $labels.team | query }}site {{ first . | label "who" }} or the
-            link to it is down; check by another path that its leader is off before you promote{{ range printf "topk(1,
-            ha_cause_info{service='postgres',cause='only_by_hand',scope=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
-            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query }} {{ .Labels.who }}{{ end
-            }}{{ else }}writes fail and there is no automatic failover{{ range printf "topk(1,
-            ha_cause_info{service='postgres',cause='only_by_hand',scope=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
-            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query }}; promote {{ .Labels.who
-            }} once the old leader is off, which loses all writes that have not reached it{{ end }}{{ end }}
-          description: >-
-            Only a manual failover can help. A leader that does not respond may still accept writes, so first confirm at its
-            console or its provider that it is off and stays off. Then promote the other site as the runbook describes.{{
-            with query "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks" }}runbooks/PostgresPromoteByHand.md{{
-            end }}
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresPromoteByHand.md{{ end }}
           dashboard_url: >-
             {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover?var-scope={{ $labels.scope }}{{ end }}
           status_url: >-
@@ -727,65 +771,6 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # The lowest share of downtime, if all exporters have just seen a failure. One alone may have network problems.
-      # Thresholds: postgres:recent_failure_seconds = 75.
-      - record: postgres:failing_again
-        expr: >-
-          min by (namespace, env, environment, team, service, scope) (
-            ha_downtime_ratio{service=~"postgres.*",exported_service=""} and present_over_time(ha_downtime_ratio[89s])
-          )
-          unless on (namespace, env, environment, team, service, scope) (
-            ha_downtime_ratio{service=~"postgres.*",exported_service=""} and present_over_time(ha_downtime_ratio[89s])
-            unless ha_since_last_failure_seconds{exported_service=""} < 75
-          )
-
-      # Each outage may be too short for its own alert, but together they do as much harm as a long one. Thresholds:
-      # postgres:often_down_ratio = 0.12.
-      - alert: PostgresOftenDown
-        expr: >-
-          label_replace(
-            max by (namespace, env, environment, team, scope) (
-              min by (namespace, env, environment, team, service, scope) (
-                ha_downtime_ratio{service=~"postgres.*",exported_service=""} and present_over_time(ha_downtime_ratio[89s])
-                and on (namespace, env, environment, team, job, instance, service, scope)
-                  ha_cause_level_info{cause_alert="PostgresOftenDown",exported_service=""}
-              )
-              and on (namespace, env, environment, team, scope) (
-                (postgres:failing_again and present_over_time(postgres:failing_again[89s])) > 0.12
-                or ALERTS{alertname="PostgresOftenDown",component="postgres"}
-              )
-            ),
-            "pg_cluster", "$1", "scope", "(.+)"
-          )
-          unless on (namespace, env, environment, team, pg_cluster) (
-            ALERTS{alertname=~"PostgresNoLeader|PostgresPromoteByHand|PostgresWriteRouteDown|PostgresWriteRouteReadOnly|PostgresClientsBlocked",alertstate="firing"}
-            unless on (namespace, env, environment, team, pg_cluster)
-              ALERTS{alertname="PostgresOftenDown",alertstate="firing"}
-          )
-        keep_firing_for: 2m
-        labels:
-          severity: critical
-          priority: P0
-          component: postgres
-          site: all
-        annotations:
-          summary: >-
-            {{ $labels.scope }}: down for {{ $value | humanizePercentage }} of the time{{ with printf "group by (cause, who,
-            is)
-            (ha_cause_level_info{service=~'postgres.*',scope=%q,cause_alert='PostgresOftenDown',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
-            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" |
-            sortByLabel "cause" }}{{ with first . }}; {{ .Labels.is }}{{ end }}{{ end }}
-          description: >-
-            Outages keep recurring. Each may be short, but together they take about a quarter of the time or more. The status
-            page lists them, with their causes where they are known.{{ with query "sentinel:links{runbooks!=''}" }} {{ first
-            . | label "runbooks" }}runbooks/PostgresOftenDown.md{{ end }}
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresOftenDown.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover?var-scope={{ $labels.scope }}{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
       # When the site failed behind whose link the service was. Its downtime begins only then. The value stays for a day.
       - record: postgres:site_lost_timestamp_seconds
         expr: >-
@@ -866,6 +851,62 @@ groups:
   - name: postgres-ha-2
     interval: 5s
     rules:
+      # The lowest share of downtime if all exporters have just seen a failure, or else 0. One alone may have network
+      # problems. Thresholds: postgres:recent_failure_seconds = 75.
+      - record: postgres:failing_again
+        expr: >-
+          min by (namespace, env, environment, team, service, scope) (
+            (ha_downtime_ratio{service=~"postgres.*",exported_service=""} and present_over_time(ha_downtime_ratio[89s]))
+            * (ha_since_last_failure_seconds{exported_service=""} < bool 75 or 0 * ha_downtime_ratio{exported_service=""})
+          )
+
+      # Each outage may be too short for its own alert, but together they do as much harm as a long one. Thresholds:
+      # postgres:often_down_ratio = 0.12.
+      - alert: PostgresOftenDown
+        expr: >-
+          label_replace(
+            max by (namespace, env, environment, team, scope) (
+              min by (namespace, env, environment, team, service, scope) (
+                ha_downtime_ratio{service=~"postgres.*",exported_service=""} and present_over_time(ha_downtime_ratio[89s])
+                and on (namespace, env, environment, team, job, instance, service, scope)
+                  ha_cause_level_info{cause_alert="PostgresOftenDown",exported_service=""}
+              )
+              and on (namespace, env, environment, team, scope) (
+                (postgres:failing_again and present_over_time(postgres:failing_again[89s])) > 0.12
+                or ALERTS{alertname="PostgresOftenDown",component="postgres"}
+              )
+            ),
+            "pg_cluster", "$1", "scope", "(.+)"
+          )
+          unless on (namespace, env, environment, team, pg_cluster) (
+            ALERTS{alertname=~"Postgres(NoLeader|PromoteByHand|WriteRouteDown|WriteRouteReadOnly|ClientsBlocked)",alertstate="firing"}
+            unless on (namespace, env, environment, team, pg_cluster)
+              ALERTS{alertname="PostgresOftenDown",alertstate="firing"}
+          )
+        keep_firing_for: 2m
+        labels:
+          severity: critical
+          priority: P0
+          component: postgres
+          site: all
+        annotations:
+          summary: >-
+            {{ $labels.scope }}: down for {{ $value | humanizePercentage }} of the time{{ with printf "group by (cause, who,
+            is)
+            (ha_cause_level_info{service=~'postgres.*',scope=%q,cause_alert='PostgresOftenDown',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" |
+            sortByLabel "cause" }}{{ with first . }}; {{ .Labels.is }}{{ end }}{{ end }}
+          description: >-
+            Outages keep recurring. Each may be short, but together they take about a quarter of the time or more. The status
+            page lists them, with their causes where they are known.{{ with query "sentinel:links{runbooks!=''}" }} {{ first
+            . | label "runbooks" }}runbooks/PostgresOftenDown.md{{ end }}
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresOftenDown.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover?var-scope={{ $labels.scope }}{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
       # The other alerts on outages mean that the exporter's own requests fail. Here they succeed. Thresholds:
       # postgres:blocked_clients_seconds = 60.
       - alert: PostgresClientsBlocked
@@ -876,7 +917,7 @@ groups:
             ) >= 60
           )
           unless on (namespace, env, environment, team, pg_cluster) (
-            ALERTS{alertname=~"PostgresNoLeader|PostgresWriteRouteDown",alertstate="firing"}
+            ALERTS{alertname=~"Postgres(NoLeader|PromoteByHand|WriteRouteDown)",alertstate="firing"}
             unless on (namespace, env, environment, team, pg_cluster)
               ALERTS{alertname="PostgresClientsBlocked",alertstate="firing"}
           )
@@ -1013,7 +1054,7 @@ groups:
             "pg_cluster", "$1", "scope", "(.+)"
           )
           unless on (namespace, env, environment, team, pg_cluster) (
-            ALERTS{alertname=~"PostgresNoLeader|PostgresPromoteByHand|PostgresWriteRouteDown|PostgresWriteRouteReadOnly|PostgresClientsBlocked|PostgresOftenDown|PostgresReadRouteDown",alertstate="firing"}
+            ALERTS{alertname=~"Postgres(NoLeader|PromoteByHand|WriteRouteDown|WriteRouteReadOnly|ClientsBlocked|OftenDown|ReadRouteDown)",alertstate="firing"}
             unless on (namespace, env, environment, team, pg_cluster)
               ALERTS{alertname="ServiceFailsOften",alertstate="firing"}
           )
@@ -1163,8 +1204,21 @@ groups:
           <= on (namespace, env, environment, team, pg_cluster) group_left ()
             max by (namespace, env, environment, team, pg_cluster) (postgres_ha_replication_lag_objective_seconds)
 
+      # PostgresNoFailoverCandidate reports the last standby if it cannot catch up by itself.
+      - record: postgres:lagging_last_standby
+        expr: >-
+          group by (namespace, env, environment, team, pg_cluster, member) (
+            label_replace(
+              label_replace(
+                ha_cause_level_info{service="postgres",cause="data_old",cause_alert="PostgresNoFailoverCandidate",exported_service=""},
+                "pg_cluster", "$1", "scope", "(.+)"
+              ),
+              "member", "$1", "who", "(.+)"
+            )
+          )
+
       # Readers get old data, and a failover to this standby would lose writes or wait for their replay. The exceptions are
-      # intended, or have other alerts. PostgresNoFailoverCandidate reports the last standby if it cannot catch up by itself.
+      # intended, or have other alerts.
       - alert: PostgresReplicationLag
         expr: >-
           (
@@ -1173,14 +1227,7 @@ groups:
               max by (namespace, env, environment, team, pg_cluster) (postgres_ha_replication_lag_objective_seconds)
           )
           unless on (namespace, env, environment, team, pg_cluster, member) (
-            postgres:lagging_on_purpose
-            or label_replace(
-              label_replace(
-                ha_cause_level_info{service="postgres",cause="data_old",cause_alert="PostgresNoFailoverCandidate",exported_service=""},
-                "pg_cluster", "$1", "scope", "(.+)"
-              ),
-              "member", "$1", "who", "(.+)"
-            )
+            postgres:lagging_on_purpose or postgres:lagging_last_standby
           )
           unless on (namespace, env, environment, team, pg_cluster, target_site, member) postgres_ha_member_diverged == 1
           unless postgres:unused_broken_standby
@@ -1188,13 +1235,19 @@ groups:
           unless on (namespace, env, environment, team, pg_cluster) (
             postgres:leader_out_of_reach
             or (
-              ALERTS{alertname=~"PostgresNoLeader|PostgresPromoteByHand",alertstate="firing"}
+              ALERTS{alertname=~"Postgres(NoLeader|PromoteByHand|WriteRouteDown|WriteRouteReadOnly|SplitBrain)",alertstate="firing"}
               unless on (namespace, env, environment, team, pg_cluster)
                 ALERTS{alertname="PostgresReplicationLag",alertstate="firing"}
             )
           )
           unless on (namespace, env, environment, team, pg_cluster, target_site) (
-            ALERTS{alertname=~"PostgresNoFailoverCandidate|PostgresSiteWithoutStandby|SiteLost",alertstate="firing"}
+            (
+              ALERTS{alertname=~"PostgresSiteWithoutStandby|PostgresNoFailoverCandidate|SiteLost",alertstate="firing"}
+              or (
+                ALERTS{alertname=~"PostgresSiteWithoutStandby"}
+                unless ignoring (alertstate) changes(ALERTS_FOR_STATE{alertname=~"PostgresSiteWithoutStandby"}[8m]) > 0
+              )
+            )
             unless on (namespace, env, environment, team, pg_cluster, target_site)
               ALERTS{alertname="PostgresReplicationLag",alertstate="firing"}
           )
@@ -1227,6 +1280,125 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
+      # A site loses what its best member lacks. An exporter that reaches the member takes precedence over one that does not.
+      - record: postgres:site_prospective_loss_seconds:fresh
+        expr: >-
+          min by (namespace, env, environment, team, pg_cluster, target_site) (
+            max by (namespace, env, environment, team, pg_cluster, target_site, member) (
+              postgres_ha_prospective_loss_seconds and present_over_time(postgres_ha_prospective_loss_seconds[89s])
+              and postgres_ha_member_up == 1
+            )
+            or (
+              0
+              * max by (namespace, env, environment, team, pg_cluster, target_site, member) (
+                postgres_ha_replication_receiver_streaming == 1
+                and on (namespace, env, environment, team, pg_cluster, target_site, member)
+                  postgres_ha_prospective_loss_seconds
+              )
+            )
+            or max by (namespace, env, environment, team, pg_cluster, target_site, member) (
+              postgres_ha_prospective_loss_seconds and present_over_time(postgres_ha_prospective_loss_seconds[89s])
+            )
+          )
+
+      # The sites with a member that only the exporter cannot reach, and the site of a former leader. After a takeover, their
+      # members must stay stopped. PostgresStandbyMissing reports them, and nothing pages.
+      - record: postgres:sites_with_unknown_loss
+        expr: >-
+          group by (namespace, env, environment, team, pg_cluster, target_site) (
+            (postgres_ha_member_up and present_over_time(postgres_ha_member_up[89s])) == 0
+            and on (namespace, env, environment, team, job, instance, pg_cluster, member) label_replace(
+              label_replace(
+                ha_cause_level_info{service="postgres",cause_alert="PostgresStandbyMissing",exported_service=""},
+                "pg_cluster", "$1", "scope", "(.+)"
+              ),
+              "member", "$1", "who", "(.+)"
+            )
+            unless on (namespace, env, environment, team, job, instance, pg_cluster) label_replace(
+              label_replace(
+                ha_cause_level_info{service="postgres",cause_alert="PostgresRpoAtRisk",exported_service=""},
+                "pg_cluster", "$1", "scope", "(.+)"
+              ),
+              "member", "$1", "who", "(.+)"
+            )
+          )
+          or group by (namespace, env, environment, team, pg_cluster, target_site) (
+            label_join(
+              label_join(
+                ha_cause_info{service="postgres",cause="former_leader_site",exported_service=""},
+                "pg_cluster", "", "scope"
+              ),
+              "target_site", "", "who"
+            )
+          )
+
+      # The site's best standby counts. A loss that is only unknown, because a server is out of reach, has other alerts.
+      - alert: PostgresRpoAtRisk
+        expr: >-
+          (
+            (
+              postgres:site_prospective_loss_seconds:fresh
+              and present_over_time(postgres:site_prospective_loss_seconds:fresh[89s])
+            )
+            > on (namespace, env, environment, team, pg_cluster) group_left ()
+              max by (namespace, env, environment, team, pg_cluster) (
+                label_replace(
+                  ha_rpo_objective_seconds{service="postgres",exported_service=""},
+                  "pg_cluster", "$1", "scope", "(.+)"
+                )
+              )
+          )
+          unless postgres:sites_with_unknown_loss
+          unless on (namespace, env, environment, team, pg_cluster) (
+            postgres:leader_out_of_reach
+            or (
+              ALERTS{alertname=~"Postgres(NoLeader|PromoteByHand|WriteRouteDown|WriteRouteReadOnly|SplitBrain)",alertstate="firing"}
+              unless on (namespace, env, environment, team, pg_cluster)
+                ALERTS{alertname="PostgresRpoAtRisk",alertstate="firing"}
+            )
+          )
+          unless on (namespace, env, environment, team, target_site) (
+            ALERTS{alertname=~"SiteLost|SiteLinkDown",alertstate="firing"}
+            unless on (namespace, env, environment, team, target_site)
+              ALERTS{alertname="PostgresRpoAtRisk",alertstate="firing"}
+          )
+          unless on (namespace, env, environment, team, pg_cluster, target_site) (
+            (
+              ALERTS{alertname=~"Postgres(SiteWithoutStandby|ReplicationLag|MemberDiverged|NoFailoverCandidate)",alertstate="firing"}
+              or (
+                ALERTS{alertname=~"PostgresSiteWithoutStandby"}
+                unless ignoring (alertstate) changes(ALERTS_FOR_STATE{alertname=~"PostgresSiteWithoutStandby"}[8m]) > 0
+              )
+            )
+            unless on (namespace, env, environment, team, pg_cluster, target_site)
+              ALERTS{alertname="PostgresRpoAtRisk",alertstate="firing"}
+          )
+        for: 90s
+        keep_firing_for: 1m
+        labels:
+          severity: critical
+          priority: P1
+          component: postgres
+          site: "{{ $labels.target_site }}"
+        annotations:
+          summary: >-
+            {{ $labels.pg_cluster }}: a failover to site {{ $labels.target_site }} now would lose {{ $value |
+            humanizeDuration }} of writes
+          description: >-
+            The best standby of this site lacks more of what the leader wrote than the recovery point objective allows.
+            Nothing is lost yet. Do not fail over to this site unless the leader is gone for good. Repair the replication
+            stream first.{{ with query "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks"
+            }}runbooks/PostgresRpoAtRisk.md{{ end }}
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresRpoAtRisk.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover?var-scope={{ $labels.pg_cluster }}{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+  - name: postgres-ha-normal-2
+    interval: 15s
+    rules:
       # Members that respond and are not known to be unhealthy. A WAL receiver whose state the exporter may not read counts
       # as healthy. The candidates of an only member are standbys that are not configured. A standby that has neither
       # streamed nor led for a day is fed from the archive (restore_command). It is always some files behind, and only
@@ -1338,6 +1510,18 @@ groups:
             )
           )
 
+      # The leader's Patroni cluster may span two sites with one member on each. Replicas of a standby cluster do not count.
+      - record: postgres:own_replicas
+        expr: >-
+          max by (namespace, env, environment, team, pg_cluster) (
+            postgres_ha_patroni_role{role=~"replica|sync_standby|quorum_standby"} == 1
+            unless on (namespace, env, environment, team, pg_cluster, target_site) (
+              postgres_ha_patroni_role{role="standby_leader"} == 1
+            )
+          )
+          unless on (namespace, env, environment, team, pg_cluster)
+            label_join(ha_cause_info{cause="former_leader_site",exported_service=""}, "pg_cluster", "", "scope")
+
       # A site should have several members, or its only member has streamed to a standby that is not configured.
       - record: postgres:sites_expecting_standby
         expr: >-
@@ -1351,6 +1535,20 @@ groups:
               ),
               "member", "$1", "who", "(.+)"
             )
+          )
+
+      # Another page reports why a standby is missing, or is about to: an outage, a split brain, a diverged member or lost
+      # data. PostgresMemberDiverged is pending. If it begins to wait again and again, it may never fire, and does not count.
+      # PostgresDataLost fires. The failed leader is now a missing standby, and may hold the lost writes.
+      - record: postgres:missing_candidate_explained
+        expr: >-
+          group by (namespace, env, environment, team, pg_cluster) (
+            ALERTS{alertname=~"PostgresNoLeader|PostgresPromoteByHand|PostgresWriteRouteDown|PostgresWriteRouteReadOnly|PostgresSplitBrain|PostgresMemberDiverged",alertstate="firing"}
+            or (
+              ALERTS{alertname=~"PostgresMemberDiverged"}
+              unless ignoring (alertstate) changes(ALERTS_FOR_STATE{alertname=~"PostgresMemberDiverged"}[8m]) > 0
+            )
+            or ALERTS{alertname="PostgresDataLost",kind!="size_collapsed"}
           )
 
       # This only adds the label of a machine with which several services have failed.
@@ -1378,46 +1576,46 @@ groups:
           )
 
       # The next failure of the leader would last until an operator repairs it. Candidates on the leader's site, if it should
-      # have more than one member or if members of other sites are eligible. The leader's Patroni cluster may span two sites
-      # with one member on each. Replicas of a standby cluster do not count.
+      # have more than one member or if members of other sites are eligible.
       - alert: PostgresNoFailoverCandidate
         expr: >-
           (
             (
-              max by (namespace, env, environment, team, pg_cluster, target_site) (
-                postgres_ha_patroni_failover_candidates and present_over_time(postgres_ha_patroni_failover_candidates[89s])
-              )
-              and on (namespace, env, environment, team, pg_cluster, target_site) (
-                (postgres_ha_member_writable and present_over_time(postgres_ha_member_writable[89s])) == 1
-              )
-              and (
-                (postgres:sites_expecting_standby and present_over_time(postgres:sites_expecting_standby[89s]))
-                or (
-                  max by (namespace, env, environment, team, pg_cluster, target_site) (postgres_ha_expected_members)
-                  and on (namespace, env, environment, team, pg_cluster) (
-                    postgres_ha_patroni_role{role=~"replica|sync_standby|quorum_standby"} == 1
-                    unless on (namespace, env, environment, team, pg_cluster, target_site) (
-                      postgres_ha_patroni_role{role="standby_leader"} == 1
-                    )
-                    unless on (namespace, env, environment, team, pg_cluster) (
-                      postgres:sites_without_standby
-                      or label_join(ha_cause_info{cause="former_leader_site",exported_service=""}, "pg_cluster", "", "scope")
+              (
+                max by (namespace, env, environment, team, pg_cluster, target_site) (
+                  postgres_ha_patroni_failover_candidates and present_over_time(postgres_ha_patroni_failover_candidates[89s])
+                )
+                and on (namespace, env, environment, team, pg_cluster, target_site) (
+                  (postgres_ha_member_writable and present_over_time(postgres_ha_member_writable[89s])) == 1
+                )
+                and on (namespace, env, environment, team, pg_cluster, target_site) (
+                  (postgres:sites_expecting_standby and present_over_time(postgres:sites_expecting_standby[89s]))
+                  or (
+                    postgres_ha_expected_members
+                    and on (namespace, env, environment, team, pg_cluster) (
+                      postgres:own_replicas and present_over_time(postgres:own_replicas[89s])
+                      unless on (namespace, env, environment, team, pg_cluster) postgres:sites_without_standby
                     )
                   )
                 )
-              )
-            ) == 0
-          )
-          * on (namespace, env, environment, team, pg_cluster) group_left (failed_machine)
-            topk by (namespace, env, environment, team, pg_cluster) (
-              1,
-              (
-                postgres:failed_machine:postgres_no_failover_candidate
-                and present_over_time(postgres:failed_machine:postgres_no_failover_candidate[89s])
-              )
-              or on (namespace, env, environment, team, pg_cluster)
-                group by (namespace, env, environment, team, pg_cluster) (postgres_ha_expected_members)
+              ) == 0
             )
+            * on (namespace, env, environment, team, pg_cluster) group_left (failed_machine)
+              topk by (namespace, env, environment, team, pg_cluster) (
+                1,
+                (
+                  postgres:failed_machine:postgres_no_failover_candidate
+                  and present_over_time(postgres:failed_machine:postgres_no_failover_candidate[89s])
+                )
+                or on (namespace, env, environment, team, pg_cluster)
+                  group by (namespace, env, environment, team, pg_cluster) (postgres_ha_expected_members)
+              )
+          )
+          unless on (namespace, env, environment, team, pg_cluster) (
+            postgres:missing_candidate_explained
+            unless on (namespace, env, environment, team, pg_cluster)
+              ALERTS{alertname="PostgresNoFailoverCandidate",alertstate="firing"}
+          )
         for: 2m
         keep_firing_for: 1m
         labels:
@@ -1445,8 +1643,25 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # That site's copy grows older, so it could not replace the leader's site without losing data. The sites for whose
-      # servers an exporter has no usable address.
+      # PostgresSiteNotMonitored reports a site on which no exporter polls a member. The sites for whose servers an exporter
+      # has no usable address.
+      - record: postgres:sites_never_polled
+        expr: >-
+          group by (namespace, env, environment, team, pg_cluster, target_site) (
+            label_replace(
+              label_replace(
+                ha_cause_info{service="postgres",cause="site_not_monitored",exported_service=""}
+                and present_over_time(ha_cause_info[89s]),
+                "pg_cluster", "$1", "scope", "(.+)"
+              ),
+              "target_site", "$1", "who", "site (.+)"
+            )
+          )
+          unless on (namespace, env, environment, team, pg_cluster, target_site) (
+            postgres_ha_member_up and present_over_time(postgres_ha_member_up[89s])
+          )
+
+      # That site's copy grows older, so it could not replace the leader's site without losing data.
       - alert: PostgresSiteWithoutStandby
         expr: >-
           postgres:sites_without_standby and present_over_time(postgres:sites_without_standby[89s])
@@ -1458,29 +1673,26 @@ groups:
               )
             ) == 1
           )
-          unless (
-            group by (namespace, env, environment, team, pg_cluster, target_site) (
-              label_replace(
-                label_replace(
-                  ha_cause_info{service="postgres",cause="site_not_monitored",exported_service=""}
-                  and present_over_time(ha_cause_info[89s]),
-                  "pg_cluster", "$1", "scope", "(.+)"
-                ),
-                "target_site", "$1", "who", "site (.+)"
-              )
-            )
-            unless on (namespace, env, environment, team, pg_cluster, target_site) (
-              postgres_ha_member_up and present_over_time(postgres_ha_member_up[89s])
-            )
-          )
-          unless on (namespace, env, environment, team, pg_cluster, target_site) (
-            ALERTS{alertname="SiteLost",alertstate="firing"}
-            unless on (namespace, env, environment, team, pg_cluster, target_site)
+          unless postgres:sites_never_polled
+          unless on (namespace, env, environment, team, pg_cluster) (
+            ALERTS{alertname=~"Postgres(NoLeader|PromoteByHand|WriteRouteDown|WriteRouteReadOnly|SplitBrain)",alertstate="firing"}
+            unless on (namespace, env, environment, team, pg_cluster)
               ALERTS{alertname="PostgresSiteWithoutStandby",alertstate="firing"}
           )
           unless on (namespace, env, environment, team, target_site) (
-            ALERTS{alertname="SiteLinkDown",alertstate="firing"}
+            ALERTS{alertname=~"SiteLost|SiteLinkDown",alertstate="firing"}
             unless on (namespace, env, environment, team, target_site)
+              ALERTS{alertname="PostgresSiteWithoutStandby",alertstate="firing"}
+          )
+          unless on (namespace, env, environment, team, pg_cluster, target_site) (
+            (
+              ALERTS{alertname="PostgresMemberDiverged",alertstate="firing"}
+              or (
+                ALERTS{alertname=~"PostgresMemberDiverged"}
+                unless ignoring (alertstate) changes(ALERTS_FOR_STATE{alertname=~"PostgresMemberDiverged"}[8m]) > 0
+              )
+            )
+            unless on (namespace, env, environment, team, pg_cluster, target_site)
               ALERTS{alertname="PostgresSiteWithoutStandby",alertstate="firing"}
           )
         for: 2m
@@ -1506,122 +1718,20 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # A site loses what its best member lacks. An exporter that reaches the member takes precedence over one that does not.
-      - record: postgres:site_prospective_loss_seconds:fresh
-        expr: >-
-          min by (namespace, env, environment, team, pg_cluster, target_site) (
-            max by (namespace, env, environment, team, pg_cluster, target_site, member) (
-              postgres_ha_prospective_loss_seconds and present_over_time(postgres_ha_prospective_loss_seconds[89s])
-              and postgres_ha_member_up == 1
-            )
-            or (
-              0
-              * max by (namespace, env, environment, team, pg_cluster, target_site, member) (
-                postgres_ha_replication_receiver_streaming == 1
-                and on (namespace, env, environment, team, pg_cluster, target_site, member)
-                  postgres_ha_prospective_loss_seconds
-              )
-            )
-            or max by (namespace, env, environment, team, pg_cluster, target_site, member) (
-              postgres_ha_prospective_loss_seconds and present_over_time(postgres_ha_prospective_loss_seconds[89s])
-            )
-          )
-
-      # The sites with a member that only the exporter cannot reach, and the site of a former leader. After a takeover, their
-      # members must stay stopped. PostgresStandbyMissing reports them, and nothing pages.
-      - record: postgres:sites_with_unknown_loss
-        expr: >-
-          group by (namespace, env, environment, team, pg_cluster, target_site) (
-            (postgres_ha_member_up and present_over_time(postgres_ha_member_up[89s])) == 0
-            and on (namespace, env, environment, team, job, instance, pg_cluster, member) label_replace(
-              label_replace(
-                ha_cause_level_info{service="postgres",cause_alert="PostgresStandbyMissing",exported_service=""},
-                "pg_cluster", "$1", "scope", "(.+)"
-              ),
-              "member", "$1", "who", "(.+)"
-            )
-            unless on (namespace, env, environment, team, job, instance, pg_cluster) label_replace(
-              label_replace(
-                ha_cause_level_info{service="postgres",cause_alert="PostgresRpoAtRisk",exported_service=""},
-                "pg_cluster", "$1", "scope", "(.+)"
-              ),
-              "member", "$1", "who", "(.+)"
-            )
-          )
-          or group by (namespace, env, environment, team, pg_cluster, target_site) (
-            label_join(
-              label_join(
-                ha_cause_info{service="postgres",cause="former_leader_site",exported_service=""},
-                "pg_cluster", "", "scope"
-              ),
-              "target_site", "", "who"
-            )
-          )
-
-      # The site's best standby counts. A loss that is only unknown, because a server is out of reach, has other alerts.
-      - alert: PostgresRpoAtRisk
-        expr: >-
-          (
-            (
-              postgres:site_prospective_loss_seconds:fresh
-              and present_over_time(postgres:site_prospective_loss_seconds:fresh[89s])
-            )
-            > on (namespace, env, environment, team, pg_cluster) group_left ()
-              max by (namespace, env, environment, team, pg_cluster) (
-                label_replace(
-                  ha_rpo_objective_seconds{service="postgres",exported_service=""},
-                  "pg_cluster", "$1", "scope", "(.+)"
-                )
-              )
-          )
-          unless postgres:sites_with_unknown_loss
-          unless on (namespace, env, environment, team, pg_cluster) (
-            postgres:leader_out_of_reach
-            or (
-              ALERTS{alertname=~"PostgresNoLeader|PostgresPromoteByHand",alertstate="firing"}
-              unless on (namespace, env, environment, team, pg_cluster)
-                ALERTS{alertname="PostgresRpoAtRisk",alertstate="firing"}
-            )
-          )
-          unless on (namespace, env, environment, team, target_site) (
-            ALERTS{alertname="SiteLinkDown",alertstate="firing"}
-            unless on (namespace, env, environment, team, target_site)
-              ALERTS{alertname="PostgresRpoAtRisk",alertstate="firing"}
-          )
-          unless on (namespace, env, environment, team, pg_cluster, target_site) (
-            ALERTS{alertname=~"PostgresReplicationLag|PostgresMemberDiverged|PostgresNoFailoverCandidate|PostgresSiteWithoutStandby|SiteLost",alertstate="firing"}
-            unless on (namespace, env, environment, team, pg_cluster, target_site)
-              ALERTS{alertname="PostgresRpoAtRisk",alertstate="firing"}
-          )
-        for: 90s
-        keep_firing_for: 1m
-        labels:
-          severity: critical
-          priority: P1
-          component: postgres
-          site: "{{ $labels.target_site }}"
-        annotations:
-          summary: >-
-            {{ $labels.pg_cluster }}: a failover to site {{ $labels.target_site }} now would lose {{ $value |
-            humanizeDuration }} of writes
-          description: >-
-            The best standby of this site lacks more of what the leader wrote than the recovery point objective allows.
-            Nothing is lost yet. Do not fail over to this site unless the leader is gone for good. Repair the replication
-            stream first.{{ with query "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks"
-            }}runbooks/PostgresRpoAtRisk.md{{ end }}
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresRpoAtRisk.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover?var-scope={{ $labels.pg_cluster }}{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
       # That member cannot follow the leader, and may hold the only copy of some commits.
       - alert: PostgresMemberDiverged
         expr: >-
           max by (namespace, env, environment, team, pg_cluster, target_site, member) (
             postgres_ha_member_ahead_bytes and present_over_time(postgres_ha_member_ahead_bytes[89s])
             and postgres_ha_member_diverged == 1
+          )
+          unless on (namespace, env, environment, team, pg_cluster) (
+            (
+              ALERTS{alertname=~"Postgres(NoLeader|PromoteByHand|WriteRouteDown|WriteRouteReadOnly|SplitBrain)",alertstate="firing"}
+              or ALERTS{alertname="PostgresDataLost",kind!="size_collapsed"}
+            )
+            unless on (namespace, env, environment, team, pg_cluster)
+              ALERTS{alertname="PostgresMemberDiverged",alertstate="firing"}
           )
         for: 90s
         keep_firing_for: 105s
@@ -1645,9 +1755,6 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-  - name: postgres-ha-normal-2
-    interval: 15s
-    rules:
       # Its open sessions still work, but it serves no new reader, and might serve no client after a failover.
       - alert: PostgresSessionsRefused
         expr: >-
@@ -1662,6 +1769,11 @@ groups:
               "pg_cluster", "$1", "scope", "(.+)"
             ),
             "member", "$1", "who", "(.+)"
+          )
+          unless on (namespace, env, environment, team, pg_cluster) (
+            ALERTS{alertname=~"Postgres(NoLeader|PromoteByHand|WriteRouteDown|WriteRouteReadOnly|SplitBrain)",alertstate="firing"}
+            unless on (namespace, env, environment, team, pg_cluster)
+              ALERTS{alertname="PostgresSessionsRefused",alertstate="firing"}
           )
         for: 90s
         keep_firing_for: 1m
@@ -1712,7 +1824,7 @@ groups:
             "member", "$1", "who", "(.+)"
           )
           unless on (namespace, env, environment, team, pg_cluster) (
-            ALERTS{alertname=~"PostgresNoLeader|PostgresPromoteByHand",alertstate="firing"}
+            ALERTS{alertname=~"Postgres(NoLeader|PromoteByHand|WriteRouteDown|WriteRouteReadOnly|SplitBrain)",alertstate="firing"}
             unless on (namespace, env, environment, team, pg_cluster)
               ALERTS{alertname="PostgresHungPostmaster",alertstate="firing"}
           )
@@ -1752,7 +1864,8 @@ groups:
             )
           )
 
-      # After a takeover, their members must stay stopped. PostgresStandbyMissing reports them, and nothing pages.
+      # No etcd member on the site is healthy. PostgresDcsAlarm reports an alarm. After a takeover, their members must stay
+      # stopped. PostgresStandbyMissing reports them, and nothing pages.
       - record: postgres:sites_without_quorum
         expr: >-
           (postgres:etcd_healthy:count and present_over_time(postgres:etcd_healthy:count[89s])) == 0
@@ -1765,6 +1878,7 @@ groups:
               "target_site", "", "who"
             )
           )
+          unless on (namespace, env, environment, team, pg_cluster, target_site) postgres_ha_etcd_alarms > 0
 
       # Patroni can then promote no member. If no member responds to the exporter while Patroni still reaches etcd, only the
       # exporter's connection is broken.
@@ -1779,20 +1893,32 @@ groups:
               ) > 0
             )
           )
-          unless on (namespace, env, environment, team, pg_cluster, target_site) postgres_ha_etcd_alarms > 0
           unless on (namespace, env, environment, team, pg_cluster) (
-            ALERTS{alertname=~"PostgresNoLeader|PostgresPromoteByHand",alertstate="firing"}
+            (
+              ALERTS{alertname=~"Postgres(NoLeader|PromoteByHand|WriteRouteDown|WriteRouteReadOnly|SplitBrain)",alertstate="firing"}
+              or label_join(
+                ha_open_outage_seconds{service="postgres",exported_service=""}
+                < ha_rto_objective_seconds{exported_service=""} + 90,
+                "pg_cluster", "", "scope"
+              )
+            )
             unless on (namespace, env, environment, team, pg_cluster)
               ALERTS{alertname="PostgresDcsWithoutQuorum",alertstate="firing"}
           )
-          unless on (namespace, env, environment, team, pg_cluster, target_site) (
-            ALERTS{alertname=~"PostgresSiteWithoutStandby|SiteLost",alertstate="firing"}
-            unless on (namespace, env, environment, team, pg_cluster, target_site)
+          unless on (namespace, env, environment, team, target_site) (
+            ALERTS{alertname=~"SiteLost|SiteLinkDown",alertstate="firing"}
+            unless on (namespace, env, environment, team, target_site)
               ALERTS{alertname="PostgresDcsWithoutQuorum",alertstate="firing"}
           )
-          unless on (namespace, env, environment, team, target_site) (
-            ALERTS{alertname="SiteLinkDown",alertstate="firing"}
-            unless on (namespace, env, environment, team, target_site)
+          unless on (namespace, env, environment, team, pg_cluster, target_site) (
+            (
+              ALERTS{alertname="PostgresSiteWithoutStandby",alertstate="firing"}
+              or (
+                ALERTS{alertname=~"PostgresSiteWithoutStandby"}
+                unless ignoring (alertstate) changes(ALERTS_FOR_STATE{alertname=~"PostgresSiteWithoutStandby"}[8m]) > 0
+              )
+            )
+            unless on (namespace, env, environment, team, pg_cluster, target_site)
               ALERTS{alertname="PostgresDcsWithoutQuorum",alertstate="firing"}
           )
         for: 90s
@@ -1828,17 +1954,19 @@ groups:
           (postgres:etcd_healthy:count and present_over_time(postgres:etcd_healthy:count[89s])) == 0
           and on (namespace, env, environment, team, pg_cluster, target_site) postgres_ha_etcd_alarms > 0
           unless on (namespace, env, environment, team, pg_cluster) (
-            ALERTS{alertname=~"PostgresNoLeader|PostgresPromoteByHand",alertstate="firing"}
+            (
+              ALERTS{alertname=~"Postgres(NoLeader|PromoteByHand|WriteRouteDown|WriteRouteReadOnly|SplitBrain)",alertstate="firing"}
+              or label_join(
+                ha_open_outage_seconds{service="postgres",exported_service=""}
+                < ha_rto_objective_seconds{exported_service=""} + 90,
+                "pg_cluster", "", "scope"
+              )
+            )
             unless on (namespace, env, environment, team, pg_cluster)
               ALERTS{alertname="PostgresDcsAlarm",alertstate="firing"}
           )
-          unless on (namespace, env, environment, team, pg_cluster, target_site) (
-            ALERTS{alertname="SiteLost",alertstate="firing"}
-            unless on (namespace, env, environment, team, pg_cluster, target_site)
-              ALERTS{alertname="PostgresDcsAlarm",alertstate="firing"}
-          )
           unless on (namespace, env, environment, team, target_site) (
-            ALERTS{alertname="SiteLinkDown",alertstate="firing"}
+            ALERTS{alertname=~"SiteLost|SiteLinkDown",alertstate="firing"}
             unless on (namespace, env, environment, team, target_site)
               ALERTS{alertname="PostgresDcsAlarm",alertstate="firing"}
           )
@@ -1876,59 +2004,73 @@ groups:
             )
           )
 
-      # WAL that is not archived cannot be restored, and fills the disk. Only the leader counts, because a former leader
-      # keeps reporting its last failure. A command that hangs reports no failure, so waiting files count as well. If no file
-      # was ever archived, they also give the duration. A backlog that the archiver is working on is a ticket. Thresholds:
-      # postgres:archiver_patience_seconds = 300.
-      - alert: PostgresArchiverFailing
+      # How long no WAL has been archived. A command that hangs reports no failure, so waiting files count as well. If no
+      # file was ever archived, they also give the duration. A backlog that the archiver is working on is a ticket.
+      # Thresholds: postgres:archiver_patience_seconds = 300.
+      - record: postgres:unarchived_seconds
         expr: >-
           (
             (
+              max by (namespace, env, environment, team, pg_cluster, target_site, member) (
+                postgres_ha_archiver_waiting_seconds
+              ) > 0
+            )
+            and on (namespace, env, environment, team, pg_cluster, target_site, member)
+              postgres_ha_archiver_last_failure_timestamp_seconds
+            unless on (namespace, env, environment, team, pg_cluster, target_site, member)
+              postgres_ha_archiver_last_success_timestamp_seconds
+          )
+          or (
+            time()
+            - (
               (
                 max by (namespace, env, environment, team, pg_cluster, target_site, member) (
-                  postgres_ha_archiver_waiting_seconds
-                ) > 0
-              )
-              and on (namespace, env, environment, team, pg_cluster, target_site, member)
-                postgres_ha_archiver_last_failure_timestamp_seconds
-              unless on (namespace, env, environment, team, pg_cluster, target_site, member)
-                postgres_ha_archiver_last_success_timestamp_seconds
-            )
-            or (
-              time()
-              - (
-                (
-                  max by (namespace, env, environment, team, pg_cluster, target_site, member) (
-                    postgres_ha_archiver_last_success_timestamp_seconds
-                  )
-                  < max by (namespace, env, environment, team, pg_cluster, target_site, member) (
-                    postgres_ha_archiver_last_failure_timestamp_seconds
-                  )
+                  postgres_ha_archiver_last_success_timestamp_seconds
                 )
-                or (
-                  max by (namespace, env, environment, team, pg_cluster, target_site, member) (
-                    postgres_ha_archiver_last_failure_timestamp_seconds
-                  )
-                  unless max by (namespace, env, environment, team, pg_cluster, target_site, member) (
-                    postgres_ha_archiver_last_success_timestamp_seconds
-                  )
+                < max by (namespace, env, environment, team, pg_cluster, target_site, member) (
+                  postgres_ha_archiver_last_failure_timestamp_seconds
                 )
               )
-            )
-            or (
-              (
+              or (
                 max by (namespace, env, environment, team, pg_cluster, target_site, member) (
-                  postgres_ha_archiver_waiting_seconds
-                ) > 300
+                  postgres_ha_archiver_last_failure_timestamp_seconds
+                )
+                unless max by (namespace, env, environment, team, pg_cluster, target_site, member) (
+                  postgres_ha_archiver_last_success_timestamp_seconds
+                )
               )
-              unless on (namespace, env, environment, team, pg_cluster, member) postgres:slow_archivers
             )
           )
+          or (
+            (
+              max by (namespace, env, environment, team, pg_cluster, target_site, member) (
+                postgres_ha_archiver_waiting_seconds
+              ) > 300
+            )
+            unless on (namespace, env, environment, team, pg_cluster, member) (
+              postgres:slow_archivers and present_over_time(postgres:slow_archivers[89s])
+            )
+          )
+
+      # WAL that is not archived cannot be restored, and fills the disk. Only the leader counts, because a former leader
+      # keeps reporting its last failure.
+      - alert: PostgresArchiverFailing
+        expr: >-
+          postgres:unarchived_seconds
           and on (namespace, env, environment, team, pg_cluster, target_site, member) postgres_ha_archiver_enabled == 1
           and (
             max by (namespace, env, environment, team, pg_cluster, target_site, member) (
               postgres_ha_member_writable and present_over_time(postgres_ha_member_writable[89s])
             ) == 1
+          )
+          unless on (namespace, env, environment, team, pg_cluster) (
+            ALERTS{alertname=~"Postgres(NoLeader|PromoteByHand|WriteRouteDown|WriteRouteReadOnly|SplitBrain)",alertstate="firing"}
+            unless on (namespace, env, environment, team, pg_cluster)
+              ALERTS{alertname="PostgresArchiverFailing",alertstate="firing"}
+          )
+          unless on (namespace, env, environment, team) (
+            ALERTS{alertname="SiteLost",others="unknown"}
+            unless on (namespace, env, environment, team) ALERTS{alertname="PostgresArchiverFailing",alertstate="firing"}
           )
         for: 5m
         keep_firing_for: 90s
@@ -1951,6 +2093,9 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
+  - name: postgres-ha-normal-3
+    interval: 15s
+    rules:
       # Services that are monitored (ha_look_interval_seconds is always present) but whose state is unknown. A route that has
       # never admitted the exporter is a ticket. An exporter that monitors only standbys cannot judge writes. That is
       # expected as long as a standby responds.
@@ -2015,6 +2160,28 @@ groups:
               unless on (namespace, env, environment, team, scope)
                 ha_cause_level_info{cause_alert="PostgresNobodyLooking",exported_service=""}
             )
+            or (
+              label_join(
+                ALERTS{alertname=~"Postgres(NoLeader|PromoteByHand|WriteRouteDown|WriteRouteReadOnly|SplitBrain)",alertstate="firing"},
+                "scope", "", "pg_cluster"
+              )
+              unless on (namespace, env, environment, team, scope)
+                ALERTS{alertname="PostgresNobodyLooking",alertstate="firing"}
+            )
+          )
+          unless on (namespace, env, environment, team) (
+            (
+              ALERTS{alertname="SitesDown",alertstate="firing"}
+              or (
+                ALERTS{alertname="SiteFailoverAwaited"}
+                and on (namespace, env, environment, team) (
+                  ha_open_outage_seconds{service="site",exported_service=""}
+                  < ha_rto_objective_seconds{exported_service=""} - 30
+                )
+              )
+              or ALERTS{alertname="SiteLost",others="unknown"}
+            )
+            unless on (namespace, env, environment, team) ALERTS{alertname="PostgresNobodyLooking",alertstate="firing"}
           )
         for: 90s
         keep_firing_for: 1m
@@ -2077,22 +2244,17 @@ groups:
             )
           )
           unless on (namespace, env, environment, team, pg_cluster) (
-            ALERTS{alertname=~"PostgresNoLeader|PostgresPromoteByHand",alertstate="firing"}
+            ALERTS{alertname=~"Postgres(NoLeader|PromoteByHand|WriteRouteDown|WriteRouteReadOnly|SplitBrain|NobodyLooking)",alertstate="firing"}
             unless on (namespace, env, environment, team, pg_cluster)
               ALERTS{alertname="PostgresSiteNotMonitored",alertstate="firing"}
           )
           unless on (namespace, env, environment, team, target_site) (
-            ALERTS{alertname="SiteLinkDown",alertstate="firing"}
+            ALERTS{alertname=~"SiteLost|SiteLinkDown",alertstate="firing"}
             unless on (namespace, env, environment, team, target_site)
               ALERTS{alertname="PostgresSiteNotMonitored",alertstate="firing"}
           )
-          unless on (namespace, env, environment, team, pg_cluster) (
-            ALERTS{alertname="PostgresNobodyLooking",alertstate="firing"}
-            unless on (namespace, env, environment, team, pg_cluster)
-              ALERTS{alertname="PostgresSiteNotMonitored",alertstate="firing"}
-          )
           unless on (namespace, env, environment, team, pg_cluster, target_site) (
-            ALERTS{alertname=~"PostgresSiteWithoutStandby|SiteLost",alertstate="firing"}
+            ALERTS{alertname="PostgresSiteWithoutStandby",alertstate="firing"}
             unless on (namespace, env, environment, team, pg_cluster, target_site)
               ALERTS{alertname="PostgresSiteNotMonitored",alertstate="firing"}
           )
@@ -2427,9 +2589,6 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-  - name: postgres-ha-normal-3
-    interval: 15s
-    rules:
       # The lowest lower bound of all exporters. An exporter that reports no outage counts as 0 if it started before the
       # outage. Thresholds: postgres:same_failure_seconds = 15, postgres:event_window_seconds = 3600,
       # postgres:freshness_seconds = 90.
@@ -2645,6 +2804,9 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
+  - name: postgres-ha-normal-4
+    interval: 15s
+    rules:
       # The proven loss of the last change of leader, or of a discarded history. The next change replaces it in the
       # exporter's series. Thresholds: postgres:event_window_seconds = 3600.
       - record: postgres:lost_bytes:low
@@ -2998,7 +3160,6 @@ groups:
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
       # Candidates on the leader's site, if it should have more than one member or if members of other sites are eligible.
-      # The leader's Patroni cluster may span two sites with one member on each. Replicas of a standby cluster do not count.
       - alert: PostgresStandbyMissing
         expr: >-
           (
@@ -3027,21 +3188,14 @@ groups:
                   and on (namespace, env, environment, team, pg_cluster, target_site) (
                     (postgres_ha_member_writable and present_over_time(postgres_ha_member_writable[89s])) == 1
                   )
-                  and (
+                  and on (namespace, env, environment, team, pg_cluster, target_site) (
                     postgres:sites_expecting_standby
                     or (
-                      max by (namespace, env, environment, team, pg_cluster, target_site) (postgres_ha_expected_members)
+                      postgres_ha_expected_members
                       and on (namespace, env, environment, team, pg_cluster) (
-                        postgres_ha_patroni_role{role=~"replica|sync_standby|quorum_standby"} == 1
-                        unless on (namespace, env, environment, team, pg_cluster, target_site) (
-                          postgres_ha_patroni_role{role="standby_leader"} == 1
-                        )
+                        postgres:own_replicas
                         unless on (namespace, env, environment, team, pg_cluster) (
-                          (postgres:sites_without_standby and present_over_time(postgres:sites_without_standby[89s]))
-                          or label_join(
-                            ha_cause_info{cause="former_leader_site",exported_service=""},
-                            "pg_cluster", "", "scope"
-                          )
+                          postgres:sites_without_standby and present_over_time(postgres:sites_without_standby[89s])
                         )
                       )
                     )
@@ -3061,7 +3215,7 @@ groups:
               )
           )
           unless on (namespace, env, environment, team, target_site) (
-            ALERTS{alertname="SiteLinkDown",alertstate="firing"}
+            ALERTS{alertname=~"SiteLost|SiteLinkDown",alertstate="firing"}
             unless on (namespace, env, environment, team, target_site)
               ALERTS{alertname="PostgresStandbyMissing",alertstate="firing"}
           )

@@ -131,146 +131,125 @@ groups:
             time()
             * group by (namespace, env, environment, team, scope) (
               (
-                redis:master_site and present_over_time(redis:master_site[89s])
-                unless on (namespace, env, environment, team, scope, target_site) label_join(
-                  redis_sentinel_node_site_info
-                  and on (namespace, env, environment, team, job, instance, master_name, node) redis_sentinel_node_up == 1,
-                  "scope", "", "master_name"
-                )
-                and on (namespace, env, environment, team, target_site) ALERTS{alertname="SiteLinkDown"}
-                unless on (namespace, env, environment, team, target_site) (
-                  (redis:site_up:fresh and present_over_time(redis:site_up:fresh[89s])) == 0
-                )
-              )
-              or (
                 (
-                  (
-                    redis:master_site and present_over_time(redis:master_site[89s])
-                    unless on (namespace, env, environment, team, scope, target_site) label_join(
-                      redis_sentinel_node_site_info
-                      and on (namespace, env, environment, team, job, instance, master_name, node) (
-                        redis_sentinel_node_up == 1
-                      ),
-                      "scope", "", "master_name"
-                    )
-                    and on (namespace, env, environment, team, scope) (
-                      min by (namespace, env, environment, team, scope) (
-                        ha_open_outage_seconds{service="redis",exported_service=""}
-                      ) <= 180
-                    )
-                    and on (namespace, env, environment, team, target_site) (
-                      (redis:unreached_sites and present_over_time(redis:unreached_sites[89s]))
-                      or (
-                        (
-                          (
-                            site_check_failures_total{check!="public",check!="provider",reason=~"connect_timeout|unreachable"}
-                            unless (
-                              site_check_failures_total{check!="public",check!="provider",reason=~"connect_timeout|unreachable"}
-                              ==
-                                site_check_failures_total{check!="public",check!="provider",reason=~"connect_timeout|unreachable"} offset 1m
-                            )
-                            unless on (namespace, env, environment, team, job, instance, target_site, check)
-                              site_check_failure_info
-                          )
-                          or (
-                            last_over_time(redis:unreached_sites[1m])
-                            and on (namespace, env, environment, team, target_site) (
-                              (
-                                (
-                                  postgres_ha_member_state{state=~"primary|read_only|standby"}
-                                  and present_over_time(postgres_ha_member_state[89s])
-                                ) == 1
-                              )
-                              or (postgres_ha_etcd_up and present_over_time(postgres_ha_etcd_up[89s])) == 1
-                              or (
-                                redis_sentinel_node_site_info
-                                and on (namespace, env, environment, team, master_name, node) (
-                                  (redis_sentinel_node_up and present_over_time(redis_sentinel_node_up[89s])) == 1
-                                )
-                              )
-                              or (site_observer_info and present_over_time(site_observer_info[89s]))
-                            )
-                          )
-                        )
-                        unless on (namespace, env, environment, team, target_site) (
-                          min_over_time(redis:site_up:fresh[3m]) == 0
-                        )
-                      )
-                    )
+                  redis:master_site and present_over_time(redis:master_site[89s])
+                  and on (namespace, env, environment, team, target_site) ALERTS{alertname="SiteLinkDown"}
+                  unless on (namespace, env, environment, team, target_site) (
+                    (redis:site_up:fresh and present_over_time(redis:site_up:fresh[89s])) == 0
                   )
-                  or (
-                    redis:master_site and present_over_time(redis:master_site[89s])
-                    unless on (namespace, env, environment, team, scope, target_site) label_join(
-                      redis_sentinel_node_site_info
-                      and on (namespace, env, environment, team, job, instance, master_name, node) (
-                        redis_sentinel_node_up == 1
-                      ),
-                      "scope", "", "master_name"
-                    )
-                    and on (namespace, env, environment, team, scope) (
-                      min by (namespace, env, environment, team, scope) (
-                        ha_open_outage_seconds{service="redis",exported_service=""}
-                      ) <= 45
-                    )
-                    and on (namespace, env, environment, team, target_site) (
-                      (
-                        postgres_ha_member_state{state=~"timeout|unreachable"} == 1
-                        and on (namespace, env, environment, team, target_site) label_join(
-                          ha_cause_info{service="postgres",cause="site_silent",exported_service=""}
-                          and present_over_time(ha_cause_info[89s]),
-                          "target_site", "", "who"
-                        )
-                        unless on (namespace, env, environment, team, target_site)
-                          site_check_up{check!="public",check!="provider"}
+                )
+                or (
+                  (
+                    (
+                      redis:master_site and present_over_time(redis:master_site[89s])
+                      and on (namespace, env, environment, team, scope) (
+                        min by (namespace, env, environment, team, scope) (
+                          ha_open_outage_seconds{service="redis",exported_service=""}
+                        ) <= 180
                       )
-                      or (
-                        (
+                      and on (namespace, env, environment, team, target_site) (
+                        (redis:unreached_sites and present_over_time(redis:unreached_sites[89s]))
+                        or (
                           (
                             (
-                              redis:master_site and present_over_time(redis:master_site[89s])
-                              unless on (namespace, env, environment, team, scope, target_site) label_join(
-                                redis_sentinel_node_site_info
-                                and on (namespace, env, environment, team, job, instance, master_name, node) (
-                                  redis_sentinel_node_up == 1
-                                ),
-                                "scope", "", "master_name"
+                              site_check_failures_total{check!="public",check!="provider",reason=~"connect_timeout|unreachable"}
+                              unless (
+                                site_check_failures_total{check!="public",check!="provider",reason=~"connect_timeout|unreachable"}
+                                ==
+                                  site_check_failures_total{check!="public",check!="provider",reason=~"connect_timeout|unreachable"} offset 1m
+                              )
+                              unless on (namespace, env, environment, team, job, instance, target_site, check)
+                                site_check_failure_info
+                            )
+                            or (
+                              last_over_time(redis:unreached_sites[1m])
+                              and on (namespace, env, environment, team, target_site) (
+                                (
+                                  (
+                                    postgres_ha_member_state{state=~"primary|read_only|standby"}
+                                    and present_over_time(postgres_ha_member_state[89s])
+                                  ) == 1
+                                )
+                                or (postgres_ha_etcd_up and present_over_time(postgres_ha_etcd_up[89s])) == 1
+                                or (
+                                  redis_sentinel_node_site_info
+                                  and on (namespace, env, environment, team, master_name, node) (
+                                    (redis_sentinel_node_up and present_over_time(redis_sentinel_node_up[89s])) == 1
+                                  )
+                                )
+                                or (site_observer_info and present_over_time(site_observer_info[89s]))
                               )
                             )
-                            * on (namespace, env, environment, team, scope) group_left ()
-                              max by (namespace, env, environment, team, scope) (
-                                (
-                                  ha_open_outage_start_timestamp_seconds{service="redis",exported_service=""}
-                                  - on (namespace, env, environment, team, job, instance) group_left ()
-                                    max by (namespace, env, environment, team, job, instance) (
-                                      sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
-                                    )
+                          )
+                          unless on (namespace, env, environment, team, target_site) (
+                            min_over_time(redis:site_up:fresh[3m]) == 0
+                          )
+                        )
+                      )
+                    )
+                    or (
+                      redis:master_site and present_over_time(redis:master_site[89s])
+                      and on (namespace, env, environment, team, scope) (
+                        min by (namespace, env, environment, team, scope) (
+                          ha_open_outage_seconds{service="redis",exported_service=""}
+                        ) <= 45
+                      )
+                      and on (namespace, env, environment, team, target_site) (
+                        (
+                          postgres_ha_member_state{state=~"timeout|unreachable"} == 1
+                          and on (namespace, env, environment, team, target_site) label_join(
+                            ha_cause_info{service="postgres",cause="site_silent",exported_service=""}
+                            and present_over_time(ha_cause_info[89s]),
+                            "target_site", "", "who"
+                          )
+                          unless on (namespace, env, environment, team, target_site)
+                            site_check_up{check!="public",check!="provider"}
+                        )
+                        or (
+                          (
+                            (
+                              (redis:master_site and present_over_time(redis:master_site[89s]))
+                              * on (namespace, env, environment, team, scope) group_left ()
+                                max by (namespace, env, environment, team, scope) (
+                                  (
+                                    ha_open_outage_start_timestamp_seconds{service="redis",exported_service=""}
+                                    - on (namespace, env, environment, team, job, instance) group_left ()
+                                      max by (namespace, env, environment, team, job, instance) (
+                                        sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
+                                      )
+                                  )
+                                  or ha_open_outage_start_timestamp_seconds{service="redis",exported_service=""}
                                 )
-                                or ha_open_outage_start_timestamp_seconds{service="redis",exported_service=""}
+                            )
+                            >= on (namespace, env, environment, team, target_site) group_left ()
+                              max by (namespace, env, environment, team, target_site) (
+                                (
+                                  (
+                                    site_check_last_success_timestamp_seconds{check!="public",check!="provider"}
+                                    - on (namespace, env, environment, team, job, instance) group_left ()
+                                      max by (namespace, env, environment, team, job, instance) (
+                                        sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
+                                      )
+                                  )
+                                  or site_check_last_success_timestamp_seconds{check!="public",check!="provider"}
+                                ) - 2
                               )
                           )
-                          >= on (namespace, env, environment, team, target_site) group_left ()
-                            max by (namespace, env, environment, team, target_site) (
-                              (
-                                (
-                                  site_check_last_success_timestamp_seconds{check!="public",check!="provider"}
-                                  - on (namespace, env, environment, team, job, instance) group_left ()
-                                    max by (namespace, env, environment, team, job, instance) (
-                                      sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
-                                    )
-                                )
-                                or site_check_last_success_timestamp_seconds{check!="public",check!="provider"}
-                              ) - 2
-                            )
+                          unless on (namespace, env, environment, team, target_site)
+                            site_check_failure_info{check!="public",check!="provider",reason!~"connect_.*|unreachable"}
                         )
-                        unless on (namespace, env, environment, team, target_site)
-                          site_check_failure_info{check!="public",check!="provider",reason!~"connect_.*|unreachable"}
                       )
                     )
                   )
+                  and on (namespace, env, environment, team, target_site) (
+                    (redis:site_up:fresh and present_over_time(redis:site_up:fresh[89s])) == 1
+                  )
                 )
-                and on (namespace, env, environment, team, target_site) (
-                  (redis:site_up:fresh and present_over_time(redis:site_up:fresh[89s])) == 1
-                )
+              )
+              unless on (namespace, env, environment, team, scope, target_site) label_join(
+                redis_sentinel_node_site_info
+                and on (namespace, env, environment, team, job, instance, master_name, node) redis_sentinel_node_up == 1,
+                "scope", "", "master_name"
               )
             )
           )
@@ -285,6 +264,47 @@ groups:
                 "scope", "", "master_name"
               )
             )
+          )
+
+      # The service has failed with a site that no longer responds, and SiteDown decides whether that is more than a short
+      # break. Or all sites are lost, which SitesDown reports. Or a host has just returned, and its servers are starting. Or
+      # the outage has paged together with SiteDown. An outage that began while this Prometheus could not see it. The host
+      # has just returned, and its servers are starting. Thresholds: redis:return_seconds = 55, redis:unseen_outage_seconds =
+      # 65.
+      - record: redis:page_awaited
+        expr: >-
+          group by (namespace, env, environment, team, scope) (
+            (
+              (
+                (
+                  redis:master_site and present_over_time(redis:master_site[89s])
+                  and on (namespace, env, environment, team, target_site) (
+                    (redis:site_up:fresh and present_over_time(redis:site_up:fresh[89s])) == 0
+                  )
+                  unless on (namespace, env, environment, team, target_site) (
+                    label_join(
+                      min by (namespace, env, environment, team, scope) (
+                        ha_open_outage_seconds{service="site",exported_service=""} offset 10s
+                      )
+                      > on (namespace, env, environment, team) group_left ()
+                        max by (namespace, env, environment, team) (site_down_objective_seconds),
+                      "target_site", "", "scope"
+                    )
+                    or (
+                      site_http_status_code{check="public"}
+                      unless on (namespace, env, environment, team, target_site) ALERTS{alertname="SiteLost"}
+                    )
+                  )
+                )
+                or label_join(ALERTS{alertname="SiteLost",others="fail",master_name!=""}, "scope", "", "master_name")
+                or (
+                  min_over_time(ha_open_outage_seconds{service="redis",exported_service=""}[90s])
+                  > clamp_min(ha_open_outage_seconds{service="redis",exported_service=""} - 55, 65)
+                )
+              )
+              unless on (namespace, env, environment, team, scope) ALERTS{alertname=~"RedisNoMaster",target_site=""}
+            )
+            or ALERTS{alertname=~"RedisNoMaster",target_site!=""}
           )
 
       # A master whose nodes are all on a lost site has no successor to promote, and the site's own alert reports it. The
@@ -340,7 +360,7 @@ groups:
             unless on (namespace, env, environment, team, target_site) ALERTS{alertname="SiteLost"}
           )
 
-      # Only for inhibit rules. It outlasts the alerts that it holds back.
+      # It notifies no receiver, and outlasts the alerts that it holds back.
       - alert: RedisLostWithSite
         expr: >-
           group by (namespace, env, environment, team, master_name, deployment) (redis_sentinel_deployment_info)
@@ -365,8 +385,7 @@ groups:
             (redis_sentinel_deployment_info{master_name=%q,deployment!=%q,namespace=%q,env=%q,environment=%q,team=%q})"
             $labels.master_name $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query }}
             (deployment {{ .Labels.deployment }}){{ end }}
-          description: >-
-            Alertmanager holds back the alerts on this master and its Sentinels. The alert on the site reports the loss.
+          description: The alerts on this master and its Sentinels are held back. The alert on the site reports the loss.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisLostWithSite.md{{ end }}
           dashboard_url: >-
@@ -374,7 +393,7 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # Only for inhibit rules. A Redis that has no node beyond the link keeps all its alerts.
+      # It notifies no receiver, but holds back other alerts. A Redis that has no node beyond the link keeps all its alerts.
       - alert: RedisBehindLink
         expr: >-
           group by (namespace, env, environment, team, master_name, deployment) (redis_sentinel_deployment_info)
@@ -394,8 +413,7 @@ groups:
             (redis_sentinel_deployment_info{master_name=%q,deployment!=%q,namespace=%q,env=%q,environment=%q,team=%q})"
             $labels.master_name $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query }}
             (deployment {{ .Labels.deployment }}){{ end }}
-          description: >-
-            Alertmanager holds back the alerts on its missing servers and on its failover. SiteLinkDown reports the link.
+          description: The alerts on its missing servers and on its failover are held back. SiteLinkDown reports the link.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisBehindLink.md{{ end }}
           dashboard_url: >-
@@ -455,6 +473,7 @@ groups:
             unless on (namespace, env, environment, team, scope) (
               (redis:behind_link and present_over_time(redis:behind_link[89s]))
               or (redis:lost_with_its_site and present_over_time(redis:lost_with_its_site[89s]))
+              or (redis:page_awaited and present_over_time(redis:page_awaited[89s]))
               or (
                 last_over_time(redis:lost_with_its_site[90s])
                 and on (namespace, env, environment, team, target_site) (
@@ -672,16 +691,13 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # The lowest share of downtime, if all exporters have just seen a failure. One alone may have network problems.
-      # Thresholds: redis:recent_failure_seconds = 75.
+      # The lowest share of downtime if all exporters have just seen a failure, or else 0. One alone may have network
+      # problems. Thresholds: redis:recent_failure_seconds = 75.
       - record: redis:failing_again
         expr: >-
           min by (namespace, env, environment, team, service, scope) (
-            ha_downtime_ratio{service=~"redis|redis_rw",exported_service=""} and present_over_time(ha_downtime_ratio[89s])
-          )
-          unless on (namespace, env, environment, team, service, scope) (
-            ha_downtime_ratio{service=~"redis|redis_rw",exported_service=""} and present_over_time(ha_downtime_ratio[89s])
-            unless ha_since_last_failure_seconds{exported_service=""} < 75
+            (ha_downtime_ratio{service=~"redis|redis_rw",exported_service=""} and present_over_time(ha_downtime_ratio[89s]))
+            * (ha_since_last_failure_seconds{exported_service=""} < bool 75 or 0 * ha_downtime_ratio{exported_service=""})
           )
 
       # Each outage may be too short for its own alert, but together they do as much harm as a long one. Thresholds:
@@ -704,7 +720,7 @@ groups:
             "master_name", "$1", "scope", "(.+)"
           )
           unless on (namespace, env, environment, team, master_name) (
-            ALERTS{alertname=~"RedisNoMaster|RedisWriteRouteDown|RedisBehindLink|RedisLostWithSite",alertstate="firing"}
+            ALERTS{alertname=~"Redis(NoMaster|WriteRouteDown|BehindLink|LostWithSite)",alertstate="firing"}
             unless on (namespace, env, environment, team, master_name) ALERTS{alertname="RedisOftenDown",alertstate="firing"}
           )
         keep_firing_for: 2m
@@ -842,9 +858,16 @@ groups:
       # Clients may write to different masters. One exporter that sees a contradiction proves it.
       - alert: RedisSentinelsDisagree
         expr: >-
-          max by (namespace, env, environment, team, master_name) (
-            redis_sentinel_master_addresses and present_over_time(redis_sentinel_master_addresses[89s])
-          ) > 1
+          (
+            max by (namespace, env, environment, team, master_name) (
+              redis_sentinel_master_addresses and present_over_time(redis_sentinel_master_addresses[89s])
+            ) > 1
+          )
+          unless on (namespace, env, environment, team, master_name) (
+            ALERTS{alertname=~"Redis(NoMaster|WriteRouteDown|SplitBrain)",alertstate="firing"}
+            unless on (namespace, env, environment, team, master_name)
+              ALERTS{alertname="RedisSentinelsDisagree",alertstate="firing"}
+          )
         for: 90s
         keep_firing_for: 90s
         labels:
@@ -950,7 +973,13 @@ groups:
               )
           )
           unless on (namespace, env, environment, team, master_name) (
-            ALERTS{alertname=~"RedisNoMaster|RedisBehindLink|SiteLost",alertstate="firing"}
+            (
+              ALERTS{alertname=~"RedisNoMaster|RedisWriteRouteDown|RedisBehindLink|RedisLostWithSite|RedisSplitBrain|RedisSentinelsDisagree|SiteLost",alertstate="firing"}
+              or (
+                ALERTS{alertname=~"RedisSentinelsDisagree"}
+                unless ignoring (alertstate) changes(ALERTS_FOR_STATE{alertname=~"RedisSentinelsDisagree"}[8m]) > 0
+              )
+            )
             unless on (namespace, env, environment, team, master_name)
               ALERTS{alertname="RedisFailoverNotPossible",alertstate="firing"}
           )
@@ -993,9 +1022,16 @@ groups:
       # These replicas receive no writes, so their data grows older.
       - alert: RedisReplicationLoop
         expr: >-
-          max by (namespace, env, environment, team, master_name) (
-            redis_sentinel_replication_loop and present_over_time(redis_sentinel_replication_loop[89s])
-          ) == 1
+          (
+            max by (namespace, env, environment, team, master_name) (
+              redis_sentinel_replication_loop and present_over_time(redis_sentinel_replication_loop[89s])
+            ) == 1
+          )
+          unless on (namespace, env, environment, team, master_name) (
+            ALERTS{alertname=~"Redis(NoMaster|WriteRouteDown|SplitBrain)",alertstate="firing"}
+            unless on (namespace, env, environment, team, master_name)
+              ALERTS{alertname="RedisReplicationLoop",alertstate="firing"}
+          )
         for: 90s
         keep_firing_for: 1m
         labels:
@@ -1081,9 +1117,16 @@ groups:
           redis:node_errors:increase3m{error!~"READONLY|MISCONF"} and present_over_time(redis:node_errors:increase3m[89s])
           unless on (namespace, env, environment, team, master_name, node) redis:harmful_rejections{kind="writes"} == 0
           unless on (namespace, env, environment, team, master_name) (
-            ALERTS{alertname=~"RedisNoMaster|RedisWriteRouteDown|RedisSplitBrain",alertstate="firing"}
+            ALERTS{alertname=~"Redis(NoMaster|WriteRouteDown|SplitBrain)",alertstate="firing"}
             unless on (namespace, env, environment, team, master_name)
               ALERTS{alertname="RedisWritesRefused",alertstate="firing"}
+          )
+          unless on (namespace, env, environment, team, node, error) (
+            max by (namespace, env, environment, team, node, error) (irate(redis_sentinel_node_errors_total[3m])) == 0
+            unless on (namespace, env, environment, team, node, error) (
+              changes(ALERTS_FOR_STATE{alertname="RedisWritesRefused"}[8m]) > 0
+              or ALERTS{alertname="RedisWritesRefused",alertstate="firing"}
+            )
           )
         for: 4m
         keep_firing_for: 1m
@@ -1137,9 +1180,16 @@ groups:
             )
           )
           unless on (namespace, env, environment, team, master_name) (
-            ALERTS{alertname=~"RedisNoMaster|RedisWriteRouteDown|RedisSplitBrain",alertstate="firing"}
+            ALERTS{alertname=~"Redis(NoMaster|WriteRouteDown|SplitBrain)",alertstate="firing"}
             unless on (namespace, env, environment, team, master_name)
               ALERTS{alertname="RedisReadOnlyErrors",alertstate="firing"}
+          )
+          unless on (namespace, env, environment, team, node, error) (
+            max by (namespace, env, environment, team, node, error) (irate(redis_sentinel_node_errors_total[3m])) == 0
+            unless on (namespace, env, environment, team, node, error) (
+              changes(ALERTS_FOR_STATE{alertname="RedisReadOnlyErrors"}[8m]) > 0
+              or ALERTS{alertname="RedisReadOnlyErrors",alertstate="firing"}
+            )
           )
         for: 4m
         keep_firing_for: 1m
@@ -1223,9 +1273,16 @@ groups:
             )
           )
           unless on (namespace, env, environment, team, master_name) (
-            ALERTS{alertname=~"RedisNoMaster|RedisWriteRouteDown|RedisSplitBrain",alertstate="firing"}
+            ALERTS{alertname=~"Redis(NoMaster|WriteRouteDown|SplitBrain)",alertstate="firing"}
             unless on (namespace, env, environment, team, master_name)
               ALERTS{alertname="RedisClientsRefused",alertstate="firing"}
+          )
+          unless on (namespace, env, environment, team, node, error) (
+            max by (namespace, env, environment, team, node, error) (irate(redis_sentinel_node_errors_total[3m])) == 0
+            unless on (namespace, env, environment, team, node, error) (
+              changes(ALERTS_FOR_STATE{alertname="RedisClientsRefused"}[8m]) > 0
+              or ALERTS{alertname="RedisClientsRefused",alertstate="firing"}
+            )
           )
         for: 2m
         keep_firing_for: 1m
@@ -1283,7 +1340,7 @@ groups:
           )
           unless redis:aof_off
           unless on (namespace, env, environment, team, master_name) (
-            ALERTS{alertname=~"RedisNoMaster|RedisWriteRouteDown|RedisSplitBrain",alertstate="firing"}
+            ALERTS{alertname=~"Redis(NoMaster|WriteRouteDown|SplitBrain)",alertstate="firing"}
             unless on (namespace, env, environment, team, master_name)
               ALERTS{alertname="RedisAofWriteFailing",alertstate="firing"}
           )
@@ -1539,7 +1596,7 @@ groups:
             ) > 60
           )
           unless on (namespace, env, environment, team, master_name) (
-            ALERTS{alertname=~"RedisNoMaster|RedisWriteRouteDown|RedisSplitBrain",alertstate="firing"}
+            ALERTS{alertname=~"Redis(NoMaster|WriteRouteDown|SplitBrain)",alertstate="firing"}
             unless on (namespace, env, environment, team, master_name)
               ALERTS{alertname="RedisCanaryFailing",alertstate="firing"}
           )
@@ -1574,8 +1631,9 @@ groups:
             redis_sentinel_new_clients_checked and present_over_time(redis_sentinel_new_clients_checked[89s])
           )
 
-      # An outage would go unnoticed. Each monitored master has ha_look_interval_seconds, also while its state is unknown.
-      - alert: RedisNobodyLooking
+      # The masters and routes whose state is unknown, and the deployments with more masters than an exporter monitors. Each
+      # monitored master has ha_look_interval_seconds, also while its state is unknown.
+      - record: redis:without_verdict
         expr: >-
           (
             max by (namespace, env, environment, team, service, scope) (
@@ -1611,6 +1669,31 @@ groups:
             max by (namespace, env, environment, team, deployment) (redis_sentinel_unwatched_masters) > 0,
             "scope", "$1", "deployment", "(.+)"
           )
+
+      # An outage would go unnoticed.
+      - alert: RedisNobodyLooking
+        expr: >-
+          redis:without_verdict and present_over_time(redis:without_verdict[89s])
+          unless on (namespace, env, environment, team, scope) (
+            label_join(
+              ALERTS{alertname=~"Redis(NoMaster|WriteRouteDown|BehindLink|LostWithSite|SplitBrain)",alertstate="firing"},
+              "scope", "", "master_name"
+            )
+            unless on (namespace, env, environment, team, scope) ALERTS{alertname="RedisNobodyLooking",alertstate="firing"}
+          )
+          unless on (namespace, env, environment, team) (
+            (
+              ALERTS{alertname="SitesDown",alertstate="firing"}
+              or (
+                ALERTS{alertname="SiteFailoverAwaited"}
+                and on (namespace, env, environment, team) (
+                  ha_open_outage_seconds{service="site",exported_service=""}
+                  < ha_rto_objective_seconds{exported_service=""} - 30
+                )
+              )
+            )
+            unless on (namespace, env, environment, team) ALERTS{alertname="RedisNobodyLooking",alertstate="firing"}
+          )
         for: 90s
         keep_firing_for: 1m
         labels:
@@ -1644,7 +1727,20 @@ groups:
       # After a start this may be the only alert, because the exporter learns the masters from the Sentinels. All exporters
       # give a deployment the same name.
       - alert: RedisNoSentinelAnswers
-        expr: max by (namespace, env, environment, team, deployment) (redis_sentinel_answering_sentinels) == 0
+        expr: >-
+          max by (namespace, env, environment, team, deployment) (redis_sentinel_answering_sentinels) == 0
+          unless on (namespace, env, environment, team, deployment) (
+            ALERTS{alertname=~"Redis(LostWithSite|BehindLink)",alertstate="firing"}
+            unless on (namespace, env, environment, team, deployment)
+              ALERTS{alertname="RedisNoSentinelAnswers",alertstate="firing"}
+          )
+          unless on (namespace, env, environment, team) (
+            ALERTS{alertname="SiteFailoverAwaited"}
+            and on (namespace, env, environment, team) (
+              ha_open_outage_seconds{service="site",exported_service=""} < ha_rto_objective_seconds{exported_service=""} - 30
+            )
+            unless on (namespace, env, environment, team) ALERTS{alertname="RedisNoSentinelAnswers",alertstate="firing"}
+          )
         for: 90s
         keep_firing_for: 1m
         labels:
@@ -1970,7 +2066,7 @@ groups:
             "master_name", "$1", "scope", "(.+)"
           )
           unless on (namespace, env, environment, team, master_name) (
-            ALERTS{alertname=~"RedisNoMaster|RedisWriteRouteDown|RedisBehindLink|RedisLostWithSite|RedisOftenDown",alertstate="firing"}
+            ALERTS{alertname=~"Redis(NoMaster|WriteRouteDown|BehindLink|LostWithSite|OftenDown)",alertstate="firing"}
             unless on (namespace, env, environment, team, master_name)
               ALERTS{alertname="ServiceFailsOften",alertstate="firing"}
           )
@@ -2917,7 +3013,7 @@ groups:
           )
           unless on (namespace, env, environment, team, scope) (
             label_join(
-              ALERTS{alertname=~"RedisFailoverNotPossible|RedisSentinelMissing|RedisReplicaMissing",alertstate="firing"},
+              ALERTS{alertname=~"Redis(FailoverNotPossible|SentinelMissing|ReplicaMissing)",alertstate="firing"},
               "scope", "", "master_name"
             )
             unless on (namespace, env, environment, team, scope) ALERTS{alertname="RedisWeakened",alertstate="firing"}
@@ -3160,7 +3256,7 @@ groups:
             )
           )
           unless on (namespace, env, environment, team, master_name) (
-            ALERTS{alertname=~"RedisNoMaster|RedisWriteRouteDown|RedisSplitBrain",alertstate="firing"}
+            ALERTS{alertname=~"Redis(NoMaster|WriteRouteDown|SplitBrain)",alertstate="firing"}
             unless on (namespace, env, environment, team, master_name)
               ALERTS{alertname="RedisRdbFailing",alertstate="firing"}
           )
@@ -3247,7 +3343,7 @@ groups:
             )
           )
           unless on (namespace, env, environment, team, master_name) (
-            ALERTS{alertname=~"RedisNoMaster|RedisWriteRouteDown|RedisSplitBrain",alertstate="firing"}
+            ALERTS{alertname=~"Redis(NoMaster|WriteRouteDown|SplitBrain)",alertstate="firing"}
             unless on (namespace, env, environment, team, master_name)
               ALERTS{alertname="RedisMemoryNearLimit",alertstate="firing"}
           )
@@ -3338,7 +3434,7 @@ groups:
             )
           )
           unless on (namespace, env, environment, team, master_name) (
-            ALERTS{alertname=~"RedisNoMaster|RedisWriteRouteDown|RedisSplitBrain",alertstate="firing"}
+            ALERTS{alertname=~"Redis(NoMaster|WriteRouteDown|SplitBrain)",alertstate="firing"}
             unless on (namespace, env, environment, team, master_name)
               ALERTS{alertname="RedisClientsNearLimit",alertstate="firing"}
           )

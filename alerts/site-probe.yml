@@ -9,467 +9,6 @@ groups:
   - name: site-probe
     interval: 5s
     rules:
-      # The lowest share counts, because an exporter may have network problems of its own. Thresholds:
-      # site:repeated_outage_ratio = 0, site:repeated_outages = 0.
-      - record: site:lowest_downtime
-        expr: >-
-          min by (namespace, env, environment, team, service, scope) (
-            (
-              ha_downtime_ratio{service=~"site.*",exported_service=""} and present_over_time(ha_downtime_ratio[89s])
-              unless on (namespace, env, environment, team, job, instance, scope) (
-                label_replace(site_observer_info, "scope", "$1", "target_site", "(.+)")
-                or label_replace(site_observer_info, "scope", "$1/public", "target_site", "(.+)")
-                or label_replace(
-                  site_observer_info
-                  and on (namespace, env, environment, team, job, instance, target_site) label_replace(
-                    ha_active{service="site",scope="all",exported_service=""} == 1,
-                    "target_site", "$1", "holder", "(.+)"
-                  ),
-                  "scope", "all", "", ""
-                )
-              )
-            )
-            or on (namespace, env, environment, team, service, scope) (
-              ha_downtime_ratio{service=~"site.*",exported_service=""} and present_over_time(ha_downtime_ratio[89s])
-            )
-          )
-          and (
-            (
-              max by (namespace, env, environment, team, service, scope) (
-                ha_downtime_ratio{service=~"site.*",exported_service=""}
-              ) > 0
-            )
-            unless (
-              max by (namespace, env, environment, team, service, scope) (
-                ha_recent_outages{service=~"site.*",exported_service=""}
-              ) <= 0
-            )
-          )
-
-      # The sites that are down, for alerts outside the group of site:up:fresh. An exporter inside a site cannot see whether
-      # users reach it. It counts only while no exporter outside has a result.
-      - record: site:not_serving
-        expr: >-
-          (
-            max by (namespace, env, environment, team, target_site) (
-              label_join(
-                ha_service_up{service="site",scope!="all",exported_service=""} and present_over_time(ha_service_up[89s]),
-                "target_site", "", "scope"
-              )
-              unless on (namespace, env, environment, team, job, instance, target_site) site_observer_info
-            )
-            or max by (namespace, env, environment, team, target_site) (
-              label_join(
-                ha_service_up{service="site",scope!="all",exported_service=""} and present_over_time(ha_service_up[89s]),
-                "target_site", "", "scope"
-              )
-            )
-          ) == 0
-
-      # Some users of the site fail, while its other addresses keep it up.
-      - alert: SiteAddressDown
-        expr: >-
-          (
-            max by (namespace, env, environment, team, target_site, address) (
-              site_address_up and present_over_time(site_address_up[89s])
-            ) == 0
-          )
-          unless on (namespace, env, environment, team, target_site) site:not_serving
-        for: 2m
-        keep_firing_for: 1m
-        labels:
-          severity: critical
-          priority: P1
-          component: site
-          site: "{{ $labels.target_site }}"
-        annotations:
-          summary: >-
-            {{ $labels.target_site }}: its address {{ $labels.address }} does not serve users, and another one does{{ with
-            printf
-            "ha_cause_info{service='site',who=%q,cause!~'address_fails|some_requests_fail|slow',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}"
-            $labels.address $labels.namespace $labels.env $labels.environment $labels.team | query }} ({{ first . | label
-            "is" }}){{ end }}
-          description: >-
-            DNS sends users to all addresses of a site in turn. Users who get this address see an error. Remove it from DNS,
-            or repair the server behind it.{{ with query "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks"
-            }}runbooks/SiteAddressDown.md{{ end }}
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/SiteAddressDown.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
-      # The lowest share of downtime, if all exporters have just seen a failure. One alone may have network problems.
-      # Thresholds: site:recent_failure_seconds = 75.
-      - record: site:failing_again
-        expr: >-
-          min by (namespace, env, environment, team, service, scope) (
-            (
-              ha_downtime_ratio{service=~"site|site_path|site_check",exported_service=""}
-              and present_over_time(ha_downtime_ratio[89s])
-              unless on (namespace, env, environment, team, job, instance, scope) (
-                label_replace(site_observer_info, "scope", "$1", "target_site", "(.+)")
-                or label_replace(site_observer_info, "scope", "$1/public", "target_site", "(.+)")
-                or label_replace(
-                  site_observer_info
-                  and on (namespace, env, environment, team, job, instance, target_site) label_replace(
-                    ha_active{service="site",scope="all",exported_service=""} == 1,
-                    "target_site", "$1", "holder", "(.+)"
-                  ),
-                  "scope", "all", "", ""
-                )
-              )
-            )
-            or on (namespace, env, environment, team, service, scope) (
-              ha_downtime_ratio{service=~"site|site_path|site_check",exported_service=""}
-              and present_over_time(ha_downtime_ratio[89s])
-            )
-          )
-          unless on (namespace, env, environment, team, service, scope) (
-            (
-              (
-                ha_downtime_ratio{service=~"site|site_path|site_check",exported_service=""}
-                and present_over_time(ha_downtime_ratio[89s])
-                unless on (namespace, env, environment, team, job, instance, scope) (
-                  label_replace(site_observer_info, "scope", "$1", "target_site", "(.+)")
-                  or label_replace(site_observer_info, "scope", "$1/public", "target_site", "(.+)")
-                  or label_replace(
-                    site_observer_info
-                    and on (namespace, env, environment, team, job, instance, target_site) label_replace(
-                      ha_active{service="site",scope="all",exported_service=""} == 1,
-                      "target_site", "$1", "holder", "(.+)"
-                    ),
-                    "scope", "all", "", ""
-                  )
-                )
-              )
-              or on (namespace, env, environment, team, service, scope) (
-                ha_downtime_ratio{service=~"site|site_path|site_check",exported_service=""}
-                and present_over_time(ha_downtime_ratio[89s])
-              )
-            )
-            unless ha_since_last_failure_seconds{exported_service=""} < 75
-          )
-
-      # Single failures between successes point to one broken server of several. The lower bound of their share decides, and
-      # the value is the measured share, which older exporters lack. Thresholds: site:failure_ratio = 0.05,
-      # site:recent_failure_seconds = 75.
-      - record: site:single_failures:ratio
-        expr: >-
-          (
-            min by (namespace, env, environment, team, target_site) (
-              label_replace(
-                ha_downtime_ratio{service="site_check",scope=~".+/public",exported_service=""}
-                and present_over_time(ha_downtime_ratio[89s]),
-                "target_site", "$1", "scope", "(.+)/public"
-              )
-            )
-            or min by (namespace, env, environment, team, target_site) (site_failure_low_ratio)
-          )
-          and (
-            min by (namespace, env, environment, team, target_site) (
-              site_failure_low_ratio and present_over_time(site_failure_low_ratio[89s])
-            ) > 0.05
-          )
-          unless (site:not_serving and present_over_time(site:not_serving[89s]))
-          unless on (namespace, env, environment, team, target_site) (
-            label_replace(
-              min by (namespace, env, environment, team, scope) (
-                ha_since_last_failure_seconds{service="site_check",scope=~".+/public",exported_service=""}
-              ) > 75,
-              "target_site", "$1", "scope", "(.+)/public"
-            )
-            unless on (namespace, env, environment, team, target_site) ALERTS{alertname="SiteRequestsFail"}
-          )
-
-      # The share of downtime of a site or an address that keeps failing. Thresholds: site:often_down_ratio = 0.12.
-      - record: site:often_down:ratio
-        expr: >-
-          max by (namespace, env, environment, team, target_site) (
-            label_replace(
-              max by (namespace, env, environment, team, scope) (
-                min by (namespace, env, environment, team, service, scope) (
-                  ha_downtime_ratio{service=~"site|site_path|site_check",exported_service=""}
-                  and present_over_time(ha_downtime_ratio[89s])
-                  and on (namespace, env, environment, team, job, instance, service, scope)
-                    ha_cause_level_info{cause_alert="SiteRequestsFail",exported_service=""}
-                )
-                and on (namespace, env, environment, team, scope) (
-                  (
-                    (site:failing_again and present_over_time(site:failing_again[89s])) > 0.12
-                    and (site:lowest_downtime and present_over_time(site:lowest_downtime[89s])) > 0.12
-                  )
-                  or (
-                    label_replace(
-                      ALERTS{alertname="SiteRequestsFail",alertstate="firing"},
-                      "scope", "$1", "target_site", "(.+)"
-                    )
-                    or label_replace(
-                      ALERTS{alertname="SiteRequestsFail",alertstate="firing"},
-                      "scope", "$1/public", "target_site", "(.+)"
-                    )
-                  )
-                  or (
-                    (
-                      label_replace(
-                        ALERTS{alertname="SiteRequestsFail",alertstate="pending"},
-                        "scope", "$1", "target_site", "(.+)"
-                      )
-                      or label_replace(
-                        ALERTS{alertname="SiteRequestsFail",alertstate="pending"},
-                        "scope", "$1/public", "target_site", "(.+)"
-                      )
-                    )
-                    and on (namespace, env, environment, team, scope) (
-                      (site:lowest_downtime and present_over_time(site:lowest_downtime[89s])) > 0.12
-                    )
-                  )
-                )
-              ),
-              "target_site", "$1", "scope", "(.+?)(/public)?"
-            )
-          )
-
-      # Users notice these failures, although each is too short for an alert of its own.
-      - alert: SiteRequestsFail
-        expr: >-
-          (
-            (site:single_failures:ratio and present_over_time(site:single_failures:ratio[89s]))
-            or (site:often_down:ratio and present_over_time(site:often_down:ratio[89s]))
-          )
-          unless on (namespace, env, environment, team) (
-            ALERTS{alertname=~"SitesDown|SiteOftenDown|PostgresNoLeader|PostgresPromoteByHand|PostgresWriteRouteDown|PostgresWriteRouteReadOnly|RedisNoMaster|RedisWriteRouteDown|PostgresOftenDown|RedisOftenDown",alertstate="firing"}
-            unless on (namespace, env, environment, team) ALERTS{alertname="SiteRequestsFail",alertstate="firing"}
-          )
-          unless on (namespace, env, environment, team, target_site) (
-            ALERTS{alertname=~"SiteDown|SiteStandbyNotReady|SiteAddressDown",alertstate="firing"}
-            unless on (namespace, env, environment, team, target_site)
-              ALERTS{alertname="SiteRequestsFail",alertstate="firing"}
-          )
-        for: 1m
-        keep_firing_for: 1m
-        labels:
-          severity: critical
-          priority: P1
-          component: site
-          site: "{{ $labels.target_site }}"
-        annotations:
-          summary: >-
-            {{ $labels.target_site }}: {{ $value | humanizePercentage }} of the recent requests have failed, and others were
-            served{{ with printf
-            "ha_cause_info{service='site',who=%q,cause!~'address_fails|some_requests_fail|slow',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}"
-            $labels.target_site $labels.namespace $labels.env $labels.environment $labels.team | query }} ({{ first . | label
-            "is" }}){{ end }}
-          description: >-
-            The site is up, but some users get errors. Check for one broken server behind the load balancer, or for a limit
-            that was reached.{{ with query "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks"
-            }}runbooks/SiteRequestsFail.md{{ end }}
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/SiteRequestsFail.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
-      # Each outage may be too short for its own alert, but together they do as much harm as a long one. Thresholds:
-      # site:often_down_ratio = 0.12, site:repeated_outage_ratio = 0, site:repeated_outages = 0.
-      - alert: SiteOftenDown
-        expr: >-
-          max by (namespace, env, environment, team, scope) (
-            min by (namespace, env, environment, team, service, scope) (
-              ha_downtime_ratio{service=~"site|site_path",exported_service=""} and present_over_time(ha_downtime_ratio[89s])
-              and on (namespace, env, environment, team, job, instance, service, scope)
-                ha_cause_level_info{cause_alert="SiteOftenDown",exported_service=""}
-            )
-            and on (namespace, env, environment, team, scope) (
-              (
-                (site:failing_again and present_over_time(site:failing_again[89s])) > 0.12
-                and (
-                  (
-                    max by (namespace, env, environment, team, service, scope) (
-                      ha_downtime_ratio{service=~"site.*",exported_service=""}
-                    ) > 0
-                  )
-                  unless (
-                    max by (namespace, env, environment, team, service, scope) (
-                      ha_recent_outages{service=~"site.*",exported_service=""}
-                    ) <= 0
-                  )
-                )
-              )
-              or ALERTS{alertname="SiteOftenDown",component="site"}
-            )
-          )
-          unless on (namespace, env, environment, team) (
-            ALERTS{alertname=~"SiteDown|SitesDown|SiteUnreachable|PostgresNoLeader|PostgresPromoteByHand|PostgresWriteRouteDown|PostgresWriteRouteReadOnly|RedisNoMaster|RedisWriteRouteDown|PostgresOftenDown|RedisOftenDown",alertstate="firing"}
-            unless on (namespace, env, environment, team) ALERTS{alertname="SiteOftenDown",alertstate="firing"}
-          )
-        keep_firing_for: 2m
-        labels:
-          severity: critical
-          priority: P0
-          component: site
-          site: all
-        annotations:
-          summary: >-
-            The public name: down for {{ $value | humanizePercentage }} of the time{{ with printf "group by (cause, who, is)
-            (ha_cause_level_info{service=~'site|site_path',scope=%q,cause_alert='SiteOftenDown',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
-            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" |
-            sortByLabel "cause" }}{{ with first . }}; {{ .Labels.is }}{{ end }}{{ end }}
-          description: >-
-            Outages keep recurring. Each may be short, but together they take about a quarter of the time or more. The status
-            page lists them, with their causes where they are known.{{ with query "sentinel:links{runbooks!=''}" }} {{ first
-            . | label "runbooks" }}runbooks/SiteOftenDown.md{{ end }}
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/SiteOftenDown.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
-      # The share of downtime of a paging check that keeps failing. Thresholds: site:often_down_ratio = 0.12.
-      - record: site:check_often_down:ratio
-        expr: >-
-          max by (namespace, env, environment, team, target_site, check) (
-            label_replace(
-              label_replace(
-                max by (namespace, env, environment, team, scope) (
-                  min by (namespace, env, environment, team, service, scope) (
-                    ha_downtime_ratio{service=~"site|site_path|site_check",exported_service=""}
-                    and present_over_time(ha_downtime_ratio[89s])
-                    and on (namespace, env, environment, team, job, instance, service, scope)
-                      ha_cause_level_info{cause_alert="SiteCheckDown",exported_service=""}
-                  )
-                  and on (namespace, env, environment, team, scope) (
-                    (
-                      (site:failing_again and present_over_time(site:failing_again[89s])) > 0.12
-                      and (site:lowest_downtime and present_over_time(site:lowest_downtime[89s])) > 0.12
-                    )
-                    or
-                      label_join(ALERTS{alertname="SiteCheckDown",alertstate="firing"}, "scope", "/", "target_site", "check")
-                    or (
-                      label_join(
-                        ALERTS{alertname="SiteCheckDown",alertstate="pending"},
-                        "scope", "/", "target_site", "check"
-                      )
-                      and on (namespace, env, environment, team, scope) (
-                        (site:lowest_downtime and present_over_time(site:lowest_downtime[89s])) > 0.12
-                      )
-                    )
-                  )
-                ),
-                "target_site", "$1", "scope", "([^/]+)/(.+)"
-              ),
-              "check", "$2", "scope", "([^/]+)/(.+)"
-            )
-          )
-
-      # The configuration asks for this page. A check that fails with its whole site is a detail of that outage.
-      - alert: SiteCheckDown
-        expr: >-
-          (
-            (site:check_often_down:ratio and present_over_time(site:check_often_down:ratio[89s]))
-            or (
-              (
-                max by (namespace, env, environment, team, target_site, check) (
-                  site_check_up and present_over_time(site_check_up[89s])
-                ) == 0
-              )
-              and on (namespace, env, environment, team, target_site, check) site_check_pages
-            )
-          )
-          unless on (namespace, env, environment, team, target_site) (
-            site:not_serving
-            or (
-              ALERTS{alertname="SiteLinkDown",alertstate="firing"}
-              unless on (namespace, env, environment, team, target_site)
-                ALERTS{alertname="SiteCheckDown",alertstate="firing"}
-            )
-          )
-        for: 2m
-        keep_firing_for: 1m
-        labels:
-          severity: critical
-          priority: P1
-          component: site
-          site: "{{ $labels.target_site }}"
-        annotations:
-          summary: >-
-            {{ if ne $labels.target_site "none" }}{{ $labels.target_site }}: {{ end }}{{ $labels.check }} fails{{ if gt
-            $value 0.0 }} {{ $value | humanizePercentage }} of the time{{ end }}{{ with printf
-            "site_check_cause_info{target_site=%q,check=%q,namespace=%q,env=%q,environment=%q,team=%q}" $labels.target_site
-            $labels.check $labels.namespace $labels.env $labels.environment $labels.team | query }}: {{ first . | label "is"
-            }}{{ with first . | label "address" }} ({{ . }}){{ end }}{{ end }}
-          description: >-
-            A check that is marked to page fails for every exporter that can judge it. Try the target from another network,
-            and look at its last change.{{ with query "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks"
-            }}runbooks/SiteCheckDown.md{{ end }}
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/SiteCheckDown.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
-      # Checks that should page and cannot. One that only waits for its first turn has no cause.
-      - record: site:paging_check_unknown
-        expr: >-
-          group by (namespace, env, environment, team, target_site, check, is) (
-            site_check_cause_info and present_over_time(site_check_cause_info[89s])
-            and on (namespace, env, environment, team, target_site, check) site_check_pages
-          )
-          unless on (namespace, env, environment, team, target_site, check) site_check_up
-          unless on (namespace, env, environment, team, target_site) (
-            site:not_serving and present_over_time(site:not_serving[89s])
-          )
-
-      # All checks share one alert, because they usually become unknown together.
-      - alert: SiteNobodyLooking
-        expr: >-
-          (
-            max by (namespace, env, environment, team, scope) (ha_look_interval_seconds{service="site",exported_service=""})
-            unless on (namespace, env, environment, team, scope) (
-              ha_service_up{service="site",exported_service=""} and present_over_time(ha_service_up[89s])
-            )
-          )
-          or label_replace(
-            count by (namespace, env, environment, team) (
-              site:paging_check_unknown and present_over_time(site:paging_check_unknown[89s])
-            ),
-            "scope", "none", "", ""
-          )
-        for: 90s
-        keep_firing_for: 1m
-        labels:
-          severity: critical
-          priority: P1
-          component: site
-          site: all
-        annotations:
-          summary: >-
-            {{ if eq "none" $labels.scope }}Checks that page have no result, such as {{ with printf
-            "site:paging_check_unknown{namespace=%q,env=%q,environment=%q,team=%q}" $labels.namespace $labels.env
-            $labels.environment $labels.team | query | sortByLabel "check" }}{{ first . | label "check" }}: {{ first . |
-            label "is" }}{{ end }}{{ else }}{{ if eq "all" $labels.scope }}It is unknown whether the public name{{ else }}{{
-            $labels.scope }}: it is unknown whether the site{{ end }} serves users{{ with printf
-            "ha_cause_info{service='site',scope=%q,who!='',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}"
-            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query }}: {{ with first . }}{{ if
-            ne .Labels.who $labels.scope }}{{ .Labels.who }} {{ end }}{{ .Labels.is }}{{ end }}{{ end }}{{ end }}
-          description: >-
-            The service may be healthy, but its failure would raise no alert. The status page says what the exporter has
-            observed.{{ with query "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks"
-            }}runbooks/SiteNobodyLooking.md{{ end }}
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/SiteNobodyLooking.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-ha-overview{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
-  - name: site-probe-2
-    interval: 5s
-    rules:
       # Whether each site serves its users. An exporter inside a site cannot see whether users reach it. It counts only while
       # no exporter outside has a result.
       - record: site:up:fresh
@@ -530,7 +69,8 @@ groups:
           * time()
 
       # The site to which users were sent when it failed, until it is up again, even after a failover. If the active site is
-      # unknown, the preferred site counts. The value is the time of the evaluation.
+      # unknown, the preferred site counts. The exporter remembers the site for a Prometheus that has restarted. The value is
+      # the time of the evaluation.
       - record: site:active_down:fresh
         expr: >-
           ((site:up:fresh and present_over_time(site:up:fresh[89s])) == 0) + time()
@@ -544,6 +84,7 @@ groups:
               site_info{role="preferred"}
               unless on (namespace, env, environment, team) (site:active:fresh and present_over_time(site:active:fresh[89s]))
             )
+            or label_join(ha_cause_level_info{cause_alert="SiteDown",exported_service=""}, "target_site", "", "scope")
           )
 
       # Sites whose application still responds: the public URL with any HTTP status, or another check that has passed since
@@ -564,11 +105,10 @@ groups:
             )
           )
 
-      # Only for inhibit rules. Until the objective has passed, a failover may restore all services of the lost site. It ends
-      # a minute after the objective, and keeps firing 15 s longer than the P1 alerts that it holds back. The shortest outage
-      # that an exporter reports. Older exporters report only its start, by their own clock. A server that presents a bad
-      # certificate or any other error is not lost either. A refusal or a reset may come from a router in front of the site,
-      # and the provider's URL from a CDN.
+      # It notifies no receiver, but holds back other alerts. Until the objective has passed, a failover may restore all
+      # services of the lost site. It ends a minute after the objective. The shortest outage that an exporter reports. Older
+      # exporters report only its start, by their own clock. A server that presents a bad certificate or any other error is
+      # not lost either. A refusal or a reset may come from a router in front of the site, and the provider's URL from a CDN.
       - alert: SiteFailoverAwaited
         expr: >-
           (
@@ -609,8 +149,8 @@ groups:
         annotations:
           summary: "{{ $labels.target_site }}: unreachable for {{ $value | humanizeDuration }}, a failover is expected"
           description: >-
-            Nothing on this site responds. Alertmanager holds back alerts on the write port and on servers in an unknown
-            state, because the failover may still complete in time. SiteDown reports the loss.
+            Nothing on this site responds. The alerts on the write port and on servers in an unknown state are held back,
+            because the failover may still complete in time. SiteDown reports the loss.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/SiteFailoverAwaited.md{{ end }}
           dashboard_url: >-
@@ -619,84 +159,98 @@ groups:
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
       # It notifies no receiver, but other alerts depend on it. It fires once for the site, and once for each PostgreSQL
-      # cluster and Redis master with a server there. The site must have been active, or all sites must be down. After a
-      # takeover it stays lost while its former leader must stay stopped, whichever other parts have been started. The
-      # shortest outage that an exporter reports. Older exporters report only its start, by their own clock. All sites are
-      # known to be down. A site whose state is unknown may be serving the users. One that lacks a dependency may only await
-      # its promotion, which must not change the pages on the lost site. A server that presents a bad certificate or any
-      # other error is not lost either. A refusal or a reset may come from a router in front of the site, and the provider's
-      # URL from a CDN. If servers on the site respond to other exporters, only the site's entry point is down.
+      # cluster and Redis master with a server there. SiteDown, SitesDown or SiteStandbyNotReady must be about to report the
+      # site. After a takeover it stays lost while its former leader must stay stopped, whichever other parts have been
+      # started. The shortest outage that an exporter reports. Older exporters report only its start, by their own clock. All
+      # sites are known to be down. A site whose state is unknown may be serving the users. One that lacks a dependency may
+      # only await its promotion, which must not change the pages on the lost site. A server that presents a bad certificate
+      # or any other error is not lost either. A refusal or a reset may come from a router in front of the site, and the
+      # provider's URL from a CDN. If servers on the site respond to other exporters, only the site's entry point is down. If
+      # this Prometheus has lost its own network, all other sites are lost to it. Anchors that have not responded for a day
+      # prove nothing. The value is -1. Thresholds: site:other_prometheus_servers = 0.
       - alert: SiteLost
         expr: >-
           (
             group by (namespace, env, environment, team, target_site) (
-              site:up:fresh and present_over_time(site:up:fresh[89s])
+              (site:up:fresh and present_over_time(site:up:fresh[89s])) or site_info
             )
             or group by (namespace, env, environment, team, target_site, pg_cluster) (postgres_ha_member_state)
             or group by (namespace, env, environment, team, target_site, master_name) (redis_sentinel_node_site_info)
           )
           * on (namespace, env, environment, team, target_site) group_left () (
-            min by (namespace, env, environment, team, target_site) (
-              label_replace(
-                (
-                  ha_open_outage_seconds{service="site",scope!="all",exported_service=""}
-                  and present_over_time(ha_open_outage_seconds[89s])
-                )
-                or (
-                  timestamp(ha_open_outage_start_timestamp_seconds{service="site",scope!="all",exported_service=""})
-                  - (
-                    ha_open_outage_start_timestamp_seconds{exported_service=""}
-                    and present_over_time(ha_open_outage_start_timestamp_seconds[89s])
+            (
+              min by (namespace, env, environment, team, target_site) (
+                label_replace(
+                  (
+                    ha_open_outage_seconds{service="site",scope!="all",exported_service=""}
+                    and present_over_time(ha_open_outage_seconds[89s])
                   )
-                ),
-                "target_site", "$1", "scope", "(.+)"
+                  or (
+                    timestamp(ha_open_outage_start_timestamp_seconds{service="site",scope!="all",exported_service=""})
+                    - (
+                      ha_open_outage_start_timestamp_seconds{exported_service=""}
+                      and present_over_time(ha_open_outage_start_timestamp_seconds[89s])
+                    )
+                  ),
+                  "target_site", "$1", "scope", "(.+)"
+                )
               )
-            )
-            and (
-              (site:active_down:fresh and present_over_time(site:active_down:fresh[89s]))
-              or (
-                (site:up:fresh and present_over_time(site:up:fresh[89s])) == 0
-                and on (namespace, env, environment, team) (
-                  max by (namespace, env, environment, team) (site:up:fresh and present_over_time(site:up:fresh[89s])) == 0
-                  unless on (namespace, env, environment, team) (
+              and on (namespace, env, environment, team, target_site) (
+                (site:active_down:fresh and present_over_time(site:active_down:fresh[89s]))
+                or (
+                  (site:up:fresh and present_over_time(site:up:fresh[89s])) == 0
+                  and on (namespace, env, environment, team) (
+                    max by (namespace, env, environment, team) (site:up:fresh and present_over_time(site:up:fresh[89s])) == 0
+                    unless on (namespace, env, environment, team) (
+                      (
+                        site_info
+                        unless on (namespace, env, environment, team, target_site) (
+                          site:up:fresh and present_over_time(site:up:fresh[89s])
+                        )
+                      )
+                      or ha_cause_info{cause="dependency_down",exported_service=""}
+                    )
+                  )
+                )
+                or ALERTS{alertname="SiteStandbyNotReady"}
+              )
+              unless (
+                (
+                  site:answering:fresh
+                  or group by (namespace, env, environment, team, target_site) (
+                    site_check_failure_info{check!="provider",reason!~"name_.*|connect_.*|unreachable|tls_timeout|no_answer|no_reply|reset|address_denied|proxy_failed|ours"}
+                    and present_over_time(site_check_failure_info[89s])
+                  )
+                  or group by (namespace, env, environment, team, target_site) (
                     (
-                      site_info
-                      unless on (namespace, env, environment, team, target_site) (
-                        site:up:fresh and present_over_time(site:up:fresh[89s])
+                      (
+                        postgres_ha_member_state{state=~"primary|read_only|standby"}
+                        and present_over_time(postgres_ha_member_state[89s])
+                      ) == 1
+                    )
+                    or (postgres_ha_etcd_up and present_over_time(postgres_ha_etcd_up[89s])) == 1
+                    or (
+                      redis_sentinel_node_site_info
+                      and on (namespace, env, environment, team, master_name, node) (
+                        (redis_sentinel_node_up and present_over_time(redis_sentinel_node_up[89s])) == 1
                       )
                     )
-                    or ha_cause_info{cause="dependency_down",exported_service=""}
                   )
+                )
+                unless on (namespace, env, environment, team, target_site) (
+                  label_join(ha_cause_info{cause="former_leader_site",exported_service=""}, "target_site", "", "who")
+                  and on (namespace, env, environment, team, target_site) ALERTS{alertname="SiteLost"}
                 )
               )
             )
-            unless (
+            or (
               (
-                site:answering:fresh
-                or group by (namespace, env, environment, team, target_site) (
-                  site_check_failure_info{check!="provider",reason!~"name_.*|connect_.*|unreachable|tls_timeout|no_answer|no_reply|reset|address_denied|proxy_failed|ours"}
-                  and present_over_time(site_check_failure_info[89s])
-                )
-                or group by (namespace, env, environment, team, target_site) (
-                  (
-                    (
-                      postgres_ha_member_state{state=~"primary|read_only|standby"}
-                      and present_over_time(postgres_ha_member_state[89s])
-                    ) == 1
-                  )
-                  or (postgres_ha_etcd_up and present_over_time(postgres_ha_etcd_up[89s])) == 1
-                  or (
-                    redis_sentinel_node_site_info
-                    and on (namespace, env, environment, team, master_name, node) (
-                      (redis_sentinel_node_up and present_over_time(redis_sentinel_node_up[89s])) == 1
-                    )
-                  )
-                )
+                group by (namespace, env, environment, team, target_site) (
+                  label_join(ha_cause_info{cause="own_network_fails",exported_service=""}, "target_site", "", "scope")
+                ) - 2
               )
-              unless on (namespace, env, environment, team, target_site) (
-                label_join(ha_cause_info{cause="former_leader_site",exported_service=""}, "target_site", "", "who")
-                and on (namespace, env, environment, team, target_site) ALERTS{alertname="SiteLost"}
-              )
+              unless site:up:fresh
+              and on (namespace, env, environment, team) max_over_time(site_anchor_up[1d]) * 0 > 0
             )
           )
         keep_firing_for: 3m
@@ -706,15 +260,17 @@ groups:
           component: site
           site: "{{ $labels.target_site }}"
           others: >-
-            {{ if printf "site:up:fresh{namespace=%q,env=%q,environment=%q,team=%q} == 1 or
+            {{ if lt $value 0.0 }}unknown{{ else if printf "site:up:fresh{namespace=%q,env=%q,environment=%q,team=%q} == 1 or
             ha_cause_info{cause='dependency_down',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}"
             $labels.namespace $labels.env $labels.environment $labels.team $labels.namespace $labels.env $labels.environment
             $labels.team | query }}work{{ else }}fail{{ end }}
         annotations:
-          summary: "{{ $labels.target_site }}: nothing there has responded for {{ $value | humanizeDuration }}"
+          summary: >-
+            {{ $labels.target_site }}: {{ if lt $value 0.0 }}out of reach, because the exporter's own network is down{{ else
+            }}nothing there has responded for {{ $value | humanizeDuration }}{{ end }}
           description: >-
             Neither the checks of the site nor its database servers get a response. The alerts on the consequences are held
-            back. SiteDown or SitesDown reports the loss.
+            back. SiteDown, SitesDown or SiteStandbyNotReady reports the loss.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/SiteLost.md{{ end }}
           dashboard_url: >-
@@ -813,8 +369,9 @@ groups:
 
       # How long all sites may be down. They get more time if one still responds, because the database may be failing over.
       # All sites are known to be down. A site whose state is unknown may be serving the users. One that lacks a dependency
-      # may only await its promotion, which must not change the pages on the lost site. Thresholds:
-      # site:unready_patience_seconds = 75.
+      # may only await its promotion, which must not change the pages on the lost site. An outage that began while this
+      # Prometheus could not see it. The host has just returned, and its servers are starting. Thresholds:
+      # site:unready_patience_seconds = 75, site:return_seconds = 55, site:unseen_outage_seconds = 65.
       - record: site:all_down_patience_seconds
         expr: >-
           (
@@ -845,6 +402,10 @@ groups:
               )
               or ha_cause_info{cause="dependency_down",exported_service=""}
             )
+          )
+          unless on (namespace, env, environment, team) (
+            min_over_time(ha_open_outage_seconds{service="site",exported_service=""}[90s])
+            > clamp_min(ha_open_outage_seconds{service="site",exported_service=""} - 55, 65)
           )
 
       # No user is served. The alert lasts until all of these sites are up again. `answers` keeps its first value, because
@@ -914,29 +475,40 @@ groups:
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
       # How long a site may be down. It gets more time if it still responds, because its database may be failing over. Once
-      # SiteDown fires, `answers` keeps its value, so that a slow recovery does not page again. Thresholds:
-      # site:unready_patience_seconds = 75.
+      # SiteDown fires, `answers` keeps its value, so that a slow recovery does not page again. The site's outage began while
+      # this Prometheus could not see it. A host has just returned, and its servers are starting. An outage that began while
+      # this Prometheus could not see it. The host has just returned, and its servers are starting. Thresholds:
+      # site:unready_patience_seconds = 75, site:return_seconds = 55, site:unseen_outage_seconds = 65.
       - record: site:patience_seconds
         expr: >-
           0 * group by (namespace, env, environment, team, target_site, answers) (ALERTS{alertname="SiteDown"})
-          or on (namespace, env, environment, team, target_site) label_replace(
+          or on (namespace, env, environment, team, target_site) (
             (
-              ((site:up:fresh and present_over_time(site:up:fresh[89s])) == 0)
-              + on (namespace, env, environment, team) group_left ()
-                max by (namespace, env, environment, team) (site_down_objective_seconds)
+              label_replace(
+                (
+                  ((site:up:fresh and present_over_time(site:up:fresh[89s])) == 0)
+                  + on (namespace, env, environment, team) group_left ()
+                    max by (namespace, env, environment, team) (site_down_objective_seconds)
+                )
+                unless (site:answering:fresh and present_over_time(site:answering:fresh[89s])),
+                "answers", "no", "", ""
+              )
+              or on (namespace, env, environment, team, target_site) label_replace(
+                (
+                  ((site:up:fresh and present_over_time(site:up:fresh[89s])) == 0)
+                  + on (namespace, env, environment, team) group_left ()
+                    max by (namespace, env, environment, team) (site_down_objective_seconds) + 75
+                )
+                and site:answering:fresh offset 75s
+                unless (site:database_awaited and present_over_time(site:database_awaited[89s])),
+                "answers", "yes", "", ""
+              )
             )
-            unless (site:answering:fresh and present_over_time(site:answering:fresh[89s])),
-            "answers", "no", "", ""
-          )
-          or on (namespace, env, environment, team, target_site) label_replace(
-            (
-              ((site:up:fresh and present_over_time(site:up:fresh[89s])) == 0)
-              + on (namespace, env, environment, team) group_left ()
-                max by (namespace, env, environment, team) (site_down_objective_seconds) + 75
+            unless on (namespace, env, environment, team, target_site) label_join(
+              min_over_time(ha_open_outage_seconds{service="site",exported_service=""}[90s])
+              > clamp_min(ha_open_outage_seconds{service="site",exported_service=""} - 55, 65),
+              "target_site", "", "scope"
             )
-            and site:answering:fresh offset 75s
-            unless (site:database_awaited and present_over_time(site:database_awaited[89s])),
-            "answers", "yes", "", ""
           )
 
       # Users are not served until DNS moves them, and the standby site may need an operator. At a failback, users arrive
@@ -1012,8 +584,10 @@ groups:
             "ha_cause_info{cause='name_server_keeps_failed_site',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}"
             $labels.namespace $labels.env $labels.environment $labels.team | query }}and a name server still sends users
             there{{ else if printf "site:active:fresh{namespace=%q,env=%q,environment=%q,team=%q}" $labels.namespace
-            $labels.env $labels.environment $labels.team | query }}users are sent elsewhere{{ else }}and the active site is
-            unknown{{ end }}
+            $labels.env $labels.environment $labels.team | query }}users are sent elsewhere{{ if printf
+            "ha_cause_info{cause='sent_to_standby',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}"
+            $labels.namespace $labels.env $labels.environment $labels.team | query }} and fail there, too{{ end }}{{ else
+            }}and the active site is unknown{{ end }}
           description: >-
             {{ if printf "site_check_up{target_site=%q,check='provider',namespace=%q,env=%q,environment=%q,team=%q} == 1 and
             on (target_site) site:active:fresh{namespace=%q,env=%q,environment=%q,team=%q}" $labels.target_site
@@ -1030,13 +604,155 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # The loss of the active site would then be an outage without a failover. All sites are known to be down. A site whose
-      # state is unknown may be serving the users. One that lacks a dependency may only await its promotion, which must not
-      # change the pages on the lost site. Thresholds: site:often_down_ratio = 0.12.
-      - alert: SiteStandbyNotReady
+      # With a lost site, the alert fires and ends together with SiteDown. If the site stays down, it ends 150 s after the
+      # service is up again. Thresholds: postgres:promotion_margin_seconds = 15.
+      - alert: PostgresPromoteByHand
+        expr: >-
+          group by (namespace, env, environment, team, scope, target_site) (
+            (
+              label_join(
+                max by (namespace, env, environment, team, pg_cluster, target_site) (postgres_ha_member_up) == 0,
+                "scope", "", "pg_cluster"
+              )
+              and on (namespace, env, environment, team, scope) ha_cause_info{cause="only_by_hand",exported_service=""}
+              unless on (namespace, env, environment, team, scope) (
+                ha_cause_info{cause=~"about_to_take_over|not_taken_over",exported_service=""}
+                or ha_service_up{service="postgres",exported_service=""} == 1
+                or ALERTS{alertname="PostgresPromoteByHand",target_site=""}
+              )
+              and on (namespace, env, environment, team) ha_open_outage_seconds{service="site",exported_service=""} > 15
+            )
+            or (
+              ALERTS{alertname="PostgresPromoteByHand",target_site!=""}
+              unless (
+                ALERTS{alertname="PostgresPromoteByHand",target_site!=""}
+                and on (namespace, env, environment, team, target_site) (
+                  site:active_down:fresh and present_over_time(site:active_down:fresh[89s])
+                )
+                unless on (namespace, env, environment, team, scope)
+                  last_over_time(ha_open_outage_seconds{service="postgres",exported_service=""}[150s])
+              )
+            )
+          )
+          and on (namespace, env, environment, team, target_site) ALERTS{alertname="SiteDown"}
+        labels:
+          severity: critical
+          priority: P0
+          component: postgres
+          site: all
+          pg_cluster: "{{ $labels.scope }}"
+          service: postgres
+        annotations:
+          summary: >-
+            {{ $labels.scope }}: {{ with printf
+            "ha_cause_info{service='postgres',cause='site_silent',scope=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}
+            unless on (who)
+            label_replace(ha_service_up{service='site',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''} == 0,
+            'who', '$1', 'scope', '(.+)')" $labels.scope $labels.namespace $labels.env $labels.environment $labels.team
+            $labels.namespace $labels.env $labels.environment $labels.team | query }}site {{ first . | label "who" }} or the
+            link to it is down; check by another path that its leader is off before you promote{{ range printf "topk(1,
+            ha_cause_info{service='postgres',cause='only_by_hand',scope=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query }} {{ .Labels.who }}{{ end
+            }}{{ else }}writes fail and there is no automatic failover{{ range printf "topk(1,
+            ha_cause_info{service='postgres',cause='only_by_hand',scope=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query }}; promote {{ .Labels.who
+            }} once the old leader is off, which loses all writes that have not reached it{{ end }}{{ end }}
+          description: >-
+            Only a manual failover can help. A leader that does not respond may still accept writes, so first confirm at its
+            console or its provider that it is off and stays off. Then promote the other site as the runbook describes.{{
+            with query "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks" }}runbooks/PostgresPromoteByHand.md{{
+            end }}
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresPromoteByHand.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover?var-scope={{ $labels.scope }}{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      # With a lost site, the alert fires and ends together with SiteDown. If the site stays down, it ends 150 s after the
+      # service is up again. Thresholds: redis:failover_margin_seconds = 15.
+      - alert: RedisNoMaster
+        expr: >-
+          group by (namespace, env, environment, team, scope, target_site) (
+            (
+              ha_holder_info{service="redis",exported_service=""}
+              and on (namespace, env, environment, team, scope) (
+                count by (namespace, env, environment, team, scope) (
+                  group by (namespace, env, environment, team, scope, target_site) (
+                    ha_holder_info{service="redis",exported_service=""}
+                  )
+                ) > 1
+              )
+              and on (namespace, env, environment, team, scope) (
+                ha_open_outage_seconds{service="redis",exported_service=""}
+                > ha_rto_objective_seconds{exported_service=""} + 15
+              )
+              unless on (namespace, env, environment, team, scope) (
+                ha_service_up{service="redis",exported_service=""} == 1 or ALERTS{alertname="RedisNoMaster",target_site=""}
+              )
+            )
+            or (
+              ALERTS{alertname="RedisNoMaster",target_site!=""}
+              unless (
+                ALERTS{alertname="RedisNoMaster",target_site!=""}
+                and on (namespace, env, environment, team, target_site) (
+                  site:active_down:fresh and present_over_time(site:active_down:fresh[89s])
+                )
+                unless on (namespace, env, environment, team, scope)
+                  last_over_time(ha_open_outage_seconds{service="redis",exported_service=""}[150s])
+              )
+            )
+          )
+          and on (namespace, env, environment, team, target_site) ALERTS{alertname="SiteDown"}
+        labels:
+          severity: critical
+          priority: P0
+          component: redis
+          site: all
+          master_name: "{{ $labels.scope }}"
+          service: redis
+        annotations:
+          summary: "{{ $labels.scope }}: no writable master, and the Sentinels have not replaced the one on the lost site"
+          description: >-
+            {{ range printf "group by (who, is)
+            (ha_cause_info{service='redis',scope=%q,who!='',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" }}{{
+            .Labels.who }}: {{ .Labels.is }}. {{ end }}{{ range printf "group by (cause, is)
+            (ha_cause_info{service='redis',scope=%q,who='',cause!~'often_down|fails_often|unconfirmed',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query }}{{ if eq .Labels.cause
+            "unsynced_replica" }}Set replica-priority 0 on a replica that lacks the data{{ else }}No failover{{ end }}: {{
+            .Labels.is }}. {{ end }}This has lasted longer than the objective allows. Check the master from its console or
+            from a client's host, because only the link to it may have failed. Read the runbook before you start or promote a
+            server: replicas copy whatever their master loads.{{ with query "sentinel:links{runbooks!=''}" }} {{ first . |
+            label "runbooks" }}runbooks/RedisNoMaster.md{{ end }}
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisNoMaster.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover?var-scope={{ $labels.scope }}{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      # The sites that do not respond, or that have been down or failed the provider's check for three minutes. A standby
+      # that awaits its promotion may fail a check that needs its database, so the exporter judges whether it has another
+      # reason. All sites are known to be down. A site whose state is unknown may be serving the users. One that lacks a
+      # dependency may only await its promotion, which must not change the pages on the lost site. Thresholds:
+      # site:often_down_ratio = 0.12.
+      - record: site:unready_sites
         expr: >-
           (
-            site:up:fresh == 0
+            (
+              (site:up:fresh and present_over_time(site:up:fresh[89s])) == 0
+              and on (namespace, env, environment, team, target_site) (
+                (
+                  site_check_failure_info{check="public",reason=~"connect_timeout|unreachable"}
+                  and on (namespace, env, environment, team, target_site) (
+                    max by (namespace, env, environment, team, target_site) (site_check_up) == 0
+                  )
+                  unless on (namespace, env, environment, team, job, instance, target_site) site_observer_info
+                )
+                or site:up:fresh offset 3m == 0
+              )
+            )
             or (
               max by (namespace, env, environment, team, target_site) (
                 label_replace(
@@ -1060,22 +776,49 @@ groups:
                   site_check_up{check="provider"} and present_over_time(site_check_up[89s])
                 ) == 0
               )
-              unless site:active:fresh
-              and on (namespace, env, environment, team) site:active:fresh
-            )
-          )
-          unless site:active_down:fresh
-          unless on (namespace, env, environment, team) (
-            (
-              max by (namespace, env, environment, team) (site:up:fresh) == 0
-              unless on (namespace, env, environment, team) (
-                (site_info unless on (namespace, env, environment, team, target_site) site:up:fresh)
-                or ha_cause_info{cause="dependency_down",exported_service=""}
+              and max by (namespace, env, environment, team, target_site) (site_check_up{check="provider"} offset 3m) == 0
+              unless on (namespace, env, environment, team, target_site) (
+                (site:active:fresh and present_over_time(site:active:fresh[89s]))
+                or label_join(
+                  ha_cause_info{cause="awaits_promotion",exported_service=""}
+                  unless on (namespace, env, environment, team, job, instance, who)
+                    ha_cause_level_info{cause_alert="SiteStandbyNotReady",exported_service=""},
+                  "target_site", "", "who"
+                )
               )
+              and on (namespace, env, environment, team) (site:active:fresh and present_over_time(site:active:fresh[89s]))
             )
-            or ALERTS{alertname="SitesDown"}
           )
-        for: 5m
+          unless on (namespace, env, environment, team) (
+            max by (namespace, env, environment, team) (site:up:fresh and present_over_time(site:up:fresh[89s])) == 0
+            unless on (namespace, env, environment, team) (
+              (
+                site_info
+                unless on (namespace, env, environment, team, target_site) (
+                  site:up:fresh and present_over_time(site:up:fresh[89s])
+                )
+              )
+              or ha_cause_info{cause="dependency_down",exported_service=""}
+            )
+          )
+
+      # The loss of the active site would then be an outage without a failover.
+      - alert: SiteStandbyNotReady
+        expr: >-
+          site:unready_sites and present_over_time(site:unready_sites[89s]) unless site:active_down:fresh
+          unless on (namespace, env, environment, team) (
+            ALERTS{alertname="SitesDown"}
+            or (
+              ALERTS{alertname=~"PostgresNoLeader|PostgresPromoteByHand|PostgresWriteRouteDown|PostgresWriteRouteReadOnly|RedisNoMaster|RedisWriteRouteDown",alertstate="firing"}
+              unless on (namespace, env, environment, team) ALERTS{alertname="SiteStandbyNotReady",alertstate="firing"}
+            )
+          )
+          unless on (namespace, env, environment, team, target_site) (
+            ALERTS{alertname="PostgresSiteWithoutStandby",alertstate="firing"}
+            unless on (namespace, env, environment, team, target_site)
+              ALERTS{alertname="SiteStandbyNotReady",alertstate="firing"}
+          )
+        for: 2m
         keep_firing_for: 1m
         labels:
           severity: critical
@@ -1084,7 +827,10 @@ groups:
           site: "{{ $labels.target_site }}"
         annotations:
           summary: >-
-            {{ $labels.target_site }}: the standby site is not ready for a failover{{ if printf
+            {{ $labels.target_site }}: the standby site {{ if printf
+            "site_check_failure_info{target_site=%q,check='public',reason=~'connect_timeout|unreachable',namespace=%q,env=%q,environment=%q,team=%q}"
+            $labels.target_site $labels.namespace $labels.env $labels.environment $labels.team | query }}does not respond,
+            and {{ end }}is not ready for a failover{{ if printf
             "site:up:fresh{target_site=%q,namespace=%q,env=%q,environment=%q,team=%q} == 0" $labels.target_site
             $labels.namespace $labels.env $labels.environment $labels.team | query }}{{ with printf
             "ha_cause_info{service='site',scope=%q,who!='',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}
@@ -1107,9 +853,10 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # The name is missing or points to a wrong address. A site that is down has its own alerts. But if a lost site responds
-      # again and passes the provider's check without serving, users are sent there for good, which its first page did not
-      # say. Each resolver has a series that shows whether its clients are served. All sites are known to be down. A site
+      # The name is missing, or points to a wrong address or to a standby that was not promoted. After a site has returned,
+      # DNS gets the time that it needs to follow. A site that is down has its own alerts, and so has a database. But the
+      # first page did not say that users fail on the standby, or that the lost site has taken them back without serving
+      # them. Each resolver has a series that shows whether its clients are served. All sites are known to be down. A site
       # whose state is unknown may be serving the users. One that lacks a dependency may only await its promotion, which must
       # not change the pages on the lost site.
       - alert: SiteUnreachable
@@ -1132,12 +879,18 @@ groups:
                 or ha_cause_info{cause="dependency_down",exported_service=""}
               )
             )
+            or ha_cause_info{cause="dns_return_awaited",exported_service=""}
             or (
               site:active_down:fresh and present_over_time(site:active_down:fresh[89s])
-              unless on (namespace, env, environment, team, target_site) (
-                ALERTS{alertname="SiteDown",answers="no"}
-                and on (namespace, env, environment, team, target_site) site_http_status_code{check="public"}
-                and on (namespace, env, environment, team, target_site) site_check_up{check="provider"} == 1
+              unless on (namespace, env, environment, team) (
+                (
+                  ha_cause_info{cause="sent_to_standby",exported_service=""}
+                  or (
+                    ALERTS{alertname="SiteDown",answers="no"}
+                    and on (namespace, env, environment, team, target_site) site_http_status_code{check="public"}
+                    and on (namespace, env, environment, team, target_site) site_check_up{check="provider"} == 1
+                  )
+                )
                 unless on (namespace, env, environment, team) (
                   max by (namespace, env, environment, team, scope) (ha_service_up{service="postgres",exported_service=""})
                   == 0
@@ -1155,9 +908,10 @@ groups:
         annotations:
           summary: >-
             No client reaches the public service{{ range printf "topk(1,
-            site:active_down:fresh{namespace=%q,env=%q,environment=%q,team=%q})" $labels.namespace $labels.env
-            $labels.environment $labels.team | query }}. Users are sent to {{ .Labels.target_site }}, which is down{{ with
-            printf
+            site:active_down:fresh{namespace=%q,env=%q,environment=%q,team=%q}) unless on ()
+            ha_cause_info{cause='sent_to_standby',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}"
+            $labels.namespace $labels.env $labels.environment $labels.team $labels.namespace $labels.env $labels.environment
+            $labels.team | query }}. Users are sent to {{ .Labels.target_site }}, which is down{{ with printf
             "ha_cause_info{service='site',scope=%q,who!='',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}
             unless on (job, instance, scope)
             ha_cause_info{cause=~'never_seen_from_inside|behind_proxy|no_ipv6|own_network_fails',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}"
@@ -1168,9 +922,9 @@ groups:
             $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" | sortByLabel "cause"
             }}{{ with first . }}. {{ .Labels.who }}: {{ .Labels.is }}{{ end }}{{ end }}{{ end }}
           description: >-
-            The site that should be active is up, but no resolver sends its clients to an address that serves them. Check the
-            DNS record of the public name first.{{ with query "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks"
-            }}runbooks/SiteUnreachable.md{{ end }}
+            A site is up, but no resolver sends its clients to an address that serves them. Check the DNS record of the
+            public name first. If it leads to the standby while the first site is up, move it back, and do not promote.{{
+            with query "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks" }}runbooks/SiteUnreachable.md{{ end }}
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/SiteUnreachable.md{{ end }}
           dashboard_url: >-
@@ -1178,54 +932,46 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # Resolvers that give no address while another one does. Clients fall back to that other one. Each resolver has a
-      # series that shows whether its clients are served.
-      - record: site:resolver_fails:fresh
-        expr: >-
-          max by (namespace, env, environment, team, scope) (
-            label_replace(
-              ha_cause_info{service="site",scope="all",cause=~"resolver_silent|name_error",exported_service=""}
-              and present_over_time(ha_cause_info[89s]),
-              "scope", "$1", "who", "(.+)"
-            )
-          )
-          and (
-            max by (namespace, env, environment, team, scope) (
-              ha_service_up{service="site_path",exported_service=""} and present_over_time(ha_service_up[89s])
-            ) == 0
-          )
-          and on (namespace, env, environment, team) (
-            max by (namespace, env, environment, team, scope) (
-              ha_service_up{service="site_path",exported_service=""} and present_over_time(ha_service_up[89s])
-            ) == 1
-          )
-
       # These users have an outage while all others are served. A resolver that fails for every name has another alert. Each
-      # resolver has a series that shows whether its clients are served.
+      # resolver has a series that shows whether its clients are served. Resolvers that time out or respond with an error.
+      # Their clients fall back to another one.
       - alert: SiteClientsNotServed
         expr: >-
           (
             (
-              max by (namespace, env, environment, team, scope) (
-                ha_service_up{service="site_path",exported_service=""} and present_over_time(ha_service_up[89s])
-              ) == 0
-            )
-            unless site:resolver_fails:fresh
-            unless on (namespace, env, environment, team) (
               (
-                max by (namespace, env, environment, team) (
+                max by (namespace, env, environment, team, scope) (
                   ha_service_up{service="site_path",exported_service=""} and present_over_time(ha_service_up[89s])
                 ) == 0
               )
-              or site:active_down:fresh
+              unless max by (namespace, env, environment, team, scope) (
+                label_join(
+                  ha_cause_info{service="site",scope="all",cause=~"resolver_silent|name_error",exported_service=""}
+                  and present_over_time(ha_cause_info[89s]),
+                  "scope", "", "who"
+                )
+              )
+              unless on (namespace, env, environment, team) (
+                (
+                  max by (namespace, env, environment, team) (
+                    ha_service_up{service="site_path",exported_service=""} and present_over_time(ha_service_up[89s])
+                  ) == 0
+                )
+                or site:active_down:fresh
+                or ha_cause_info{cause="dns_return_awaited",exported_service=""}
+              )
+            )
+            or max by (namespace, env, environment, team, scope) (
+              label_replace(
+                ha_cause_info{cause=~"name_server_keeps_failed_site|name_server_lacks_name",exported_service=""}
+                and present_over_time(ha_cause_info[89s]),
+                "scope", "$1", "who", "(.+)"
+              )
             )
           )
-          or max by (namespace, env, environment, team, scope) (
-            label_replace(
-              ha_cause_info{cause=~"name_server_keeps_failed_site|name_server_lacks_name",exported_service=""}
-              and present_over_time(ha_cause_info[89s]),
-              "scope", "$1", "who", "(.+)"
-            )
+          unless on (namespace, env, environment, team) (
+            ALERTS{alertname=~"PostgresNoLeader|PostgresPromoteByHand|PostgresWriteRouteDown|PostgresWriteRouteReadOnly|RedisNoMaster|RedisWriteRouteDown",alertstate="firing"}
+            unless on (namespace, env, environment, team) ALERTS{alertname="SiteClientsNotServed",alertstate="firing"}
           )
         for: 2m
         keep_firing_for: 1m
@@ -1276,7 +1022,13 @@ groups:
           unless on (namespace, env, environment, team) (
             min_over_time(max by (namespace, env, environment, team) (site:up:fresh)[5m:15s]) == 0
             or (
-              ALERTS{alertname=~"PostgresNoLeader|PostgresPromoteByHand|RedisNoMaster",alertstate="firing"}
+              (
+                ALERTS{alertname=~"PostgresNoLeader|PostgresPromoteByHand|PostgresWriteRouteDown|PostgresWriteRouteReadOnly|RedisNoMaster|RedisWriteRouteDown",alertstate="firing"}
+                or (
+                  min_over_time(ha_open_outage_seconds{service="site",exported_service=""}[90s])
+                  > clamp_min(ha_open_outage_seconds{service="site",exported_service=""} - 55, 65)
+                )
+              )
               unless on (namespace, env, environment, team) ALERTS{alertname="SiteFailoverOverdue",alertstate="firing"}
             )
           )
@@ -1304,37 +1056,155 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
+  - name: site-probe-2
+    interval: 5s
+    rules:
+      # The lowest share of downtime if all exporters have just seen a failure, or else 0. One alone may have network
+      # problems. Thresholds: site:recent_failure_seconds = 75.
+      - record: site:public_name_failing_again
+        expr: >-
+          min by (namespace, env, environment, team, service, scope) (
+            (
+              (
+                ha_downtime_ratio{service=~"site",exported_service=""} and present_over_time(ha_downtime_ratio[89s])
+                unless on (namespace, env, environment, team, job, instance, scope) label_replace(
+                  site_observer_info
+                  and on (namespace, env, environment, team, job, instance, target_site) label_replace(
+                    ha_active{service="site",scope="all",exported_service=""} == 1,
+                    "target_site", "$1", "holder", "(.+)"
+                  ),
+                  "scope", "all", "", ""
+                )
+              )
+              or on (namespace, env, environment, team, service, scope) (
+                ha_downtime_ratio{service=~"site",exported_service=""} and present_over_time(ha_downtime_ratio[89s])
+              )
+            )
+            * (ha_since_last_failure_seconds{exported_service=""} < bool 75 or 0 * ha_downtime_ratio{exported_service=""})
+          )
+
+      # Each outage may be too short for its own alert, but together they do as much harm as a long one. Thresholds:
+      # site:often_down_ratio = 0.12, site:repeated_outage_ratio = 0, site:repeated_outages = 0.
+      - alert: SiteOftenDown
+        expr: >-
+          max by (namespace, env, environment, team, scope) (
+            min by (namespace, env, environment, team, service, scope) (
+              ha_downtime_ratio{service=~"site|site_path",exported_service=""} and present_over_time(ha_downtime_ratio[89s])
+              and on (namespace, env, environment, team, job, instance, service, scope)
+                ha_cause_level_info{cause_alert="SiteOftenDown",exported_service=""}
+            )
+            and on (namespace, env, environment, team, scope) (
+              (
+                (site:public_name_failing_again and present_over_time(site:public_name_failing_again[89s])) > 0.12
+                and (
+                  (
+                    max by (namespace, env, environment, team, service, scope) (
+                      ha_downtime_ratio{service=~"site.*",exported_service=""}
+                    ) > 0
+                  )
+                  unless (
+                    max by (namespace, env, environment, team, service, scope) (
+                      ha_recent_outages{service=~"site.*",exported_service=""}
+                    ) <= 0
+                  )
+                )
+              )
+              or ALERTS{alertname="SiteOftenDown",component="site"}
+            )
+          )
+          unless on (namespace, env, environment, team) (
+            ALERTS{alertname=~"SiteDown|SitesDown|SiteUnreachable|PostgresNoLeader|PostgresPromoteByHand|PostgresWriteRouteDown|PostgresWriteRouteReadOnly|RedisNoMaster|RedisWriteRouteDown|PostgresOftenDown|RedisOftenDown",alertstate="firing"}
+            unless on (namespace, env, environment, team) ALERTS{alertname="SiteOftenDown",alertstate="firing"}
+          )
+        keep_firing_for: 2m
+        labels:
+          severity: critical
+          priority: P0
+          component: site
+          site: all
+        annotations:
+          summary: >-
+            The public name: down for {{ $value | humanizePercentage }} of the time{{ with printf "group by (cause, who, is)
+            (ha_cause_level_info{service=~'site|site_path',scope=%q,cause_alert='SiteOftenDown',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" |
+            sortByLabel "cause" }}{{ with first . }}; {{ .Labels.is }}{{ end }}{{ end }}
+          description: >-
+            Outages keep recurring. Each may be short, but together they take about a quarter of the time or more. The status
+            page lists them, with their causes where they are known.{{ with query "sentinel:links{runbooks!=''}" }} {{ first
+            . | label "runbooks" }}runbooks/SiteOftenDown.md{{ end }}
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/SiteOftenDown.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
   - name: site-probe-normal
     interval: 15s
     rules:
-      # For rules that are evaluated less often than site:up:fresh. An exporter inside a site cannot see whether users reach
-      # it. It counts only while no exporter outside has a result.
-      - record: site:serving
+      # The lowest share counts, because an exporter may have network problems of its own. Thresholds:
+      # site:repeated_outage_ratio = 0, site:repeated_outages = 0.
+      - record: site:lowest_downtime
         expr: >-
-          (
-            max by (namespace, env, environment, team, target_site) (
-              label_join(
-                ha_service_up{service="site",scope!="all",exported_service=""} and present_over_time(ha_service_up[89s]),
-                "target_site", "", "scope"
+          min by (namespace, env, environment, team, service, scope) (
+            (
+              ha_downtime_ratio{service=~"site.*",exported_service=""} and present_over_time(ha_downtime_ratio[89s])
+              unless on (namespace, env, environment, team, job, instance, scope) (
+                label_replace(site_observer_info, "scope", "$1", "target_site", "(.+)")
+                or label_replace(site_observer_info, "scope", "$1/public", "target_site", "(.+)")
+                or label_replace(
+                  site_observer_info
+                  and on (namespace, env, environment, team, job, instance, target_site) label_replace(
+                    ha_active{service="site",scope="all",exported_service=""} == 1,
+                    "target_site", "$1", "holder", "(.+)"
+                  ),
+                  "scope", "all", "", ""
+                )
               )
-              unless on (namespace, env, environment, team, job, instance, target_site) site_observer_info
             )
-            or max by (namespace, env, environment, team, target_site) (
-              label_join(
-                ha_service_up{service="site",scope!="all",exported_service=""} and present_over_time(ha_service_up[89s]),
-                "target_site", "", "scope"
-              )
+            or on (namespace, env, environment, team, service, scope) (
+              ha_downtime_ratio{service=~"site.*",exported_service=""} and present_over_time(ha_downtime_ratio[89s])
             )
-          ) == 1
+          )
+          and (
+            (
+              max by (namespace, env, environment, team, service, scope) (
+                ha_downtime_ratio{service=~"site.*",exported_service=""}
+              ) > 0
+            )
+            unless (
+              max by (namespace, env, environment, team, service, scope) (
+                ha_recent_outages{service=~"site.*",exported_service=""}
+              ) <= 0
+            )
+          )
+
+      # The same as site:up:fresh, for rules that are evaluated less often. An exporter inside a site cannot see whether
+      # users reach it. It counts only while no exporter outside has a result.
+      - record: site:state
+        expr: >-
+          max by (namespace, env, environment, team, target_site) (
+            label_join(
+              ha_service_up{service="site",scope!="all",exported_service=""} and present_over_time(ha_service_up[89s]),
+              "target_site", "", "scope"
+            )
+            unless on (namespace, env, environment, team, job, instance, target_site) site_observer_info
+          )
+          or max by (namespace, env, environment, team, target_site) (
+            label_join(
+              ha_service_up{service="site",scope!="all",exported_service=""} and present_over_time(ha_service_up[89s]),
+              "target_site", "", "scope"
+            )
+          )
 
       # Since when none of the site's servers and none of its own checks has responded, while it seemed to serve its users.
       - record: site:unreached_since_timestamp_seconds
         expr: >-
           (
             last_over_time(site:unreached_since_timestamp_seconds[1m])
-            or time() * (site:serving and present_over_time(site:serving[89s]))
+            or time() * ((site:state and present_over_time(site:state[89s])) == 1)
           )
-          and on (namespace, env, environment, team, target_site) (site:serving and present_over_time(site:serving[89s]))
+          and on (namespace, env, environment, team, target_site) (site:state and present_over_time(site:state[89s])) == 1
           and on (namespace, env, environment, team, target_site) (
             (
               (
@@ -1442,6 +1312,194 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
+      # Some users of the site fail, while its other addresses keep it up.
+      - alert: SiteAddressDown
+        expr: >-
+          (
+            max by (namespace, env, environment, team, target_site, address) (
+              site_address_up and present_over_time(site_address_up[89s])
+            ) == 0
+          )
+          unless on (namespace, env, environment, team, target_site) site:state == 0
+          unless on (namespace, env, environment, team) (
+            ALERTS{alertname=~"PostgresNoLeader|PostgresPromoteByHand|PostgresWriteRouteDown|PostgresWriteRouteReadOnly|RedisNoMaster|RedisWriteRouteDown",alertstate="firing"}
+            unless on (namespace, env, environment, team) ALERTS{alertname="SiteAddressDown",alertstate="firing"}
+          )
+        for: 2m
+        keep_firing_for: 1m
+        labels:
+          severity: critical
+          priority: P1
+          component: site
+          site: "{{ $labels.target_site }}"
+        annotations:
+          summary: >-
+            {{ $labels.target_site }}: its address {{ $labels.address }} does not serve users, and another one does{{ with
+            printf
+            "ha_cause_info{service='site',who=%q,cause!~'address_fails|some_requests_fail|slow',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}"
+            $labels.address $labels.namespace $labels.env $labels.environment $labels.team | query }} ({{ first . | label
+            "is" }}){{ end }}
+          description: >-
+            DNS sends users to all addresses of a site in turn. Users who get this address see an error. Remove it from DNS,
+            or repair the server behind it.{{ with query "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks"
+            }}runbooks/SiteAddressDown.md{{ end }}
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/SiteAddressDown.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      # The lowest share of downtime if all exporters have just seen a failure, or else 0. One alone may have network
+      # problems. Thresholds: site:recent_failure_seconds = 75.
+      - record: site:failing_again
+        expr: >-
+          min by (namespace, env, environment, team, service, scope) (
+            (
+              (
+                ha_downtime_ratio{service=~"site|site_path|site_check",exported_service=""}
+                and present_over_time(ha_downtime_ratio[89s])
+                unless on (namespace, env, environment, team, job, instance, scope) (
+                  label_replace(site_observer_info, "scope", "$1", "target_site", "(.+)")
+                  or label_replace(site_observer_info, "scope", "$1/public", "target_site", "(.+)")
+                  or label_replace(
+                    site_observer_info
+                    and on (namespace, env, environment, team, job, instance, target_site) label_replace(
+                      ha_active{service="site",scope="all",exported_service=""} == 1,
+                      "target_site", "$1", "holder", "(.+)"
+                    ),
+                    "scope", "all", "", ""
+                  )
+                )
+              )
+              or on (namespace, env, environment, team, service, scope) (
+                ha_downtime_ratio{service=~"site|site_path|site_check",exported_service=""}
+                and present_over_time(ha_downtime_ratio[89s])
+              )
+            )
+            * (ha_since_last_failure_seconds{exported_service=""} < bool 75 or 0 * ha_downtime_ratio{exported_service=""})
+          )
+
+      # Single failures between successes point to one broken server of several. The lower bound of their share decides, and
+      # the value is the measured share, which older exporters lack. Thresholds: site:failure_ratio = 0.05,
+      # site:recent_failure_seconds = 75.
+      - record: site:single_failures:ratio
+        expr: >-
+          (
+            min by (namespace, env, environment, team, target_site) (
+              label_replace(
+                ha_downtime_ratio{service="site_check",scope=~".+/public",exported_service=""}
+                and present_over_time(ha_downtime_ratio[89s]),
+                "target_site", "$1", "scope", "(.+)/public"
+              )
+            )
+            or min by (namespace, env, environment, team, target_site) (site_failure_low_ratio)
+          )
+          and (
+            min by (namespace, env, environment, team, target_site) (
+              site_failure_low_ratio and present_over_time(site_failure_low_ratio[89s])
+            ) > 0.05
+          )
+          unless (site:state and present_over_time(site:state[89s])) == 0
+          unless on (namespace, env, environment, team, target_site) (
+            label_replace(
+              min by (namespace, env, environment, team, scope) (
+                ha_since_last_failure_seconds{service="site_check",scope=~".+/public",exported_service=""}
+              ) > 75,
+              "target_site", "$1", "scope", "(.+)/public"
+            )
+            unless on (namespace, env, environment, team, target_site) ALERTS{alertname="SiteRequestsFail"}
+          )
+
+      # The share of downtime of a site or an address that keeps failing. Thresholds: site:often_down_ratio = 0.12.
+      - record: site:often_down:ratio
+        expr: >-
+          max by (namespace, env, environment, team, target_site) (
+            label_replace(
+              max by (namespace, env, environment, team, scope) (
+                min by (namespace, env, environment, team, service, scope) (
+                  ha_downtime_ratio{service=~"site|site_path|site_check",exported_service=""}
+                  and present_over_time(ha_downtime_ratio[89s])
+                  and on (namespace, env, environment, team, job, instance, service, scope)
+                    ha_cause_level_info{cause_alert="SiteRequestsFail",exported_service=""}
+                )
+                and on (namespace, env, environment, team, scope) (
+                  (
+                    (site:failing_again and present_over_time(site:failing_again[89s])) > 0.12
+                    and (site:lowest_downtime and present_over_time(site:lowest_downtime[89s])) > 0.12
+                  )
+                  or (
+                    label_replace(
+                      ALERTS{alertname="SiteRequestsFail",alertstate="firing"},
+                      "scope", "$1", "target_site", "(.+)"
+                    )
+                    or label_replace(
+                      ALERTS{alertname="SiteRequestsFail",alertstate="firing"},
+                      "scope", "$1/public", "target_site", "(.+)"
+                    )
+                  )
+                  or (
+                    (
+                      label_replace(
+                        ALERTS{alertname="SiteRequestsFail",alertstate="pending"},
+                        "scope", "$1", "target_site", "(.+)"
+                      )
+                      or label_replace(
+                        ALERTS{alertname="SiteRequestsFail",alertstate="pending"},
+                        "scope", "$1/public", "target_site", "(.+)"
+                      )
+                    )
+                    and on (namespace, env, environment, team, scope) (
+                      (site:lowest_downtime and present_over_time(site:lowest_downtime[89s])) > 0.12
+                    )
+                  )
+                )
+              ),
+              "target_site", "$1", "scope", "(.+?)(/public)?"
+            )
+          )
+
+      # Users notice these failures, although each is too short for an alert of its own.
+      - alert: SiteRequestsFail
+        expr: >-
+          (
+            (site:single_failures:ratio and present_over_time(site:single_failures:ratio[89s]))
+            or (site:often_down:ratio and present_over_time(site:often_down:ratio[89s]))
+          )
+          unless on (namespace, env, environment, team) (
+            ALERTS{alertname=~"SitesDown|SiteOftenDown|PostgresNoLeader|PostgresPromoteByHand|PostgresWriteRouteDown|PostgresWriteRouteReadOnly|RedisNoMaster|RedisWriteRouteDown|PostgresOftenDown|RedisOftenDown",alertstate="firing"}
+            unless on (namespace, env, environment, team) ALERTS{alertname="SiteRequestsFail",alertstate="firing"}
+          )
+          unless on (namespace, env, environment, team, target_site) (
+            ALERTS{alertname=~"SiteDown|SiteLost|SiteStandbyNotReady|SiteAddressDown",alertstate="firing"}
+            unless on (namespace, env, environment, team, target_site)
+              ALERTS{alertname="SiteRequestsFail",alertstate="firing"}
+          )
+        for: 1m
+        keep_firing_for: 1m
+        labels:
+          severity: critical
+          priority: P1
+          component: site
+          site: "{{ $labels.target_site }}"
+        annotations:
+          summary: >-
+            {{ $labels.target_site }}: {{ $value | humanizePercentage }} of the recent requests have failed, and others were
+            served{{ with printf
+            "ha_cause_info{service='site',who=%q,cause!~'address_fails|some_requests_fail|slow',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}"
+            $labels.target_site $labels.namespace $labels.env $labels.environment $labels.team | query }} ({{ first . | label
+            "is" }}){{ end }}
+          description: >-
+            The site is up, but some users get errors. Check for one broken server behind the load balancer, or for a limit
+            that was reached.{{ with query "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks"
+            }}runbooks/SiteRequestsFail.md{{ end }}
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/SiteRequestsFail.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
       # Thresholds: site:fails_often_ratio = 0.025, site:failure_ratio = 0.05.
       - alert: ServiceFailsOften
         expr: >-
@@ -1499,6 +1557,211 @@ groups:
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/ServiceFailsOften.md{{ end }}
           dashboard_url: >-
             {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover?var-scope={{ $labels.scope }}{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      # The provider checks another URL than the one that users need. That matters if another site could serve them, once a
+      # failover of the database would be over. It also matters if DNS has moved them to a standby that cannot serve them.
+      - alert: SiteProviderCheckMisleads
+        expr: >-
+          max by (namespace, env, environment, team, target_site) (site_check_up{check="provider"}) == 1
+          and on (namespace, env, environment, team, target_site) (
+            (
+              (site:state and present_over_time(site:state[89s])) == 0 and site:state offset 90s == 0
+              and on (namespace, env, environment, team) (site:state and present_over_time(site:state[89s])) == 1
+            )
+            or (
+              label_join(
+                (ha_active{service="site",scope="all",exported_service=""} and present_over_time(ha_active[89s])) == 1,
+                "target_site", "", "holder"
+              )
+              and on (namespace, env, environment, team, holder)
+                label_join(ha_cause_info{cause="awaits_promotion",exported_service=""}, "holder", "", "who")
+            )
+          )
+        for: 30s
+        keep_firing_for: 2m
+        labels:
+          severity: warning
+          priority: P2
+          component: site
+          site: "{{ $labels.target_site }}"
+        annotations:
+          summary: >-
+            {{ $labels.target_site }}: {{ with printf
+            "ha_cause_info{cause='awaits_promotion',who=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}"
+            $labels.target_site $labels.namespace $labels.env $labels.environment $labels.team | query }}DNS has moved the
+            users to this standby, which {{ first . | label "is" }}{{ else }}does not serve users{{ end }}, but passes the
+            check of the DNS provider
+          description: >-
+            The provider sends users to a site that cannot serve them, or keeps them there. The runbook says when to move DNS
+            manually. Let the provider check a URL that needs what the users need, such as /health/ready.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/SiteProviderCheckMisleads.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      # The share of downtime of a paging check that keeps failing. Thresholds: site:often_down_ratio = 0.12.
+      - record: site:check_often_down:ratio
+        expr: >-
+          max by (namespace, env, environment, team, target_site, check) (
+            label_replace(
+              label_replace(
+                max by (namespace, env, environment, team, scope) (
+                  min by (namespace, env, environment, team, service, scope) (
+                    ha_downtime_ratio{service=~"site|site_path|site_check",exported_service=""}
+                    and present_over_time(ha_downtime_ratio[89s])
+                    and on (namespace, env, environment, team, job, instance, service, scope)
+                      ha_cause_level_info{cause_alert="SiteCheckDown",exported_service=""}
+                  )
+                  and on (namespace, env, environment, team, scope) (
+                    (
+                      (site:failing_again and present_over_time(site:failing_again[89s])) > 0.12
+                      and (site:lowest_downtime and present_over_time(site:lowest_downtime[89s])) > 0.12
+                    )
+                    or
+                      label_join(ALERTS{alertname="SiteCheckDown",alertstate="firing"}, "scope", "/", "target_site", "check")
+                    or (
+                      label_join(
+                        ALERTS{alertname="SiteCheckDown",alertstate="pending"},
+                        "scope", "/", "target_site", "check"
+                      )
+                      and on (namespace, env, environment, team, scope) (
+                        (site:lowest_downtime and present_over_time(site:lowest_downtime[89s])) > 0.12
+                      )
+                    )
+                  )
+                ),
+                "target_site", "$1", "scope", "([^/]+)/(.+)"
+              ),
+              "check", "$2", "scope", "([^/]+)/(.+)"
+            )
+          )
+
+      # The configuration asks for this page. The first failure takes about 15 s to reach Prometheus. A check that fails with
+      # its whole site is a detail of that outage.
+      - alert: SiteCheckDown
+        expr: >-
+          (
+            (site:check_often_down:ratio and present_over_time(site:check_often_down:ratio[89s]))
+            or (
+              (
+                max by (namespace, env, environment, team, target_site, check) (
+                  site_check_up and present_over_time(site_check_up[89s])
+                ) == 0
+              )
+              and on (namespace, env, environment, team, target_site, check) site_check_pages
+            )
+          )
+          unless on (namespace, env, environment, team, target_site) (
+            site:state == 0
+            or (
+              ALERTS{alertname=~"SiteLost|SiteLinkDown",alertstate="firing"}
+              unless on (namespace, env, environment, team, target_site)
+                ALERTS{alertname="SiteCheckDown",alertstate="firing"}
+            )
+          )
+          unless on (namespace, env, environment, team) (
+            (
+              ALERTS{alertname=~"PostgresNoLeader|PostgresPromoteByHand|PostgresWriteRouteDown|PostgresWriteRouteReadOnly|RedisNoMaster|RedisWriteRouteDown",alertstate="firing"}
+              or (
+                (
+                  ha_open_outage_seconds{service="postgres",exported_service=""}
+                  < ha_rto_objective_seconds{exported_service=""} + 30
+                )
+                and on (namespace, env, environment, team, scope) ha_cause_info{cause="shut_down",exported_service=""}
+              )
+            )
+            unless on (namespace, env, environment, team) ALERTS{alertname="SiteCheckDown",alertstate="firing"}
+          )
+        for: 105s
+        keep_firing_for: 1m
+        labels:
+          severity: critical
+          priority: P1
+          component: site
+          site: "{{ $labels.target_site }}"
+        annotations:
+          summary: >-
+            {{ if ne $labels.target_site "none" }}{{ $labels.target_site }}: {{ end }}{{ $labels.check }} fails{{ if gt
+            $value 0.0 }} {{ $value | humanizePercentage }} of the time{{ end }}{{ with printf
+            "site_check_cause_info{target_site=%q,check=%q,namespace=%q,env=%q,environment=%q,team=%q}" $labels.target_site
+            $labels.check $labels.namespace $labels.env $labels.environment $labels.team | query }}: {{ first . | label "is"
+            }}{{ with first . | label "address" }} ({{ . }}){{ end }}{{ end }}
+          description: >-
+            A check that is marked to page fails for every exporter that can judge it. Try the target from another network,
+            and look at its last change.{{ with query "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks"
+            }}runbooks/SiteCheckDown.md{{ end }}
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/SiteCheckDown.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      # Checks that should page and cannot. One that only waits for its first turn has no cause.
+      - record: site:paging_check_unknown
+        expr: >-
+          group by (namespace, env, environment, team, target_site, check, is) (
+            site_check_cause_info and present_over_time(site_check_cause_info[89s])
+            and on (namespace, env, environment, team, target_site, check) site_check_pages
+          )
+          unless on (namespace, env, environment, team, target_site, check) site_check_up
+          unless on (namespace, env, environment, team, target_site) (site:state and present_over_time(site:state[89s])) == 0
+
+      # All checks share one alert, because they usually become unknown together.
+      - alert: SiteNobodyLooking
+        expr: >-
+          (
+            (
+              max by (namespace, env, environment, team, scope) (
+                ha_look_interval_seconds{service="site",exported_service=""}
+              )
+              unless on (namespace, env, environment, team, scope) (
+                ha_service_up{service="site",exported_service=""} and present_over_time(ha_service_up[89s])
+              )
+            )
+            or label_replace(
+              count by (namespace, env, environment, team) (
+                site:paging_check_unknown and present_over_time(site:paging_check_unknown[89s])
+              ),
+              "scope", "none", "", ""
+            )
+          )
+          unless on (namespace, env, environment, team) (
+            (
+              ALERTS{alertname=~"PostgresNoLeader|PostgresPromoteByHand|PostgresWriteRouteDown|PostgresWriteRouteReadOnly|RedisNoMaster|RedisWriteRouteDown",alertstate="firing"}
+              or ALERTS{alertname="SiteLost",others="unknown"}
+            )
+            unless on (namespace, env, environment, team) ALERTS{alertname="SiteNobodyLooking",alertstate="firing"}
+          )
+        for: 90s
+        keep_firing_for: 1m
+        labels:
+          severity: critical
+          priority: P1
+          component: site
+          site: all
+        annotations:
+          summary: >-
+            {{ if eq "none" $labels.scope }}Checks that page have no result, such as {{ with printf
+            "site:paging_check_unknown{namespace=%q,env=%q,environment=%q,team=%q}" $labels.namespace $labels.env
+            $labels.environment $labels.team | query | sortByLabel "check" }}{{ first . | label "check" }}: {{ first . |
+            label "is" }}{{ end }}{{ else }}{{ if eq "all" $labels.scope }}It is unknown whether the public name{{ else }}{{
+            $labels.scope }}: it is unknown whether the site{{ end }} serves users{{ with printf
+            "ha_cause_info{service='site',scope=%q,who!='',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}"
+            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query }}: {{ with first . }}{{ if
+            ne .Labels.who $labels.scope }}{{ .Labels.who }} {{ end }}{{ .Labels.is }}{{ end }}{{ end }}{{ end }}
+          description: >-
+            The service may be healthy, but its failure would raise no alert. The status page says what the exporter has
+            observed.{{ with query "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks"
+            }}runbooks/SiteNobodyLooking.md{{ end }}
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/SiteNobodyLooking.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-ha-overview{{ end }}
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
@@ -1563,7 +1826,7 @@ groups:
             == count by (namespace, env, environment, team) (up{job="site-probe"})
           )
         for: 90s
-        keep_firing_for: 1m
+        keep_firing_for: 2m
         labels:
           severity: critical
           priority: P1
@@ -1651,21 +1914,63 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
+  - name: site-probe-normal-2
+    interval: 15s
+    rules:
       - record: site:unexpected_failover_timestamp_seconds
         expr: >-
           max by (namespace, env, environment, team, target_site) (
             timestamp(site_failovers_unexpected_total) and irate(site_failovers_unexpected_total[3m]) > 0
           )
 
-      # The rule subtracts instead of using increase(), which extrapolates. Thresholds: site:event_window_seconds = 3600.
+      # The rule subtracts instead of using increase(), which extrapolates. After the failure of a site, the value is 0, and
+      # the alert ends when the users leave the standby. SiteProviderCheckMisleads reports a move to one that cannot serve
+      # them. Thresholds: site:event_window_seconds = 3600.
       - alert: SiteFailoverUnexpected
         expr: >-
           (
-            max by (namespace, env, environment, team, target_site) (
-              site_failovers_unexpected_total - min_over_time(site_failovers_unexpected_total[1h])
-            ) > 0
+            (
+              max by (namespace, env, environment, team, target_site) (
+                site_failovers_unexpected_total - min_over_time(site_failovers_unexpected_total[1h])
+              ) > 0
+            )
+            unless time() - max_over_time(site:unexpected_failover_timestamp_seconds[1h]) >= 3600
           )
-          unless time() - max_over_time(site:unexpected_failover_timestamp_seconds[1h]) >= 3600
+          or (
+            0
+            * group by (namespace, env, environment, team, target_site) (
+              label_join(
+                (ha_active{service="site",scope="all",exported_service=""} and present_over_time(ha_active[89s])) == 1,
+                "target_site", "", "holder"
+              )
+              and on (namespace, env, environment, team, target_site) site_info{role="standby"}
+              and on (namespace, env, environment, team)
+                ALERTS{alertname=~"SiteDown|SiteFailoverAwaited|SiteFailoverUnexpected"}
+              and on (namespace, env, environment, team, job, instance) (
+                (
+                  time()
+                  - (
+                    (
+                      ha_last_failover_timestamp_seconds{service="site",exported_service=""}
+                      - on (namespace, env, environment, team, job, instance) group_left ()
+                        max by (namespace, env, environment, team, job, instance) (
+                          sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
+                        )
+                    )
+                    or ha_last_failover_timestamp_seconds{service="site",exported_service=""}
+                  )
+                ) < 3600
+              )
+              unless on (namespace, env, environment, team, target_site) (
+                label_join(
+                  (ha_active{service="site",scope="all",exported_service=""} and present_over_time(ha_active[89s])) == 1,
+                  "target_site", "", "holder"
+                )
+                and on (namespace, env, environment, team, holder)
+                  label_join(ha_cause_info{cause="awaits_promotion",exported_service=""}, "holder", "", "who")
+              )
+            )
+          )
         keep_firing_for: 2m
         labels:
           severity: warning
@@ -1673,10 +1978,13 @@ groups:
           component: site
           site: "{{ $labels.target_site }}"
         annotations:
-          summary: "{{ $labels.target_site }}: became the active site without a visible reason"
+          summary: >-
+            {{ $labels.target_site }}: {{ if gt $value 0.0 }}became the active site without a visible reason{{ else }}DNS has
+            moved the users to this site, because the previous one failed{{ end }}
           description: >-
-            Within the last hour the public name moved to this site, although the previous site passed the DNS provider's
-            check. The record was changed manually, or the provider gets other results than the exporter.
+            Within the last hour the public name moved to this site, and no planned switchover was observed. If the previous
+            site passed the DNS provider's check, the record was changed manually, or the provider gets other results than
+            the exporter.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/SiteFailoverUnexpected.md{{ end }}
           dashboard_url: >-
@@ -1781,31 +2089,6 @@ groups:
   - name: site-probe-tickets
     interval: 30s
     rules:
-      # The provider checks another URL than the one that users need. That matters only if another site could serve them.
-      - alert: SiteProviderCheckMisleads
-        expr: >-
-          max by (namespace, env, environment, team, target_site) (site_check_up{check="provider"}) == 1
-          and (site:not_serving and present_over_time(site:not_serving[89s]))
-          and on (namespace, env, environment, team) (site:serving and present_over_time(site:serving[89s]))
-        for: 2m
-        keep_firing_for: 1m
-        labels:
-          severity: warning
-          priority: P2
-          component: site
-          site: "{{ $labels.target_site }}"
-        annotations:
-          summary: "{{ $labels.target_site }}: does not serve users, but passes the check of the DNS provider"
-          description: >-
-            The provider will not remove this site from DNS, or will send users back to it too early. The runbook says when
-            to move DNS manually. Let the provider check the URL that users need.
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/SiteProviderCheckMisleads.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
       # SiteVpnDown reports the check that tests a tunnel. If outages keep recurring, this ticket stays open between them.
       # Thresholds: site:fails_often_ratio = 0.025, site:failure_ratio = 0.05.
       - alert: SiteDependencyDown
@@ -1871,7 +2154,7 @@ groups:
           unless on (namespace, env, environment, team, target_site, check)
             site_check_cause_info{cause=~"tunnel_down|tunnel_mtu"}
           unless on (namespace, env, environment, team, target_site) (
-            site:not_serving
+            site:state == 0
             or (
               ALERTS{alertname="SiteLinkDown",alertstate="firing"}
               unless on (namespace, env, environment, team, target_site)
@@ -1961,7 +2244,7 @@ groups:
                   "check", "$2", "scope", "([^/]+)/(.+)"
                 )
               )
-              unless on (namespace, env, environment, team, target_site) site:not_serving
+              unless on (namespace, env, environment, team, target_site) site:state == 0
             )
             or (
               (
@@ -1971,7 +2254,7 @@ groups:
                 ) > 0.05
               )
               and 20 * min by (namespace, env, environment, team, target_site, check) (site_check_failure_low_ratio) <= 1
-              unless on (namespace, env, environment, team, target_site) site:not_serving
+              unless on (namespace, env, environment, team, target_site) site:state == 0
             )
           )
           unless on (namespace, env, environment, team, target_site, check) (
@@ -2157,9 +2440,29 @@ groups:
   - name: site-probe-slow
     interval: 1m
     rules:
+      # Resolvers that time out or respond with an error. Their clients fall back to another one. Each resolver has a series
+      # that shows whether its clients are served.
       - alert: SiteResolverDown
         expr: >-
-          site:resolver_fails:fresh
+          (
+            max by (namespace, env, environment, team, scope) (
+              label_join(
+                ha_cause_info{service="site",scope="all",cause=~"resolver_silent|name_error",exported_service=""}
+                and present_over_time(ha_cause_info[89s]),
+                "scope", "", "who"
+              )
+            )
+            and (
+              max by (namespace, env, environment, team, scope) (
+                ha_service_up{service="site_path",exported_service=""} and present_over_time(ha_service_up[89s])
+              ) == 0
+            )
+            and on (namespace, env, environment, team) (
+              max by (namespace, env, environment, team, scope) (
+                ha_service_up{service="site_path",exported_service=""} and present_over_time(ha_service_up[89s])
+              ) == 1
+            )
+          )
           or max by (namespace, env, environment, team, scope) (
             label_replace(
               ha_cause_info{cause="name_server_fails",exported_service=""} and present_over_time(ha_cause_info[89s]),
@@ -2221,7 +2524,7 @@ groups:
               )
             )
           )
-          unless on (namespace, env, environment, team, target_site) site:not_serving
+          unless on (namespace, env, environment, team, target_site) site:state == 0
         for: 5m
         keep_firing_for: 1m
         labels:
@@ -2691,12 +2994,12 @@ groups:
             )
           )
 
-      - record: ha_look_interval_seconds
+      - record: ha_holder_info
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_look_interval_seconds{exported_service=~"site|site_path"}
-              and present_over_time(ha_look_interval_seconds{exported_service!=""}[89s]),
+              ha_holder_info{exported_service=~"site|site_path"}
+              and present_over_time(ha_holder_info{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
           )
@@ -2776,6 +3079,16 @@ groups:
             )
           )
 
+      - record: ha_last_failover_timestamp_seconds
+        expr: >-
+          max without (exported_service) (
+            label_join(
+              ha_last_failover_timestamp_seconds{exported_service=~"site|site_path"}
+              and present_over_time(ha_last_failover_timestamp_seconds{exported_service!=""}[89s]),
+              "service", "", "exported_service"
+            )
+          )
+
       - record: ha_last_outage_end_timestamp_seconds
         expr: >-
           max without (exported_service) (
@@ -2792,6 +3105,16 @@ groups:
             label_join(
               ha_last_outage_low_seconds{exported_service=~"site|site_path"}
               and present_over_time(ha_last_outage_low_seconds{exported_service!=""}[89s]),
+              "service", "", "exported_service"
+            )
+          )
+
+      - record: ha_look_interval_seconds
+        expr: >-
+          max without (exported_service) (
+            label_join(
+              ha_look_interval_seconds{exported_service=~"site|site_path"}
+              and present_over_time(ha_look_interval_seconds{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
           )

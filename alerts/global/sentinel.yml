@@ -46,21 +46,29 @@ groups:
       # can prove a split brain.
       - alert: SitesDisagreeOnLeader
         expr: >-
-          count by (namespace, env, environment, team, service, scope) (
-            group by (namespace, env, environment, team, service, scope, holder) (
-              label_join(
-                max by (namespace, env, environment, team, site, service, scope, holder) (
-                  timestamp(ha_active{service=~"postgres|redis",exported_service=""}) and ha_active{exported_service=""} == 1
-                  and ignoring (holder) ha_service_up{exported_service=""} == 1
-                ),
-                "series_key", ",", "namespace", "env", "environment", "team", "site", "service", "scope", "holder"
+          (
+            count by (namespace, env, environment, team, service, scope) (
+              group by (namespace, env, environment, team, service, scope, holder) (
+                label_join(
+                  max by (namespace, env, environment, team, site, service, scope, holder) (
+                    timestamp(ha_active{service=~"postgres|redis",exported_service=""})
+                    and ha_active{exported_service=""} == 1
+                    and ignoring (holder) ha_service_up{exported_service=""} == 1
+                  ),
+                  "series_key", ",", "namespace", "env", "environment", "team", "site", "service", "scope", "holder"
+                )
+                unless on (series_key) (
+                  max by (series_key) (global:active_sample_timestamp_seconds)
+                  <= max by (series_key) (global:active_sample_timestamp_seconds offset 90s)
+                )
               )
-              unless on (series_key) (
-                max by (series_key) (global:active_sample_timestamp_seconds)
-                <= max by (series_key) (global:active_sample_timestamp_seconds offset 90s)
-              )
-            )
-          ) > 1
+            ) > 1
+          )
+          unless on (namespace, env, environment, team, service, scope) (
+            ALERTS{alertname=~"PostgresSplitBrain|RedisSplitBrain",alertstate="firing"}
+            unless on (namespace, env, environment, team, service, scope)
+              ALERTS{alertname="SitesDisagreeOnLeader",alertstate="firing"}
+          )
         for: 90s
         keep_firing_for: 1m
         labels:
@@ -131,6 +139,10 @@ groups:
               max by (series_key) (global:newest_sample_timestamp_seconds)
               <= max by (series_key) (global:newest_sample_timestamp_seconds offset 2m)
             )
+          )
+          unless on (namespace, env, environment, team, site) (
+            ALERTS{alertname=~"SiteLost|SiteLinkDown|SiteDown",alertstate="firing"}
+            unless on (namespace, env, environment, team, site) ALERTS{alertname="SiteMetricsStale",alertstate="firing"}
           )
         keep_firing_for: 1m
         labels:

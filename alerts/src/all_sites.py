@@ -63,7 +63,7 @@ RULES: list[Rule] = [
         description="""
             Exporters on different sites see different leaders accept writes, and have done so for more than a
             minute. What one side writes will be lost. Fence one side first, and choose later which data to keep.""",
-        dashboard=FAILOVER, of="scope"),
+        dashboard=FAILOVER, of="scope", covered_by={"PostgresSplitBrain|RedisSplitBrain": "service, scope"}),
 
     define(
         "global:newest_sample",
@@ -74,7 +74,7 @@ RULES: list[Rule] = [
     record("global:newest_sample_timestamp_seconds", keyed("global:newest_sample", "site")),
     record("global:silence_seconds", "time() - global:newest_sample"),
     alert(
-        "SiteMetricsStale", P1, site="",
+        "SiteMetricsStale", P1, keep="1m", site="",
         when="a site has sent no metrics to the central store for 3 minutes",
         why="""
             The central store cannot alert on that site. A site whose clock is behind sends samples with old timestamps, but new
@@ -88,7 +88,7 @@ RULES: list[Rule] = [
         description="""
             Its Prometheus has stopped, or cannot reach this store. The site may be healthy and still send its own
             alerts. Rules that need the metrics of both sites cannot fire.""",
-        dashboard=OVERVIEW),
+        dashboard=OVERVIEW, covered_by={"SiteLost|SiteLinkDown|SiteDown": "site"}),
 
     alert(
         "Watchdog", FOR_ALERTMANAGER, keep="",

@@ -1,5 +1,6 @@
 """The rules of alerts/backup-status.yml."""
 from between_sites import SILENT_SITES
+from between_sites import cut_off
 from common import (IS, cause_query, causes, certificate_expiring, declared, exporter_faults, freshness, labels_renamed,
                     name_conflict, no_exporter, one_cause)
 from floors import needs_attention
@@ -23,6 +24,7 @@ IF_ARCHIVE_IS_EMPTY = """{{ if printf "backup:wal_archive_state{backup='%s',plac
 RULES: list[Rule] = [
     threshold("backup:wal_wait_seconds", 900, "How long completed WAL segments may wait for the archive."),
     threshold("backup:wal_waiting_segments", 2, "How many completed WAL segments may wait at any time."),
+    cut_off("backup"),
 
     record(
         "backup:last_run_success",
@@ -126,7 +128,7 @@ RULES: list[Rule] = [
         dashboard=OVERVIEW),
 
     alert(
-        "BackupWalOld", P1, for_="2m",
+        "BackupWalOld", P1, for_="2m", keep="1m",
         when="the newest archived WAL is too old",
         why="A restore would end at that segment. An idle server archives nothing, even with archive_timeout.",
         expr="""
@@ -139,7 +141,8 @@ RULES: list[Rule] = [
         description="""
             Whatever was written since then would be lost with the server. The archive command fails or hangs, or
             archive_timeout is not set. Look at pg_stat_archiver and the log of the primary.""",
-        dashboard=OVERVIEW, covered_by={"PostgresNoLeader|PostgresPromoteByHand": ""}),
+        dashboard=OVERVIEW,
+        covered_by={"PostgresNoLeader|PostgresPromoteByHand|PostgresArchiverFailing": "", "backup:cut_off": ""}),
 
     record("backup:silent_sites", f"group by (target_site) {SILENT_SITES}"),
     alert(

@@ -1,5 +1,5 @@
 """Tells a lost site from a broken link to it, for the rules of all exporters. Only site-probe reaches a site by another path."""
-from rule import Rule, record, threshold
+from rule import Named, Rule, define, record, threshold
 
 # An exporter inside a site cannot see whether users reach it. It counts only while no exporter outside has a result.
 _VERDICTS = 'label_join(fresh(ha_service_up{service="site",scope!="all"}), "target_site", "", "scope")'
@@ -17,6 +17,8 @@ SERVERS_RESPOND = """group by (target_site) (
 # The clusters whose leader is on a site where nothing responds.
 SILENT_LEADERS = """group by (scope, target_site) (label_join(
     fresh(ha_cause_info{service="postgres",cause="site_silent"}), "target_site", "", "who"))"""
+# The sites on which no member of a cluster is up.
+SITES_WITHOUT_MEMBER = 'label_join(max by (pg_cluster, target_site) (postgres_ha_member_up) == 0, "scope", "", "pg_cluster")'
 # The user's own checks of a site usually go through the link.
 _OWN = 'check!="public",check!="provider"'
 CHECKS_PASS = f"group by (target_site) (fresh(site_check_up{{{_OWN}}}) == 1)"
@@ -66,17 +68,19 @@ _CHECKS_PASS_AGAIN = f"""(
     unless on (job, instance, target_site, check) site_check_failure_info)"""
 
 
-def behind_link(service: str, silent: str) -> list[Rule]:
+def behind_link(service: str, sites: str, responding: str = "") -> list[Rule]:
     """Records SERVICE:behind_link: the scopes that are down only as seen from here, or may yet prove to be.
 
-    silent: the `scope` and `target_site` of each service whose active server is on a site where none of its servers responds."""
+    sites: the `scope` and `target_site` of each service's active server. responding: those among them where a server responds."""
+    unless_responding = responding and f"unless on (scope, target_site) {responding}"
+
     def at_most(seconds: str) -> str:
-        return f"""{silent} and on (scope) min by (scope) (ha_open_outage_seconds{{service="{service}"}})
+        return f"""{sites} and on (scope) min by (scope) (ha_open_outage_seconds{{service="{service}"}})
             <= scalar({service}:{seconds})"""
 
     began = f'max by (scope) (true_time(ha_open_outage_start_timestamp_seconds{{service="{service}"}}))'
     no_check_has_passed_since = f"""
-        {silent} * on (scope) group_left () {began}
+        {sites} * on (scope) group_left () {began}
         >= on (target_site) group_left () max by (target_site) (true_time({_PASSED}) - {_OUTAGE_MARGIN_SECONDS})
         unless on (target_site) site_check_failure_info{{{_OWN},reason!~"{_NO_RESPONSE}"}}"""
     # The scrape that shows the link's return may be newer than the one that shows the outage.
@@ -97,19 +101,77 @@ def behind_link(service: str, silent: str) -> list[Rule]:
                 The services that cannot be reached from here while their site still serves its users. SiteLinkDown pages for them.
                 If it does not, the outage pages after all.""",
             expr=f"""
-                time() * group by (scope) (
-                  {silent} and on (target_site) {LINK_DOWN} unless on (target_site) {service}:site_up:fresh == 0
+                time() * group by (scope) ((
+                  {sites} and on (target_site) {LINK_DOWN} unless on (target_site) {service}:site_up:fresh == 0
                   or (
                     {at_most("link_alert_seconds")} and on (target_site) ({service}:unreached_sites or {link_has_just_returned})
                     or {at_most("link_check_seconds")} and on (target_site) ({_LEADER_TIMES_OUT} or {no_check_has_passed_since})
                   )
                   and on (target_site) {service}:site_up:fresh == 1
-                )
+                ) {unless_responding})
                 or (
                   last_over_time({service}:behind_link[1m]) > time() - scalar({service}:link_check_seconds)
                   and on () {LINK_DOWN}
-                  unless on (scope) {silent}
+                  unless on (scope) ({sites} {unless_responding})
                 )""")]
+
+
+def cut_off(prefix: str) -> Named:
+    return define(f"{prefix}:cut_off", 'ALERTS{alertname="SiteLost",others="unknown"}', why="""
+        This Prometheus has lost its own network, so it could notify only afterwards. The one on the other site reports the loss.""")
+
+
+def failover_awaited(prefix: str) -> Named:
+    """For alerts that wait 90 s, which thus fire when SiteFailoverAwaited ends."""
+    return define(
+        f"{prefix}:failover_awaited",
+        why="All servers that an exporter knows may have been on a lost site, whose failover can still meet its objective.",
+        expr="""
+            ALERTS{alertname="SiteFailoverAwaited"}
+            and on () ha_open_outage_seconds{service="site"} < ha_rto_objective_seconds - 30""")
+
+
+def newly_seen(prefix: str, match: str) -> list[Rule]:
+    """Defines PREFIX:newly_seen_outage. match: of the services."""
+    seconds = f"ha_open_outage_seconds{{{match}}}"
+    return [
+        threshold(f"{prefix}:unseen_outage_seconds", 65, """
+            An outage that is older than this at its first scrape began while a host or its connection was down."""),
+        threshold(f"{prefix}:return_seconds", 55, "How long the servers may then need to start, before that outage pages.", most=55),
+        define(
+            f"{prefix}:newly_seen_outage",
+            why="An outage that began while this Prometheus could not see it. The host has just returned, and its servers are starting.",
+            expr=f"""
+                min_over_time({seconds}[90s])
+                > clamp_min({seconds} - scalar({prefix}:return_seconds), scalar({prefix}:unseen_outage_seconds))""")]
+
+
+def page_awaited(service: str, label: str, sites: str, pages: str) -> list[Rule]:
+    """Records SERVICE:page_awaited: the scopes whose outage must not page yet.
+
+    label: what the alerts call the scope. sites: the `scope` and `target_site` of the sites with which a service may have failed.
+    pages: the alerts that read it. One that already fires continues."""
+    # The offset gives SiteDown two evaluations in which to fire.
+    overdue = """label_join(
+        min by (scope) (ha_open_outage_seconds{service="site"} offset 10s) > on () group_left () max(site_down_objective_seconds),
+        "target_site", "", "scope")"""
+    return [*newly_seen(service, f'service="{service}"'), record(
+        f"{service}:page_awaited",
+        why="""
+            The service has failed with a site that no longer responds, and SiteDown decides whether that is more than a short break.
+            Or all sites are lost, which SitesDown reports. Or a host has just returned, and its servers are starting.
+            Or the outage has paged together with SiteDown.""",
+        expr=f"""
+            group by (scope) (
+              (
+                {sites} and on (target_site) {service}:site_up:fresh == 0
+                unless on (target_site) (
+                  {overdue}
+                  or site_http_status_code{{check="public"}} unless on (target_site) ALERTS{{alertname="SiteLost"}})
+                or label_join(ALERTS{{alertname="SiteLost",others="fail",{label}!=""}}, "scope", "", "{label}")
+                or {service}:newly_seen_outage
+              ) unless on (scope) ALERTS{{alertname=~"{pages}",target_site=""}}
+              or ALERTS{{alertname=~"{pages}",target_site!=""}})""")]
 
 
 def site_loss(service: str) -> list[Rule]:

@@ -53,6 +53,14 @@ def declared(name: str, by: str = "scope") -> str:
     return f'group by ({by}) (fresh(ha_cause_level_info{{cause_alert="{name}"}}))'
 
 
+def about_to_fire(name: str, alerts: str) -> Named:
+    """For `covered_by`, where the alert on a cause may wait longer than that on its consequence."""
+    matcher = f'alertname=~"{alerts}"'
+    return define(
+        name, f"ALERTS{{{matcher}}} unless ignoring (alertstate) changes(ALERTS_FOR_STATE{{{matcher}}}[8m]) > 0",
+        why=f"{alerts.replace('|', ' or ')} is pending. If it begins to wait again and again, it may never fire, and does not count.")
+
+
 def with_failed_machine(rules: list[Rule], service: str, window: str, needs: dict[str, str]) -> list[Rule]:
     """Gives alerts the label `failed_machine` while their service shares a failed machine with another one. Alertmanager then
     sends one notification for the machine.

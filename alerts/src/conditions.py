@@ -50,7 +50,7 @@ def _terms(expr: str, rules: Sequence[Rule]) -> Iterator[str]:
 
 
 def _last_paragraph(alert: Alert) -> str:
-    covers = ", ".join(name for names in alert.covered_by for name in names.split("|"))
+    covers = ", ".join(name for names in alert.covered_by if ":" not in names for name in names.split("|"))
     sentences = (alert.for_ and f"The rule has `for: {alert.for_}`.",
                  covers and f"The alert does not begin while one of these reports the incident: {covers}.",
                  "This section is generated from the rule's source. To run the expression, copy its longer form from Prometheus.")
@@ -65,5 +65,7 @@ def section(forms: Sequence[tuple[Alert, Sequence[Rule]]]) -> str:
         if not alert.why:
             raise SystemExit(f"{alert.name}: an alert that pages needs `why`, for its runbook")
         parts += [_paragraph(alert.why), "\n".join(["```text", *_source_lines(alert.expr), "```"]), "\n".join(_terms(alert.expr, rules))]
+        if waits := " or ".join(cover for cover in alert.covered_by if ":" in cover):
+            parts += ["The alert does not begin while one of these has a result:", "\n".join(_terms(waits, rules))]
     parts.append(_paragraph(_last_paragraph(first)))
     return HEADING + "".join(f"\n{part}\n" for part in dict.fromkeys(parts) if part)

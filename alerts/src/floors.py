@@ -92,13 +92,22 @@ def needs_attention(file: RuleFile, begin: str, label: str, covered_by: str = ""
 def counted_downtime(services: str, inside: str) -> str:
     """The share that each exporter reports. inside: the exporters and scopes that count only if no other exporter has one."""
     share = f'fresh(ha_downtime_ratio{{service=~"{services}"}})'
-    return f"({share} unless on (job, instance, scope) ({inside}) or on (service, scope) {share})" if inside else share
+    return f"({share} unless on (job, instance, scope) ({inside}) or on (service, scope) {share})" if inside else f"({share})"
+
+
+def share_after_failure(file: RuleFile, name: str, services: str, inside: str) -> Rule:
+    return record(
+        name, stays_true=True,
+        why="The lowest share of downtime if all exporters have just seen a failure, or else 0. One alone may have network problems.",
+        expr=f"""
+            min by (service, scope) (
+              {counted_downtime(services, inside)}
+              * (ha_since_last_failure_seconds < bool scalar({file.prefix}:recent_failure_seconds) or 0 * ha_downtime_ratio))""")
 
 
 def failing_again(file: RuleFile, more_services: str = "", inside: str = "") -> list[Rule]:
     """What `repeated_outages` needs, once in a file."""
     services = "|".join(filter(None, (file.services, more_services)))
-    share = counted_downtime(services, inside)
     return [
         threshold(f"{file.prefix}:recent_failure_seconds", 75, """
             How long after a failure an alert on repeated outages may begin. It spans a scrape, and ends before the alert on the
@@ -106,20 +115,16 @@ def failing_again(file: RuleFile, more_services: str = "", inside: str = "") -> 
         threshold(f"{file.prefix}:often_down_ratio", 0.12, """
             The share of downtime that every exporter must see for such a page, once one has seen about a quarter."""),
         threshold(f"{file.prefix}:fails_often_ratio", 0.025, "The same for such a ticket."),
-        record(
-            f"{file.prefix}:failing_again", stays_true=True,
-            why="The lowest share of downtime, if all exporters have just seen a failure. One alone may have network problems.",
-            expr=f"""
-                min by (service, scope) ({share})
-                unless on (service, scope) (
-                  {share} unless ha_since_last_failure_seconds < scalar({file.prefix}:recent_failure_seconds))""")]
+        share_after_failure(file, f"{file.prefix}:failing_again", services, inside)]
 
 
-def repeated_outages(file: RuleFile, name: str, pages: bool, more_services: str = "", begins: str = "", continues: str = "") -> str:
+def repeated_outages(file: RuleFile, name: str, pages: bool, more_services: str = "", begins: str = "", continues: str = "",
+                     again: str = "") -> str:
     """The share of downtime by scope, where the exporters report a cause for the alert `name`.
 
     begins: a further condition for the beginning of the alert, with the labels `service` and `scope`.
-    continues: the scopes in which the alert has begun, if it lacks that label."""
+    continues: the scopes in which the alert has begun, if it lacks that label.
+    again: another record of `share_after_failure` than the file's."""
     begun = continues or f'ALERTS{{alertname="{name}",component="{file.component}"}}'
     services = "|".join(filter(None, (file.services, more_services)))
     least = f"{file.prefix}:{'often_down' if pages else 'fails_often'}_ratio"
@@ -130,7 +135,7 @@ def repeated_outages(file: RuleFile, name: str, pages: bool, more_services: str 
             fresh(ha_downtime_ratio{{service=~"{services}"}})
             and on (job, instance, service, scope) ha_cause_level_info{{cause_alert="{name}"}})
           and on (scope) (
-            {file.prefix}:failing_again > scalar({least}) {further}
+            {again or file.prefix + ":failing_again"} > scalar({least}) {further}
             or {begun}))"""
 
 
@@ -141,10 +146,10 @@ def share_and_cause(file: RuleFile, name: str) -> str:
 
 
 def often_down(file: RuleFile, name: str, priority: str, covered_by: dict[str, str], label: str = "", subject: str = "",
-               begins: str = "", *, outages_of: str) -> Alert:
+               begins: str = "", *, outages_of: str, again: str = "") -> Alert:
     """covered_by: the alerts on a single outage. label: what they call the scope. subject: it replaces the scope in the text.
     outages_of: what fails, in words."""
-    share = repeated_outages(file, name, pages=True, begins=begins)
+    share = repeated_outages(file, name, pages=True, begins=begins, again=again)
     return alert(
         name, priority,
         when=f"several outages of {outages_of} fill about a quarter of ten minutes",

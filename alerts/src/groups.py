@@ -29,14 +29,23 @@ class Group:
     comment: str = ""
 
 
+def _firing(names: str) -> str:
+    for prefix in ("Postgres", "Redis"):
+        if re.fullmatch(rf"{prefix}\w+(\|{prefix}\w+)+", names):
+            names = f"{prefix}({names.replace(prefix, '')})"
+    return f'ALERTS{{alertname{"=~" if "|" in names else "="}"{names}",alertstate="firing"}}'
+
+
 def _source_of(alert: Alert) -> str:
     """An alert that already fires continues, so that it is not reported as resolved while its fault lasts."""
     source = alert.expr
-    for causes, same in alert.covered_by.items():
-        firing = f'ALERTS{{alertname{"=~" if "|" in causes else "="}"{causes}",alertstate="firing"}}'
+    for same in dict.fromkeys(alert.covered_by.values()):
+        covers = [cover for cover, labels in alert.covered_by.items() if labels == same]
+        names = "|".join(cover for cover in covers if ":" not in cover)
+        causes = " or ".join([*([_firing(names)] if names else []), *(cover for cover in covers if ":" in cover)])
         if alert.labels.get(same) == "{{ $labels.scope }}":  # The expression has this label under its shared name.
-            firing, same = f'label_join({firing}, "scope", "", "{same}")', "scope"
-        source = f'({source}) unless on ({same}) ({firing} unless on ({same}) ALERTS{{alertname="{alert.name}",alertstate="firing"}})'
+            causes, same = f'label_join({causes}, "scope", "", "{same}")', "scope"
+        source = f"({source}) unless on ({same}) (({causes}) unless on ({same}) {_firing(alert.name)})"
     return source
 
 

@@ -1,7 +1,10 @@
-"""Alertmanager's inhibit rules: the alert that names the cause holds back the alerts on its consequences.
+"""Alertmanager's inhibit rules: the alert that names the cause holds back the tickets on its consequences.
+
+They never hold back a page, because an Alertmanager that has just started may receive the consequence first. A page names its causes in
+`covered_by` instead.
 
 Alertmanager sends a consequence as soon as the alert on its cause has ended, even if only keep_firing_for still holds it. So each
-consequence either ends first, or does not begin meanwhile (`covered_by`). tests/alerts/inhibitions_test checks that for every pair.
+ticket either ends first, or does not begin meanwhile (`covered_by`). tests/alerts/inhibitions_test checks that for every pair.
 """
 import json
 import re
@@ -12,7 +15,7 @@ from typing import NamedTuple
 
 from output import comment, kubernetes_head
 from promql import Matcher, parse_matchers
-from rule import P1, P2, USUAL_KEEP, Alert, Rule
+from rule import USUAL_KEEP, Alert, Rule
 from settings import Settings, accepts
 
 
@@ -28,91 +31,57 @@ REDIS_DOWN = "RedisNoMaster|RedisWriteRouteDown"
 SERVICE_DOWN = f"{POSTGRES_DOWN}|{REDIS_DOWN}"
 DATABASE_FAILS = f"{SERVICE_DOWN}|PostgresOftenDown|RedisOftenDown"
 POSTGRES_PARTS = "PostgresNoFailoverCandidate|PostgresStandbyMissing|PostgresSiteWithoutStandby|PostgresDcs.+"
-REDIS_PARTS = "RedisFailoverNotPossible|RedisSentinelMissing|RedisReplicaMissing"
+REDIS_SPARES = "RedisSentinelMissing|RedisReplicaMissing"
+REDIS_PARTS = f"RedisFailoverNotPossible|{REDIS_SPARES}"
+# They say where DNS sends the users, which the operator needs to know during the outage.
+ON_DNS = "SiteProviderCheckMisleads|SiteFailoverUnexpected"
 # They report what is over, so they explain no present fault, and are meant to arrive after it.
 EVENTS = ".+(Failover|FailoverAborted|FailoverUnexpected|RtoMissed|SplitBrainOver|LeaderCrashing|NodeRestarting)"
 # This is the shortest time that bridges a failed scrape at one scrape a minute.
 CONSEQUENCE_KEEP = "1m"
 # A target always names the suite's alerts, because an installation may use the labels `priority` and `component`, too.
 # A pattern for the name is narrowed by the component, because the installation may have similar names.
-OURS = 'component=~"postgres|redis|dns|backup|site"'
+TICKETS = 'priority="P2", component=~"postgres|redis|dns|backup|site"'
 INHIBITIONS = [
-    Inhibition('alertname="SiteLost"', 'alertname=~"(Postgres|Redis|Backup|SiteCheck|SiteMetrics).+", priority=~"P1|P2", ' + OURS,
-               ("site",), """
-        A lost site takes all its servers with it. A missing leader is held back only if no other site works, because
-        an operator has to act on the other site."""),
-    Inhibition('alertname="SiteLost", pg_cluster!=""', 'alertname=~"PostgresDataLost|PostgresWeakened"', ("pg_cluster",),
-               "The runbook of SiteDown explains how to save lost writes."),
-    Inhibition('alertname="SiteLost", master_name!=""', f'alertname=~"RedisWritesLost|RedisWeakened|{REDIS_PARTS}"',
-               ("master_name",)),
+    Inhibition('alertname="SiteLost"', 'alertname=~"(Postgres|Redis|Backup|SiteCheck).+", ' + TICKETS,
+               ("site",), "A lost site takes all its servers with it."),
+    Inhibition('alertname="SiteLost", pg_cluster!=""', 'alertname="PostgresWeakened"', ("pg_cluster",)),
+    Inhibition('alertname="SiteLost", master_name!=""', f'alertname=~"RedisWeakened|{REDIS_SPARES}"', ("master_name",)),
     Inhibition('alertname=~"SiteLost|SiteLinkDown"', 'alertname=~"SiteAnchorDown|NodeMetricsMissing|ConfigurationUnmatched"', (),
                "These do not know the site of what they miss."),
-    Inhibition('alertname="SiteLost", others="fail", pg_cluster!=""', 'alertname=~"Postgres.+", component="postgres"',
+    Inhibition('alertname="SiteLost", others="fail", pg_cluster!=""', 'alertname=~"Postgres.+", priority="P2", component="postgres"',
                ("pg_cluster",)),
-    Inhibition('alertname="SiteLost", others="fail", master_name!=""', 'alertname=~"Redis.+", component="redis"',
+    Inhibition('alertname="SiteLost", others="fail", master_name!=""', 'alertname=~"Redis.+", priority="P2", component="redis"',
                ("master_name",)),
-    Inhibition('alertname="RedisLostWithSite"', 'alertname=~"Redis.+", priority=~"P1|P2", component="redis"', ("master_name",),
+    Inhibition('alertname="RedisLostWithSite"', 'alertname=~"Redis.+", priority="P2", component="redis"', ("master_name",),
                "A Redis that was lost with its whole site has nothing left to repair."),
-    Inhibition('alertname="RedisLostWithSite"', 'alertname="RedisNoSentinelAnswers"', ("deployment",)),
     Inhibition('alertname="RedisLostWithSite"', 'alertname="MonthBudgetBurning", service="redis"'),
-    Inhibition('alertname="SiteLinkDown"',
-               'alertname=~"(Postgres|Backup|SiteCheck|SiteDependency|SiteMetrics).+", priority=~"P1|P2", ' + OURS, ("site",),
+    Inhibition('alertname="SiteLinkDown"', 'alertname=~"(Postgres|Backup|SiteCheck|SiteDependency).+", ' + TICKETS, ("site",),
                "A broken link hides all servers of the other site. What is measured at its public address still counts."),
     Inhibition('alertname="SiteLinkDown"', 'alertname=~"PostgresWeakened|SiteVpnDown"'),
-    Inhibition('alertname="RedisBehindLink"',
-               'alertname=~"RedisWeakened|RedisRtoMissed|RedisFailoverNotPossible|RedisReplicationLag|RedisNobodyLooking'
-               '|RedisReplicaMissing|RedisSentinelMissing"', ("master_name",)),
-    Inhibition('alertname="RedisBehindLink"', 'alertname="RedisNoSentinelAnswers"', ("deployment",)),
-    Inhibition('alertname="SiteFailoverAwaited"',
-               'alertname=~"PostgresWriteRouteDown|PostgresNobodyLooking|RedisWriteRouteDown|RedisNobodyLooking'
-               '|RedisNoSentinelAnswers"', (),
-               "The write port, and possibly all servers that an exporter knows, were on the lost site."),
-    Inhibition('alertname="SiteDown"',
-               'alertname=~"Site.+", priority=~"P1|P2", alertname!~"SiteFailoverOverdue|SiteCertificateExpiring", ' + OURS,
-               ("site",)),
-    Inhibition('alertname="PostgresPromoteByHand"', 'alertname="PostgresNoLeader"', ("pg_cluster",),
-               "This page names the member to promote."),
-    Inhibition(f'alertname=~"{SERVICE_DOWN}"', 'alertname=~"SiteDown|SitesDown", answers="yes"', (),
-               "A site that responds with errors lacks its database or Redis."),
-    Inhibition(f'alertname=~"{SERVICE_DOWN}"', 'alertname=~"(Site|MonthBudget).+", priority=~"P1|P2", ' + OURS),
-    Inhibition(f'alertname=~"{DATABASE_FAILS}"', 'alertname=~"SiteOftenDown|SiteRequestsFail"', (),
-               "A site fails whenever its database or Redis does."),
+    Inhibition('alertname="RedisBehindLink"', f'alertname=~"RedisWeakened|RedisRtoMissed|RedisReplicationLag|{REDIS_SPARES}"',
+               ("master_name",)),
+    Inhibition('alertname="SiteDown"', f'alertname=~"Site.+", alertname!~"SiteCertificateExpiring|{ON_DNS}", ' + TICKETS, ("site",)),
+    Inhibition(f'alertname=~"{SERVICE_DOWN}"', f'alertname=~"(Site|MonthBudget).+", alertname!~"{ON_DNS}", ' + TICKETS, (),
+               "A site fails whenever its database does."),
     Inhibition('alertname="PiholesOftenDown"', 'alertname=~"PiholeNeedsAttention|PiholeDegraded"'),
-    Inhibition('alertname="SiteOftenDown"', 'alertname="SiteRequestsFail"'),
     Inhibition(f'alertname=~"{SERVICE_DOWN}|PostgresSplitBrain|RedisSplitBrain|PiholesDown"',
-               'alertname=~"(Postgres|Redis|Pihole).+", priority=~"P1|P2"', ("component", "pg_cluster", "master_name"),
-               "An outage or a split brain covers the other alerts of the same service."),
-    Inhibition('alertname=~"PostgresNoLeader|PostgresWriteRouteDown"', 'alertname="PostgresClientsBlocked"', ("pg_cluster",),
-               "Blocked clients go on to use up all connections."),
+               'alertname=~"(Postgres|Redis|Pihole).+", priority="P2"', ("component", "pg_cluster", "master_name"),
+               "An outage or a split brain covers the tickets of the same service."),
     Inhibition('alertname="PostgresClientsBlocked"',
                'alertname=~"PostgresOldTransaction|PostgresConnectionsNearLimit|PostgresPoolNearLimit|PostgresSequenceRunningOut"',
                ("pg_cluster",)),
-    Inhibition('alertname=~"PostgresNoLeader|PostgresPromoteByHand|PostgresArchiverFailing"', 'alertname="BackupWalOld"'),
     Inhibition('alertname="PostgresSiteNotMonitored"', 'alertname="PostgresLagUnknown"', ("pg_cluster",)),
-    Inhibition('alertname="PostgresDataLost", kind!="size_collapsed"',
-               'alertname=~"PostgresNoFailoverCandidate|PostgresMemberDiverged"', ("pg_cluster",),
-               "The failed leader is now a missing standby, and may hold the lost writes."),
-    Inhibition('alertname="PostgresMemberDiverged"',
-               'alertname=~"PostgresNoFailoverCandidate|PostgresSiteWithoutStandby|PostgresStandbyMissing"', ("pg_cluster", "site"),
+    Inhibition('alertname="PostgresMemberDiverged"', 'alertname="PostgresStandbyMissing"', ("pg_cluster", "site"),
                "A diverged member no longer counts as a standby."),
     Inhibition(f'alertname=~"{POSTGRES_PARTS}"',
                'alertname="PostgresWeakened"', ("pg_cluster",), "The alert on a failed part already explains the lost redundancy."),
     Inhibition(f'alertname=~"{REDIS_PARTS}"', 'alertname="RedisWeakened"', ("master_name",)),
-    Inhibition('alertname="PostgresSiteWithoutStandby"', 'alertname="PostgresReplicationLag"', ("pg_cluster", "site"),
-               "A standby is missing or lags."),
-    Inhibition('alertname=~"PostgresSiteWithoutStandby|PostgresReplicationLag"', 'alertname="PostgresRpoAtRisk"',
-               ("pg_cluster", "site")),
-    Inhibition('alertname="PostgresSiteWithoutStandby"', 'alertname="SiteStandbyNotReady"', ("site",)),
-    Inhibition('alertname="PostgresSiteWithoutStandby"', 'alertname="PostgresDcsWithoutQuorum"', ("pg_cluster", "site")),
-    Inhibition('alertname=~"PostgresSplitBrain|RedisSplitBrain"', 'alertname="SitesDisagreeOnLeader"', ("service", "scope"),
-               "An exporter has already proved what the sites' disagreement suggests."),
-    Inhibition('alertname="RedisSentinelsDisagree"', 'alertname="RedisFailoverNotPossible"', ("master_name",),
-               "Sentinels that disagree cannot fail over."),
 ]
 
 
 def fixed_labels(alert: Alert, component: str) -> dict[str, str]:
-    return {"alertname": alert.name, "priority": alert.priority, "component": component}
+    return {"alertname": alert.name, "priority": alert.priority, "component": alert.labels.get("component", component)}
 
 
 def may_match(matchers: str, labels: dict[str, str]) -> bool:
@@ -129,10 +98,7 @@ def may_hold_back(inhibition: Inhibition, alert: Alert, component: str) -> bool:
 
 
 def ending_before_its_cause(rule: Rule, component: str) -> Rule:
-    """An alert on an outage keeps its time, because it holds back others in turn."""
-    if not isinstance(rule, Alert) or rule.keep != USUAL_KEEP or rule.priority not in (P1, P2):
-        return rule
-    if re.fullmatch(f"{EVENTS}|.+OftenDown", rule.name):
+    if not isinstance(rule, Alert) or rule.keep != USUAL_KEEP or re.fullmatch(EVENTS, rule.name):
         return rule
     return replace(rule, keep=CONSEQUENCE_KEEP) if any(may_hold_back(one, rule, component) for one in INHIBITIONS) else rule
 

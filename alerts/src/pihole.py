@@ -1,6 +1,7 @@
 """The rules of alerts/pihole.yml."""
-from common import (cause_query, certificate_expiring, declared, event_window, exporter_down, exporter_faults, freshness,
-                    labels_renamed, last_outage, no_exporter, one_cause, rto_missed)
+from between_sites import cut_off
+from common import (about_to_fire, cause_query, certificate_expiring, declared, event_window, exporter_down, exporter_faults,
+                    freshness, labels_renamed, last_outage, no_exporter, one_cause, rto_missed)
 from floors import failing_again, fails_often, needs_attention, often_down
 from rule import FAILOVER, HEALTH, OVERVIEW, P1, P2, Rule, RuleFile, alert, define, record, threshold
 
@@ -15,6 +16,8 @@ README.md explains the conventions, and runbooks/ALERT.md what to do.
 """)
 # A series that this exporter always has, and no other.
 MARKER = "pihole_drift_objective_seconds"
+# Without the Internet, no upstream responds.
+CUT_OFF = {"pihole:cut_off": ""}
 
 
 def cause(alerts: str, label: str = "pihole", of_reason: bool = False) -> str:
@@ -30,6 +33,7 @@ RULES: list[Rule] = [
     threshold("pihole:step_seconds", 15, """
         How much earlier than its first scrape an outage of all Pi-holes may have begun."""),
     event_window("pihole"),
+    cut_off("pihole"),
 
     # Faults that were measured.
 
@@ -71,7 +75,8 @@ RULES: list[Rule] = [
             name, or get no response. If every upstream is down, check the internet connection first.{{ end
             }}{{ range query "group by (scope, is) (ha_cause_info{service=~'dns|dns_route',scope!='all'})" | sortByLabel "scope" }} {{
             .Labels.scope }}: {{ .Labels.is }}.{{ end }}""",
-        dashboard=OVERVIEW),
+        dashboard=OVERVIEW, covered_by=CUT_OFF),
+    about_to_fire("pihole:outage_page_pending", "PiholesDown"),
 
     alert(
         "PiholeDown", P2, for_="90s",
@@ -100,7 +105,7 @@ RULES: list[Rule] = [
         description="""
             Local and cached names still resolve, for an hour at most. Other names do not. The API may still report
             "enabled".""",
-        dashboard=HEALTH),
+        dashboard=HEALTH, covered_by=CUT_OFF),
 
     alert(
         "PiholeDegraded", P2, for_="3m",
@@ -276,10 +281,8 @@ RULES: list[Rule] = [
         expr=f"""
             group by (scope) (fresh(ha_cause_level_info{{service="dns",cause_level="defect"}}))
             unless on () {declared("PiholeNobodyLooking")}"""),
-    alert(
-        "PiholeNobodyLooking", P1, for_="90s",
-        when="the state of DNS has been unknown for 90 s",
-        why="An outage would go unnoticed. PiholeBlockingUnknown covers a Pi-hole that is known to resolve.",
+    record(
+        "pihole:without_verdict", why="The Pi-holes and shared addresses of which it is unknown whether they resolve names.",
         expr="""
             max by (service, scope) (ha_look_interval_seconds{service="dns"})
             unless on (service, scope) pihole:service_up:fresh
@@ -291,14 +294,19 @@ RULES: list[Rule] = [
             or max by (service, scope) (ha_look_interval_seconds{service="dns_route"})
             unless on (scope) label_replace(fresh(pihole_route_dns_up), "scope", "$1", "route", "(.+)")
             unless on (service, scope) fresh(ha_service_up{service="dns_route"})
-            and on () pihole:dns_up:fresh""",
+            and on () pihole:dns_up:fresh"""),
+    alert(
+        "PiholeNobodyLooking", P1, for_="90s", keep="1m",
+        when="the state of DNS has been unknown for 90 s",
+        why="An outage would go unnoticed. PiholeBlockingUnknown covers a Pi-hole that is known to resolve.",
+        expr="pihole:without_verdict",
         summary="""
             {{ $labels.scope }}: the state of DNS is unknown, although an exporter polls it every {{ $value |
             humanizeDuration }}""" + cause("PiholeNobodyLooking|PiholeNeedsAttention|PiholeDegraded", "scope"),
         description="""
             The Pi-holes may be healthy, but their failure would raise no alert. The status page says what the exporter has
             observed.""",
-        dashboard=OVERVIEW),
+        dashboard=OVERVIEW, covered_by={"PiholesDown": "", "pihole:outage_page_pending": ""} | CUT_OFF),
 
     *no_exporter("Pihole", "pihole", MARKER, "The Pi-holes are"),
 

@@ -1,8 +1,8 @@
 """The rules of alerts/postgres-ha.yml."""
-from between_sites import LINK_DOWN, SILENT_LEADERS, behind_link
-from common import (AT, IS, all_causes, cause_query, causes, certificate_expiring, declared, event_window, exporter_down,
-                    exporter_faults, freshness, labels_renamed, last_outage, name_conflict, no_exporter, nothing_shared,
-                    one_cause, open_outage, rto_missed, weakened, with_failed_machine, young_exporters)
+from between_sites import LINK_DOWN, SILENT_LEADERS, SITES_WITHOUT_MEMBER, behind_link, cut_off, failover_awaited, page_awaited
+from common import (AT, IS, about_to_fire, all_causes, cause_query, causes, certificate_expiring, declared, event_window,
+                    exporter_down, exporter_faults, freshness, labels_renamed, last_outage, name_conflict, no_exporter,
+                    nothing_shared, one_cause, open_outage, rto_missed, weakened, with_failed_machine, young_exporters)
 from floors import failing_again, fails_often, needs_attention, often_down
 from inhibitions import POSTGRES_DOWN, POSTGRES_PARTS
 from rule import (FAILOVER, HEALTH, ON_SITE, OVERVIEW, P0, P1, P2, P3, TARGET_SITE, Rule, RuleFile, alert, define, in_words,
@@ -96,11 +96,12 @@ SILENT_COLLECTORS = """label_replace(label_replace(label_replace(
                 "collector", "etcd_watch", "who", "etcd.+")"""
 
 OUTAGES = f"{POSTGRES_DOWN}|PostgresClientsBlocked"
-NO_LEADER = {"PostgresNoLeader|PostgresPromoteByHand": "pg_cluster"}
+DURING_OUTAGE = {f"{POSTGRES_DOWN}|PostgresSplitBrain": "pg_cluster"}
 ON_ITS_SITE = "pg_cluster, target_site"
-# The page on the write route must outlast the alerts that it holds back, so it cannot end before this one.
+# The write port may have been on the lost site.
 AWAITED = {"SiteFailoverAwaited": ""}
-CUT_OFF = {"SiteLinkDown": "target_site"}
+OUT_OF_REACH = {"SiteLost|SiteLinkDown": "target_site"}
+WITHOUT_STANDBY = {"PostgresSiteWithoutStandby": ON_ITS_SITE, "postgres:standby_page_pending": ON_ITS_SITE}
 
 RULES: list[Rule] = [
     freshness("postgres"),
@@ -195,6 +196,53 @@ RULES: list[Rule] = [
               and on () (
                 label_join(site_observer_info, "scope", "", "target_site") and on (job, instance, scope) ha_service_up == 0))"""),
     *behind_link("postgres", "postgres:silent_leaders"),
+    *page_awaited("postgres", "pg_cluster", SITES_WITHOUT_MEMBER, "PostgresNoLeader|PostgresPromoteByHand"),
+    cut_off("postgres"),
+    failover_awaited("postgres"),
+    about_to_fire("postgres:standby_page_pending", "PostgresSiteWithoutStandby"),
+    about_to_fire("postgres:divergence_page_pending", "PostgresMemberDiverged"),
+    define(
+        "postgres:outage_page_pending",
+        why="The cluster has no leader, and PostgresNoLeader will report that unless it ends in time.",
+        expr="""
+            label_join(
+              ha_open_outage_seconds{service="postgres"} < ha_rto_objective_seconds + scalar(postgres:freshness_seconds),
+              "pg_cluster", "", "scope")"""),
+    define(
+        "postgres:loss_reported", 'ALERTS{alertname="PostgresDataLost",kind!="size_collapsed"}',
+        why="PostgresDataLost fires. The failed leader is now a missing standby, and may hold the lost writes."),
+
+    record(
+        "postgres:loss_if_promoted_seconds",
+        why="The age of the oldest write that a standby lacks. A leader that is out of reach may have written ever since.",
+        expr="max by (pg_cluster, member) (postgres_ha_prospective_loss_seconds)"),
+    # It comes before PostgresNoLeader, which must see it in the same evaluation. Its summary gives no figure for the loss,
+    # because the link may have failed before the leader. lost_site.py has the form that fires with SiteDown.
+    alert(
+        "PostgresPromoteByHand", P0, keep="150s", labels={"pg_cluster": "{{ $labels.scope }}"},
+        when="""
+            only a manual failover to another site can help, and writes have failed for 15 s, or for the RTO after a clean
+            shutdown; with a lost site, it fires with SiteDown""",
+        why="There is no automatic failover to wait for.",
+        expr="""
+            postgres:open_outage_seconds:fresh{service="postgres"} > scalar(postgres:promotion_margin_seconds)
+            and on (scope) ha_cause_info{service="postgres",cause="only_by_hand"}
+            unless on (scope) ha_cause_info{service="postgres",cause=~"about_to_take_over|not_taken_over"}
+            unless on (scope) postgres:behind_link
+            unless on (scope) postgres:planned_outage >= time()
+            unless on (scope) postgres:page_awaited""",
+        summary="""
+            {{ $labels.scope }}: {{ with printf "ha_cause_info{service='postgres',cause='site_silent',scope=%q} unless on (who)
+            label_replace(ha_service_up{service='site'} == 0, 'who', '$1', 'scope', '(.+)')" $labels.scope | query }}site {{ first .
+            | label "who" }} or the link to it is down; check by another path that its leader is off before you promote{{ range """
+        + SUCCESSORS + """ }} {{ .Labels.who }}{{ end }}{{ else }}writes fail and there is no automatic failover{{ range """
+        + SUCCESSORS + """ }}; promote {{ .Labels.who }} once the old leader is off, which loses all writes
+            that have not reached it{{ end }}{{ end }}""",
+        description="""
+            Only a manual failover can help. A leader that does not respond may still accept writes, so first confirm at its console
+            or its provider that it is off and stays off. Then promote the other site as the runbook describes.""",
+        dashboard=FAILOVER, of="scope"),
+
     alert(
         "PostgresNoLeader", P0, labels={"pg_cluster": "{{ $labels.scope }}"},
         when="""
@@ -207,49 +255,13 @@ RULES: list[Rule] = [
             postgres:open_outage_seconds:fresh{service="postgres"}
             > on (scope) group_left () postgres:promotion_patience_seconds
             unless on (scope) postgres:planned_outage >= time()
-            unless on (scope) postgres:behind_link""",
+            unless on (scope) (postgres:behind_link or postgres:page_awaited)""",
         summary="{{ $labels.scope }}: no writable member for {{ $value | humanizeDuration }}"
         + blocker("scope", "ha_cause_info{scope=%q,cause='lock_queue'}", otherwise=deciding_cause(ROOT_CAUSES, FAILED_POLLS, ".+")),
         description="""
             All writes fail, and the time that is allowed for a recovery has passed""" + all_causes(causes("postgres")) + """.
             Fix the cause that the summary names. Without one, read PostgreSQL's log.""",
-        dashboard=FAILOVER, of="scope"),
-
-    record(
-        "postgres:loss_if_promoted_seconds",
-        why="The age of the oldest write that a standby lacks. A leader that is out of reach may have written ever since.",
-        expr="max by (pg_cluster, member) (postgres_ha_prospective_loss_seconds)"),
-    # This alert inhibits PostgresNoLeader and must outlast it, also where recorded series arrive late. Its summary gives no
-    # figure for the loss, because the link may have failed before the leader.
-    alert(
-        "PostgresPromoteByHand", P0, keep="150s", labels={"pg_cluster": "{{ $labels.scope }}"},
-        when="""
-            writes have failed for 15 s, or for the RTO after a clean shutdown on a site that still responds, and only a
-            manual failover to another site can help""",
-        why="""
-            There is no automatic failover to wait for. A clean shutdown is no reason to wait if the whole active site is lost,
-            because DNS then moves the users.""",
-        expr="""
-            postgres:open_outage_seconds:fresh{service="postgres"} > scalar(postgres:promotion_margin_seconds)
-            and on (scope) ha_cause_info{service="postgres",cause="only_by_hand"}
-            unless on (scope) ha_cause_info{service="postgres",cause=~"about_to_take_over|not_taken_over"}
-            unless on (scope) postgres:behind_link
-            unless on (scope) (
-              postgres:planned_outage >= time()
-              unless on (scope) label_replace(
-                fresh(ALERTS{alertname="SiteLost"}), "scope", "$1", "pg_cluster", "(.+)")
-            )""",
-        summary="""
-            {{ $labels.scope }}: {{ with printf "ha_cause_info{service='postgres',cause='site_silent',scope=%q} unless on (who)
-            label_replace(ha_service_up{service='site'} == 0, 'who', '$1', 'scope', '(.+)')" $labels.scope | query }}site {{ first .
-            | label "who" }} or the link to it is down; check by another path that its leader is off before you promote{{ range """
-        + SUCCESSORS + """ }} {{ .Labels.who }}{{ end }}{{ else }}writes fail and there is no automatic failover{{ range """
-        + SUCCESSORS + """ }}; promote {{ .Labels.who }} once the old leader is off, which loses all writes
-            that have not reached it{{ end }}{{ end }}""",
-        description="""
-            Only a manual failover can help. A leader that does not respond may still accept writes, so first confirm at its console
-            or its provider that it is off and stays off. Then promote the other site as the runbook describes.""",
-        dashboard=FAILOVER, of="scope"),
+        dashboard=FAILOVER, of="scope", covered_by={"PostgresPromoteByHand": "scope"}),
 
     define(
         "postgres:split_brain_seconds:recent",
@@ -409,7 +421,8 @@ RULES: list[Rule] = [
             The leader accepts writes, but clients queue behind a lock, get no connection, or fail with the application's
             identity""" + all_causes(causes("postgres", "pg_cluster")) + """.
             The exporter's status page shows the details and what to do.""",
-        dashboard=HEALTH, of="pg_cluster", covered_by={"PostgresNoLeader|PostgresWriteRouteDown": "pg_cluster"}),
+        dashboard=HEALTH, of="pg_cluster",
+        covered_by={"PostgresNoLeader|PostgresPromoteByHand|PostgresWriteRouteDown": "pg_cluster"}),
 
     define("postgres:read_ports", 'group by (pg_cluster, target_site) (postgres_ha_route_state_seconds_total{route="ro"})'),
     record(
@@ -499,10 +512,11 @@ RULES: list[Rule] = [
             )
             <= on (pg_cluster) group_left ()
             max by (pg_cluster) (postgres_ha_replication_lag_objective_seconds)"""),
-    define("postgres:lagging_last_standby", members_with('cause="data_old",cause_alert="PostgresNoFailoverCandidate"'),
+    record("postgres:lagging_last_standby",
+           f"""group by (pg_cluster, member) ({members_with('cause="data_old",cause_alert="PostgresNoFailoverCandidate"')})""",
            why="PostgresNoFailoverCandidate reports the last standby if it cannot catch up by itself."),
     alert(
-        "PostgresReplicationLag", P1, for_="90s", site=TARGET_SITE,
+        "PostgresReplicationLag", P1, for_="90s", keep="1m", site=TARGET_SITE,
         when="""
             a standby has lagged by more than the objective for 90 s; a paused replay or a broken spare is a ticket if no
             reader depends on it""",
@@ -526,7 +540,7 @@ RULES: list[Rule] = [
             Reads from it are outdated, and a failover to it would lose writes or take long. Check whether it
             receives WAL (link, slot) or only replays it too slowly (a long query, I/O).""",
         dashboard=HEALTH, of="pg_cluster",
-        covered_by=NO_LEADER | {"PostgresNoFailoverCandidate|PostgresSiteWithoutStandby|SiteLost": ON_ITS_SITE}),
+        covered_by=DURING_OUTAGE | WITHOUT_STANDBY | {"PostgresNoFailoverCandidate|SiteLost": ON_ITS_SITE}),
 
     record(
         "postgres:healthy_members:count",
@@ -578,7 +592,7 @@ RULES: list[Rule] = [
                 "member", "$1", "standby", "(.+)")
             )
             unless on (pg_cluster, target_site) {only_out_of_reach("PostgresSiteWithoutStandby")}"""),
-    define(
+    record(
         "postgres:own_replicas",
         why="""
             The leader's Patroni cluster may span two sites with one member on each. Replicas of a standby cluster do
@@ -588,8 +602,7 @@ RULES: list[Rule] = [
               postgres_ha_patroni_role{role=~"replica|sync_standby|quorum_standby"} == 1
               unless on (pg_cluster, target_site) postgres_ha_patroni_role{role="standby_leader"} == 1
             )
-            unless on (pg_cluster) (
-              postgres:sites_without_standby or label_join(ha_cause_info{cause="former_leader_site"}, "pg_cluster", "", "scope"))"""),
+            unless on (pg_cluster) label_join(ha_cause_info{cause="former_leader_site"}, "pg_cluster", "", "scope")"""),
     record(
         "postgres:sites_expecting_standby",
         why="A site should have several members, or its only member has streamed to a standby that is not configured.",
@@ -608,10 +621,17 @@ RULES: list[Rule] = [
             and on (pg_cluster, target_site) (
               postgres:sites_expecting_standby
               or
-              max by (pg_cluster, target_site) (postgres_ha_expected_members) and on (pg_cluster) postgres:own_replicas
+              postgres_ha_expected_members and on (pg_cluster) (postgres:own_replicas unless on (pg_cluster) postgres:sites_without_standby)
             )"""),
+    record(
+        "postgres:missing_candidate_explained",
+        why="Another page reports why a standby is missing, or is about to: an outage, a split brain, a diverged member or lost data.",
+        expr=f"""
+            group by (pg_cluster) (
+              ALERTS{{alertname=~"{POSTGRES_DOWN}|PostgresSplitBrain|PostgresMemberDiverged",alertstate="firing"}}
+              or postgres:divergence_page_pending or postgres:loss_reported)"""),
     alert(
-        "PostgresNoFailoverCandidate", P1, for_="2m", site=TARGET_SITE,
+        "PostgresNoFailoverCandidate", P1, for_="2m", keep="1m", site=TARGET_SITE,
         when="no standby on the leader's site has been able to replace it for 2 minutes",
         why="The next failure of the leader would last until an operator repairs it.",
         expr="postgres:failover_candidates:fresh == 0",
@@ -620,7 +640,7 @@ RULES: list[Rule] = [
         description="""
             The cluster is up, but if the leader failed now, no standby on its site could replace it. Each is down, disconnected,
             too far behind, or not eligible. The status page shows the reason.""",
-        dashboard=FAILOVER, of="pg_cluster"),
+        dashboard=FAILOVER, of="pg_cluster", covered_by={"postgres:missing_candidate_explained": "pg_cluster"}),
 
     *weakened("Postgres", "postgres", "postgres", "pg_cluster", POSTGRES_PARTS),
 
@@ -641,17 +661,18 @@ RULES: list[Rule] = [
         description="""
             Fewer members than expected respond, follow the leader and share its history. Find out which member is missing, and
             why it does not follow.""",
-        dashboard=HEALTH, of="pg_cluster", covered_by=CUT_OFF),
+        dashboard=HEALTH, of="pg_cluster", covered_by=OUT_OF_REACH),
 
+    record(
+        "postgres:sites_never_polled", why="PostgresSiteNotMonitored reports a site on which no exporter polls a member.",
+        expr="postgres:unmonitored_sites unless on (pg_cluster, target_site) postgres:member_up:fresh"),
     alert(
         "PostgresSiteWithoutStandby", P1, for_="2m", keep="90s", site=TARGET_SITE,
         when="no member of a site has followed the leader for 2 minutes",
         why="That site's copy grows older, so it could not replace the leader's site without losing data.",
         expr="""
             postgres:sites_without_standby and on (pg_cluster) postgres:leader_up:fresh == 1
-            unless on (pg_cluster, target_site) (
-              postgres:unmonitored_sites unless on (pg_cluster, target_site) postgres:member_up:fresh
-            )""",
+            unless on (pg_cluster, target_site) postgres:sites_never_polled""",
         summary="""
             {{ $labels.pg_cluster }}: no member""" + ON_SITE + """ follows the leader, {{ $value }}
             expected""",
@@ -660,7 +681,7 @@ RULES: list[Rule] = [
             If the leader's site were lost now, all writes since then would be lost with it. Check the link between the sites, then
             the members on this site.""",
         dashboard=HEALTH, of="pg_cluster",
-        covered_by={"SiteLost": ON_ITS_SITE} | CUT_OFF),
+        covered_by=DURING_OUTAGE | OUT_OF_REACH | dict.fromkeys(("PostgresMemberDiverged", "postgres:divergence_page_pending"), ON_ITS_SITE)),
 
     record(
         "postgres:site_prospective_loss_seconds:fresh",
@@ -690,7 +711,7 @@ RULES: list[Rule] = [
            f"group by (pg_cluster, target_site) {only_out_of_reach('PostgresRpoAtRisk')} or postgres:former_leader_sites",
            why="The sites with a member that only the exporter cannot reach, and the site of a former leader."),
     alert(
-        "PostgresRpoAtRisk", P1, for_="90s", site=TARGET_SITE,
+        "PostgresRpoAtRisk", P1, for_="90s", keep="1m", site=TARGET_SITE,
         when="a failover to a site would lose more than the RPO",
         why="The site's best standby counts. A loss that is only unknown, because a server is out of reach, has other alerts.",
         expr="""
@@ -706,8 +727,8 @@ RULES: list[Rule] = [
             allows. Nothing is lost yet. Do not fail over to this site unless the leader is gone for good. Repair
             the replication stream first.""",
         dashboard=FAILOVER, of="pg_cluster",
-        covered_by=NO_LEADER | CUT_OFF
-        | {"PostgresReplicationLag|PostgresMemberDiverged|PostgresNoFailoverCandidate|PostgresSiteWithoutStandby|SiteLost": ON_ITS_SITE}),
+        covered_by=DURING_OUTAGE | OUT_OF_REACH | WITHOUT_STANDBY
+        | {"PostgresReplicationLag|PostgresMemberDiverged|PostgresNoFailoverCandidate": ON_ITS_SITE}),
 
     alert(
         "PostgresMemberDiverged", P1, for_="90s", keep="105s", site=TARGET_SITE,
@@ -725,12 +746,12 @@ RULES: list[Rule] = [
             Its history has diverged from the leader's. It cannot follow the leader without discarding that WAL,
             which may be the only copy of acknowledged commits. Pause any failover manager, and copy the rows before the member
             is rewound.""",
-        dashboard=FAILOVER, of="pg_cluster"),
+        dashboard=FAILOVER, of="pg_cluster", covered_by=DURING_OUTAGE | {"postgres:loss_reported": "pg_cluster"}),
 
     define("postgres:canary_up:fresh", "max by (pg_cluster, target_site, member) (fresh(postgres_ha_canary_up))"),
     define("postgres:refusing_standbys", members_with('cause_alert="PostgresSessionsRefused"')),
     alert(
-        "PostgresSessionsRefused", P1, for_="90s", site=TARGET_SITE,
+        "PostgresSessionsRefused", P1, for_="90s", keep="1m", site=TARGET_SITE,
         when="a standby has refused new sessions for 90 s",
         why="Its open sessions still work, but it serves no new reader, and might serve no client after a failover.",
         expr="postgres:canary_up:fresh == 0 and on (pg_cluster, member) postgres:refusing_standbys",
@@ -739,9 +760,9 @@ RULES: list[Rule] = [
         description="""
             Its open sessions work, so a health check that keeps its session does not notice this. New readers fail, and so would
             all clients after a failover to it. Read the error in its log.""",
-        dashboard=HEALTH, of="pg_cluster"),
+        dashboard=HEALTH, of="pg_cluster", covered_by=DURING_OUTAGE),
     alert(
-        "PostgresHungPostmaster", P1, for_="90s", site=TARGET_SITE,
+        "PostgresHungPostmaster", P1, for_="90s", keep="1m", site=TARGET_SITE,
         when="a member has accepted no new sessions for 90 s",
         why="Its open sessions still work, so a failover manager may take it for healthy.",
         expr="""
@@ -754,7 +775,7 @@ RULES: list[Rule] = [
         description="""
             The server responds to existing sessions but accepts no new ones. A health check that keeps its session does not
             notice this. Try to open a new session yourself.""",
-        dashboard=HEALTH, of="pg_cluster", covered_by=NO_LEADER),
+        dashboard=HEALTH, of="pg_cluster", covered_by=DURING_OUTAGE),
 
     record(
         "postgres:etcd_healthy:count",
@@ -766,9 +787,13 @@ RULES: list[Rule] = [
                 and time() - timestamp(postgres_ha_etcd_up) < scalar(postgres:freshness_seconds)
               )
             )"""),
-    record("postgres:sites_without_quorum", "postgres:etcd_healthy:count == 0 unless postgres:former_leader_sites"),
+    record(
+        "postgres:sites_without_quorum", why="No etcd member on the site is healthy. PostgresDcsAlarm reports an alarm.",
+        expr="""
+            postgres:etcd_healthy:count == 0 unless postgres:former_leader_sites
+            unless on (pg_cluster, target_site) postgres_ha_etcd_alarms > 0"""),
     alert(
-        "PostgresDcsWithoutQuorum", P1, for_="90s", site=TARGET_SITE,
+        "PostgresDcsWithoutQuorum", P1, for_="90s", keep="1m", site=TARGET_SITE,
         when="etcd has had no quorum for 90 s",
         why="""
             Patroni can then promote no member. If no member responds to the exporter while Patroni still reaches etcd, only the
@@ -780,8 +805,7 @@ RULES: list[Rule] = [
               and on (pg_cluster, target_site)
               max by (pg_cluster, target_site) (
                 changes(postgres_ha_patroni_dcs_last_seen_timestamp_seconds[2m])) > 0
-            )
-            unless on (pg_cluster, target_site) postgres_ha_etcd_alarms > 0""",
+            )""",
         summary="{{ $labels.pg_cluster }}: etcd" + ON_SITE + " has no quorum"
         + cluster_cause("PostgresDcsWithoutQuorum", "who=''"),
         description="""
@@ -789,9 +813,9 @@ RULES: list[Rule] = [
             steps down after about ttl seconds. No member can be promoted until etcd is back.
             The status page and the runbook say what to start.""",
         dashboard=HEALTH, of="pg_cluster",
-        covered_by=NO_LEADER | {"PostgresSiteWithoutStandby|SiteLost": ON_ITS_SITE} | CUT_OFF),
+        covered_by=DURING_OUTAGE | {"postgres:outage_page_pending": "pg_cluster"} | OUT_OF_REACH | WITHOUT_STANDBY),
     alert(
-        "PostgresDcsAlarm", P1, for_="90s", site=TARGET_SITE,
+        "PostgresDcsAlarm", P1, for_="90s", keep="1m", site=TARGET_SITE,
         when="etcd has accepted no writes for 90 s because of an alarm",
         why="Patroni must write to etcd to keep or move the leader lock, and an alarm stays until an operator clears it.",
         expr="postgres:etcd_healthy:count == 0 and on (pg_cluster, target_site) postgres_ha_etcd_alarms > 0",
@@ -800,7 +824,7 @@ RULES: list[Rule] = [
             No member can be promoted until the alarm is disarmed. `etcdctl alarm list` names it. For NOSPACE, compact and
             defragment etcd first.""",
         dashboard=HEALTH, of="pg_cluster",
-        covered_by=NO_LEADER | {"SiteLost": ON_ITS_SITE} | CUT_OFF),
+        covered_by=DURING_OUTAGE | {"postgres:outage_page_pending": "pg_cluster"} | OUT_OF_REACH),
 
     alert(
         "PostgresDcsMemberDown", P2, for_="5m", site=TARGET_SITE,
@@ -882,35 +906,39 @@ RULES: list[Rule] = [
         dashboard=HEALTH, of="pg_cluster"),
 
     record("postgres:slow_archivers", f"""group by (pg_cluster, member) ({members_with('cause="archiving_slow"')})"""),
+    record(
+        "postgres:unarchived_seconds",
+        why="""
+            How long no WAL has been archived. A command that hangs reports no failure, so waiting files count as well. If no file was
+            ever archived, they also give the duration. A backlog that the archiver is working on is a ticket.""",
+        expr="""
+            max by (pg_cluster, target_site, member) (postgres_ha_archiver_waiting_seconds) > 0
+            and on (pg_cluster, target_site, member) postgres_ha_archiver_last_failure_timestamp_seconds
+            unless on (pg_cluster, target_site, member) postgres_ha_archiver_last_success_timestamp_seconds
+            or
+            time() - (
+              max by (pg_cluster, target_site, member) (
+                postgres_ha_archiver_last_success_timestamp_seconds)
+              < max by (pg_cluster, target_site, member) (
+                postgres_ha_archiver_last_failure_timestamp_seconds)
+              or (
+                max by (pg_cluster, target_site, member) (
+                  postgres_ha_archiver_last_failure_timestamp_seconds)
+                unless max by (pg_cluster, target_site, member) (
+                  postgres_ha_archiver_last_success_timestamp_seconds)
+              )
+            )
+            or max by (pg_cluster, target_site, member) (postgres_ha_archiver_waiting_seconds)
+              > scalar(postgres:archiver_patience_seconds)
+            unless on (pg_cluster, member) postgres:slow_archivers"""),
     alert(
         "PostgresArchiverFailing", P1, for_="5m", keep="90s", site=TARGET_SITE,
         when="archiving WAL has failed or hung for 5 minutes",
         why="""
             WAL that is not archived cannot be restored, and fills the disk. Only the leader counts, because a former leader keeps
-            reporting its last failure. A command that hangs reports no failure, so waiting files count as well. If no file was ever
-            archived, they also give the duration. A backlog that the archiver is working on is a ticket.""",
+            reporting its last failure.""",
         expr="""
-            (
-              max by (pg_cluster, target_site, member) (postgres_ha_archiver_waiting_seconds) > 0
-              and on (pg_cluster, target_site, member) postgres_ha_archiver_last_failure_timestamp_seconds
-              unless on (pg_cluster, target_site, member) postgres_ha_archiver_last_success_timestamp_seconds
-              or
-              time() - (
-                max by (pg_cluster, target_site, member) (
-                  postgres_ha_archiver_last_success_timestamp_seconds)
-                < max by (pg_cluster, target_site, member) (
-                  postgres_ha_archiver_last_failure_timestamp_seconds)
-                or (
-                  max by (pg_cluster, target_site, member) (
-                    postgres_ha_archiver_last_failure_timestamp_seconds)
-                  unless max by (pg_cluster, target_site, member) (
-                    postgres_ha_archiver_last_success_timestamp_seconds)
-                )
-              )
-              or max by (pg_cluster, target_site, member) (postgres_ha_archiver_waiting_seconds)
-                > scalar(postgres:archiver_patience_seconds)
-              unless on (pg_cluster, member) postgres:slow_archivers
-            )
+            postgres:unarchived_seconds
             and on (pg_cluster, target_site, member) postgres_ha_archiver_enabled == 1
             and on (pg_cluster, target_site, member) postgres:member_writable:fresh == 1""",
         summary="{{ $labels.pg_cluster }}/{{ $labels.member }}: no WAL archived for {{ $value | humanizeDuration }}",
@@ -918,7 +946,7 @@ RULES: list[Rule] = [
             Attempts to archive WAL fail or hang, and none has succeeded since. Restores cannot go beyond that
             point, and pg_wal grows until the disk is full, which stops the leader.
             Fix the error in PostgreSQL's log, and delete nothing in pg_wal.""",
-        dashboard=HEALTH, of="pg_cluster"),
+        dashboard=HEALTH, of="pg_cluster", covered_by=DURING_OUTAGE | {"postgres:cut_off": ""}),
 
     alert(
         "PostgresSlotRetention", P2, for_="10m", site=TARGET_SITE,
@@ -1054,7 +1082,7 @@ RULES: list[Rule] = [
               max by (pg_cluster, member, state) (
                 postgres_ha_member_state{state!~"primary|read_only|standby"}) == 1)"""),
     alert(
-        "PostgresNobodyLooking", P1, for_="90s", labels={"pg_cluster": "{{ $labels.scope }}"},
+        "PostgresNobodyLooking", P1, for_="90s", keep="1m", labels={"pg_cluster": "{{ $labels.scope }}"},
         when="the state of a cluster has been unknown for 90 s",
         why="An outage would go unnoticed. PostgresDataLost reports a leader that has lost the exporter's database.",
         expr=f"""
@@ -1073,10 +1101,11 @@ RULES: list[Rule] = [
             standby's machine whether PostgreSQL runs, and read its log.{{ else }}The exporter runs, but would not notice a failure.
             The database may be healthy. The status page shows the error. Check the exporter's password, pg_hba.conf and the
             network.{{ end }}""",
-        dashboard=OVERVIEW, of="scope"),
+        dashboard=OVERVIEW, of="scope",
+        covered_by=DURING_OUTAGE | dict.fromkeys(("SitesDown", "postgres:failover_awaited", "postgres:cut_off"), "")),
 
     alert(
-        "PostgresSiteNotMonitored", P1, for_="3m", site=TARGET_SITE,
+        "PostgresSiteNotMonitored", P1, for_="3m", keep="1m", site=TARGET_SITE,
         when="an exporter has had no usable address for the servers of a configured site for 3 minutes",
         why="One exporter is enough, because lag and loss are known only to an exporter that polls both sites.",
         expr="postgres:unmonitored_sites",
@@ -1086,8 +1115,7 @@ RULES: list[Rule] = [
             Their lag or failure may go unnoticed. Each server needs an address that no other site uses, and that the
             exporters of all sites can reach. The status page says what to do.""",
         dashboard=HEALTH, of="pg_cluster",
-        covered_by=NO_LEADER | CUT_OFF
-        | {"PostgresNobodyLooking": "pg_cluster", "PostgresSiteWithoutStandby|SiteLost": ON_ITS_SITE}),
+        covered_by=DURING_OUTAGE | OUT_OF_REACH | {"PostgresNobodyLooking": "pg_cluster", "PostgresSiteWithoutStandby": ON_ITS_SITE}),
 
     *no_exporter("Postgres", "postgres-ha", MARKER, "PostgreSQL is"),
 
@@ -1371,7 +1399,7 @@ RULES: list[Rule] = [
         dashboard=FAILOVER, of="scope"),
 
     alert(
-        "PostgresTimelineWentBack", P1,
+        "PostgresTimelineWentBack", P1, keep="1m",
         when="an older timeline became the leader again within the last hour",
         why="The leader lacks the commits of the newer timeline, and a rewind would remove their last copy.",
         expr="""

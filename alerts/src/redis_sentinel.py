@@ -1,10 +1,10 @@
 """The rules of alerts/redis-sentinel.yml."""
 from dataclasses import replace
 
-from between_sites import CHECKS_PASS, LINK_DOWN, SERVERS_RESPOND, behind_link
-from common import (AT, IS, all_causes, cause_query, causes, certificate_expiring, event_window, exporter_down, exporter_faults,
-                    freshness, labels_renamed, last_outage, name_conflict, no_exporter, nothing_shared, one_cause, open_outage,
-                    rto_missed, weakened, with_failed_machine, young_exporters)
+from between_sites import CHECKS_PASS, LINK_DOWN, SERVERS_RESPOND, behind_link, failover_awaited, page_awaited
+from common import (AT, IS, about_to_fire, all_causes, cause_query, causes, certificate_expiring, event_window, exporter_down,
+                    exporter_faults, freshness, labels_renamed, last_outage, name_conflict, no_exporter, nothing_shared, one_cause,
+                    open_outage, rto_missed, weakened, with_failed_machine, young_exporters)
 from floors import failing_again, fails_often, needs_attention, often_down
 from inhibitions import REDIS_DOWN, REDIS_PARTS
 from rule import (FAILOVER, FOR_ALERTMANAGER, HEALTH, OVERVIEW, P0, P1, P2, TARGET_SITE, Alert, Rule, RuleFile, alert, define,
@@ -22,9 +22,9 @@ README.md explains the conventions, and runbooks/ALERT.md what to do.
 # This exporter always has one of these series, and no other exporter has them.
 MARKER = "redis_sentinel_answering_sentinels or redis_sentinel_replication_lag_objective_bytes"
 OUTAGES = f"{REDIS_DOWN}|RedisBehindLink|RedisLostWithSite"
-# For the alerts on errors that the outage itself causes. Their counters show it for minutes afterwards.
+# The counters of the errors that an outage causes show it for minutes afterwards.
 DURING_OUTAGE = {f"{REDIS_DOWN}|RedisSplitBrain": "master_name"}
-# The page on the write route must outlast the alerts that it holds back, so it cannot end before this one.
+# The write port may have been on the lost site.
 AWAITED = {"SiteFailoverAwaited": ""}
 WITH_MASTER = "* on (job, instance, node) group_left (master_name) redis:set_of_node"
 OF_DEPLOYMENT = "{{ with $labels.deployment }} (deployment {{ . }}){{ end }}"
@@ -71,6 +71,14 @@ def _measured(series: str, words: str) -> str:
              "ha_last_failover_info{kind='failover',to=%q})")
     return ('{{ range printf "' + query + '" $labels.scope $labels.to | query }} ' + words
             + " {{ .Value | humanizeDuration }}.{{ end }}")
+
+
+def _single_burst(name: str, alert_name: str) -> Rule:
+    return define(
+        name, why="The errors have stopped. If they have already stopped and returned once, the pause no longer counts.",
+        expr=f"""
+            max by (node, error) (irate(redis_sentinel_node_errors_total[3m])) == 0
+            unless on (node, error) changes(ALERTS_FOR_STATE{{alertname="{alert_name}"}}[8m]) > 0""")
 
 
 RULES: list[Rule] = [
@@ -131,13 +139,11 @@ RULES: list[Rule] = [
             group by (scope, target_site) (
               ha_holder_info{service="redis"} and on (job, instance, scope, holder) ha_active{service="redis"} == 1)
             or on (scope) last_over_time(redis:master_site[5m]) and on (scope) ha_look_interval_seconds{service="redis"}"""),
-    define(
-        "redis:silent_masters",
-        expr="""
-            redis:master_site unless on (scope, target_site) label_join(
-              redis_sentinel_node_site_info and on (job, instance, master_name, node) redis_sentinel_node_up == 1,
-              "scope", "", "master_name")"""),
-    *behind_link("redis", "redis:silent_masters"),
+    *behind_link("redis", "redis:master_site", responding="""
+        label_join(
+          redis_sentinel_node_site_info and on (job, instance, master_name, node) redis_sentinel_node_up == 1,
+          "scope", "", "master_name")"""),
+    *page_awaited("redis", "master_name", "redis:master_site", "RedisNoMaster"),
     record(
         "redis:lost_with_its_site",
         why="""
@@ -157,22 +163,22 @@ RULES: list[Rule] = [
               unless on (target_site) ALERTS{{alertname="SiteLost"}})"""),
     alert(
         "RedisLostWithSite", FOR_ALERTMANAGER, keep="3m", site=TARGET_SITE,
-        why="Only for inhibit rules. It outlasts the alerts that it holds back.",
+        why="It notifies no receiver, and outlasts the alerts that it holds back.",
         expr="""
             group by (master_name, deployment) (redis_sentinel_deployment_info)
             * on (master_name) group_left (target_site)
             label_replace(redis:lost_with_its_site, "master_name", "$1", "scope", "(.+)")""",
         summary="{{ $labels.master_name }}: all its nodes are on site {{ $labels.target_site }}, which is down",
-        description="Alertmanager holds back the alerts on this master and its Sentinels. The alert on the site reports the loss.",
+        description="The alerts on this master and its Sentinels are held back. The alert on the site reports the loss.",
         dashboard=FAILOVER, of="master_name"),
     alert(
         "RedisBehindLink", FOR_ALERTMANAGER, keep="15s",
-        why="Only for inhibit rules. A Redis that has no node beyond the link keeps all its alerts.",
+        why="It notifies no receiver, but holds back other alerts. A Redis that has no node beyond the link keeps all its alerts.",
         expr=f"""
             group by (master_name, deployment) (redis_sentinel_deployment_info)
             and on (master_name) (redis_sentinel_node_site_info and on (target_site) {LINK_DOWN})""",
         summary="{{ $labels.master_name }}: some of its nodes are behind a broken link",
-        description="Alertmanager holds back the alerts on its missing servers and on its failover. SiteLinkDown reports the link.",
+        description="The alerts on its missing servers and on its failover are held back. SiteLinkDown reports the link.",
         dashboard=FAILOVER, of="master_name"),
     alert(
         "RedisNoMaster", P0, labels={"master_name": "{{ $labels.scope }}"},
@@ -183,7 +189,7 @@ RULES: list[Rule] = [
         expr="""
             redis:open_outage_seconds:fresh
             > on (service, scope) redis:rto_objective_seconds + scalar(redis:failover_margin_seconds)
-            unless on (scope) (redis:behind_link or redis:lost_with_its_site)
+            unless on (scope) (redis:behind_link or redis:lost_with_its_site or redis:page_awaited)
             unless on (scope) (last_over_time(redis:lost_with_its_site[90s]) and on (target_site) redis:site_up:fresh == 1)""",
         summary="""
             {{ $labels.scope }}: {{ if printf "ha_cause_info{service='redis',scope=%q,cause=~'""" + NEW_CLIENTS + """'}"
@@ -275,7 +281,8 @@ RULES: list[Rule] = [
             other, or were configured separately. If one only names a loopback address, its clients fail instead.
             Compare SENTINEL MASTER on each""" + _causes_of("RedisSentinelsDisagree") + """.
             If both masters accept writes, follow RedisSplitBrain first.""",
-        dashboard=FAILOVER, of="master_name"),
+        dashboard=FAILOVER, of="master_name", covered_by=DURING_OUTAGE),
+    about_to_fire("redis:disagreement_page_pending", "RedisSentinelsDisagree"),
 
     define(
         "redis:failover_possible:fresh",
@@ -294,7 +301,7 @@ RULES: list[Rule] = [
             unless on (master_name) redis_sentinel_expected_replicas
             unless on (master_name) redis:failover_blocked:fresh{reason=~"sentinels_rejected|sentinels_cut_off"}"""),
     alert(
-        "RedisFailoverNotPossible", P1, for_="90s",
+        "RedisFailoverNotPossible", P1, for_="90s", keep="1m",
         when="the Sentinels could not fail over for 90 s",
         why="""
             The next failure of the master would last until an operator repairs it. After a failed attempt the Sentinels pause and
@@ -311,7 +318,8 @@ RULES: list[Rule] = [
             If the master failed now, no replica with the data would be promoted, whatever SENTINEL CKQUORUM reports"""
         + _causes_of("RedisReplicaMissing", "no_room|certificate_expired") + ". Fix that before any work on the master.",
         dashboard=FAILOVER, of="master_name",
-        covered_by={"RedisNoMaster|RedisBehindLink|SiteLost": "master_name"}),
+        covered_by=dict.fromkeys((f"{OUTAGES}|RedisSplitBrain|RedisSentinelsDisagree|SiteLost", "redis:disagreement_page_pending"),
+                                 "master_name")),
 
     *weakened("Redis", "redis", "redis", "master_name", REDIS_PARTS),
 
@@ -411,7 +419,7 @@ RULES: list[Rule] = [
         dashboard=HEALTH, of="master_name"),
 
     alert(
-        "RedisReplicationLoop", P1, for_="90s",
+        "RedisReplicationLoop", P1, for_="90s", keep="1m",
         when="replicas have followed each other instead of the master for 90 s",
         why="These replicas receive no writes, so their data grows older.",
         expr="max by (master_name) (fresh(redis_sentinel_replication_loop)) == 1",
@@ -419,7 +427,7 @@ RULES: list[Rule] = [
         description="""
             What clients write to the master does not reach these replicas. If one of them is promoted, those
             writes are lost. Compare their keys with the master's first, because a new master replaces their data.""",
-        dashboard=HEALTH, of="master_name"),
+        dashboard=HEALTH, of="master_name", covered_by=DURING_OUTAGE),
 
     alert(
         "RedisReplicationLag", P2, for_="90s",
@@ -486,7 +494,7 @@ RULES: list[Rule] = [
 
     record("redis:aof_off", f"{_by_node('redis_sentinel_persistence_aof_enabled')} == 0"),
     alert(
-        "RedisAofWriteFailing", P1, for_="90s",
+        "RedisAofWriteFailing", P1, for_="90s", keep="1m",
         when="a node has been unable to write its append-only file for 90 s",
         why="A master then refuses writes, and a restart loses whatever is not in the file.",
         expr=f"""
@@ -534,8 +542,9 @@ RULES: list[Rule] = [
         "redis:harmful_rejections",
         why="The exporter compares rejections with the accepted work. Older exporters do not, so all of theirs count.",
         expr="max by (master_name, node, kind) (redis_sentinel_rejections_harmful)"),
+    _single_burst("redis:refusals_have_ended", "RedisWritesRefused"),
     alert(
-        "RedisWritesRefused", P1, for_="4m",
+        "RedisWritesRefused", P1, for_="4m", keep="1m",
         when="a node keeps rejecting a third or more of the writes with OOM or NOREPLICAS",
         why="The node responds, so Sentinel does not replace it. A few rejections beside much accepted work do not page.",
         expr="""
@@ -548,10 +557,11 @@ RULES: list[Rule] = [
             OOM: it has reached its memory limit and may not evict anything. NOREPLICAS: fewer replicas follow it
             than min-replicas-to-write requires""" + all_causes(causes("redis", "master_name"))
         + ". Find out what has grown, or why the replicas are not connected.",
-        dashboard=HEALTH, of="master_name", covered_by=DURING_OUTAGE),
+        dashboard=HEALTH, of="master_name", covered_by=DURING_OUTAGE | {"redis:refusals_have_ended": "node, error"}),
 
+    _single_burst("redis:readonly_errors_have_ended", "RedisReadOnlyErrors"),
     alert(
-        "RedisReadOnlyErrors", P1, for_="4m",
+        "RedisReadOnlyErrors", P1, for_="4m", keep="1m",
         when="a third or more of the writes go to a replica",
         why="A writable replica returns no error, and the writes are lost all the same.",
         expr="""
@@ -566,7 +576,7 @@ RULES: list[Rule] = [
             They {{ if $labels.error }}failed{{ else }}reach no other node{{ end }}, and are a large share of all writes. CLIENT
             LIST on this replica shows the clients. Point them at the master"""
         + _causes_of("RedisReadOnlyErrors") + ".",
-        dashboard=FAILOVER, of="master_name", covered_by=DURING_OUTAGE),
+        dashboard=FAILOVER, of="master_name", covered_by=DURING_OUTAGE | {"redis:readonly_errors_have_ended": "node, error"}),
 
     define(
         "redis:masters",
@@ -590,8 +600,9 @@ RULES: list[Rule] = [
               max by (master_name, node, error) (redis_sentinel_node_errors_total{{error="NOAUTH"}} {WITH_MASTER})
               unless on (master_name, node) redis:harmful_rejections)
             unless on (master_name) redis:failover_blocked:fresh{{reason="sentinels_rejected"}}"""),
+    _single_burst("redis:rejections_have_ended", "RedisClientsRefused"),
     alert(
-        "RedisClientsRefused", P1, for_="2m",
+        "RedisClientsRefused", P1, for_="2m", keep="1m",
         when="the master keeps rejecting a third or more of the requests",
         why="The rejected clients cannot work. A client whose login fails often gets two kinds of error, so the kinds add up.",
         expr="""
@@ -604,7 +615,7 @@ RULES: list[Rule] = [
         description="""
             That is a large share of its work. ACL LOG on the master names the users and their addresses"""
         + _causes_of("RedisClientsRefused", "application_rejected|application_fails") + ".",
-        dashboard=FAILOVER, of="master_name", covered_by=DURING_OUTAGE),
+        dashboard=FAILOVER, of="master_name", covered_by=DURING_OUTAGE | {"redis:rejections_have_ended": "node, error"}),
 
     record(
         "redis:loss_timestamp_seconds",
@@ -665,7 +676,7 @@ RULES: list[Rule] = [
             time() - {_by_node('redis_sentinel_persistence_rdb_last_save_timestamp_seconds')}
               > scalar(redis:snapshot_patience_seconds)"""),
     alert(
-        "RedisPersistenceOff", P1, for_="5m",
+        "RedisPersistenceOff", P1, for_="5m", keep="1m",
         when="a node does not save data that must survive a restart",
         why="A restart would lose that data. A replica that is never promoted endangers no data.",
         expr=f"""
@@ -739,7 +750,7 @@ RULES: list[Rule] = [
         dashboard=HEALTH, of="master_name", covered_by=DURING_OUTAGE),
 
     alert(
-        "RedisCanaryFailing", P1,
+        "RedisCanaryFailing", P1, keep="1m",
         when="test writes failed for one minute in three while the master was up",
         why="""
             The clients' writes probably fail, too. The best result of the exporters that see the master up counts, because the
@@ -767,11 +778,13 @@ RULES: list[Rule] = [
 
     # Blindness: the state is unknown.
 
+    failover_awaited("redis"),
     record("redis:new_clients_checked:fresh", "max by (master_name) (fresh(redis_sentinel_new_clients_checked))"),
-    alert(
-        "RedisNobodyLooking", P1, for_="90s", labels={"master_name": "{{ $labels.scope }}"},
-        when="the state of a master has been unknown for 90 s",
-        why="An outage would go unnoticed. Each monitored master has ha_look_interval_seconds, also while its state is unknown.",
+    record(
+        "redis:without_verdict",
+        why="""
+            The masters and routes whose state is unknown, and the deployments with more masters than an exporter monitors. Each
+            monitored master has ha_look_interval_seconds, also while its state is unknown.""",
         expr="""
             max by (service, scope) (ha_look_interval_seconds{service="redis"})
             unless on (service, scope) redis:service_up:fresh
@@ -780,7 +793,12 @@ RULES: list[Rule] = [
               unless on (service, scope) redis:route_up:fresh
             or max by (service, scope) (ha_look_interval_seconds{service="redis"})
               and on (scope) label_replace(redis:new_clients_checked:fresh == 0, "scope", "$1", "master_name", "(.+)")
-            or label_replace(max by (deployment) (redis_sentinel_unwatched_masters) > 0, "scope", "$1", "deployment", "(.+)")""",
+            or label_replace(max by (deployment) (redis_sentinel_unwatched_masters) > 0, "scope", "$1", "deployment", "(.+)")"""),
+    alert(
+        "RedisNobodyLooking", P1, for_="90s", keep="1m", labels={"master_name": "{{ $labels.scope }}"},
+        when="the state of a master has been unknown for 90 s",
+        why="An outage would go unnoticed.",
+        expr="redis:without_verdict",
         summary="""
             {{ $labels.scope }}: {{ if $labels.deployment }}{{ $value }} master{{ if ne $value 1.0 }}s{{ end }} too many{{ else }}the state of the {{ if eq
             $labels.service "redis_rw" }}route to the {{ end }}master is unknown, although an exporter polls it every {{ $value |
@@ -788,10 +806,11 @@ RULES: list[Rule] = [
         description="""
             The exporter runs, but would not notice a failure""" + all_causes(causes("redis")) + """.
             Redis may be healthy. The exporter's status page shows the reason.""",
-        dashboard=OVERVIEW, of="scope"),
+        dashboard=OVERVIEW, of="scope",
+        covered_by={f"{OUTAGES}|RedisSplitBrain": "master_name", "SitesDown": "", "redis:failover_awaited": ""}),
 
     alert(
-        "RedisNoSentinelAnswers", P1, for_="90s",
+        "RedisNoSentinelAnswers", P1, for_="90s", keep="1m",
         when="no Sentinel has responded for 90 s",
         why="""
             After a start this may be the only alert, because the exporter learns the masters from the Sentinels. All
@@ -802,7 +821,7 @@ RULES: list[Rule] = [
             The exporter runs, but every Sentinel of this deployment rejects it or does not respond. Masters, their
             addresses and failovers are unknown. Either all Sentinels are down, or the exporter's password, its rights
             or the network are wrong. Try a Sentinel from the exporter's host.""",
-        dashboard=OVERVIEW),
+        dashboard=OVERVIEW, covered_by={"RedisLostWithSite|RedisBehindLink": "deployment", "redis:failover_awaited": ""}),
 
     *no_exporter("Redis", "redis-sentinel", MARKER, "Redis is"),
 

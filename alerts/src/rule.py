@@ -83,6 +83,7 @@ class Alert:
     why: str = ""
     when: str = ""  # Completes "fires when" in the table of PAGES.md. Each P0 and P1 needs it.
     # Alerts that already report the same incident, with the labels that must be equal. This one does not begin meanwhile.
+    # A key may also be the name of an expression, such as one that shows that such an alert is about to fire.
     covered_by: dict[str, str] = field(default_factory=dict)
 
 

@@ -347,7 +347,8 @@ def read_settings(path: pathlib.Path, known: Known) -> Settings:
     """Raises SettingsError."""
     document = _document(path)
     keys = ("selector", "node_selector", "keep_labels", "exporters", "jobs", "targets", "target_labels", "receivers", "links",
-            "thresholds", "for", "leave_out", "kubernetes", "node_targets", "alertmanagers", "only_generated_jobs")
+            "thresholds", "for", "leave_out", "kubernetes", "node_targets", "alertmanagers", "only_generated_jobs",
+            "prometheus_on_each_site")
     fields: dict[str, Any] = {"file": path.resolve()}
     entries = _Value(document, str(path), "").entries(keys) if document else {}
     for key, value in entries.items():
@@ -361,7 +362,7 @@ def read_settings(path: pathlib.Path, known: Known) -> Settings:
             fields[key] = _jobs(value)
         elif key == "targets":
             fields[key] = _targets(value)
-        elif key == "only_generated_jobs":
+        elif key in ("only_generated_jobs", "prometheus_on_each_site"):
             fields[key] = value.text("(?i)true|false", "true or false").lower() == "true"
         elif key in ("node_targets", "alertmanagers"):
             fields[key] = _addresses(value, NODE_PORT if key == "node_targets" else ALERTMANAGER_PORT)
@@ -385,6 +386,8 @@ def read_settings(path: pathlib.Path, known: Known) -> Settings:
         fields.setdefault("exporters", tuple(fields["targets"]))
     if "node_targets" in fields:
         fields.setdefault("node_selector", (Matcher("job", "=", f'"{NODE_JOB}"'),))
+    if fields.pop("prometheus_on_each_site", False):
+        fields["thresholds"] = {"site:other_prometheus_servers": 1} | fields.get("thresholds", {})
     settings = Settings(**fields)
     for exporter in settings.targets:
         if exporter not in settings.exporters:

@@ -34,11 +34,16 @@ def _either(first: Node, second: Node) -> Node:
 
 
 def _with_joined_exceptions(node: Binary) -> Binary:
-    """`a unless on (x) b unless on (x) c` is `a unless on (x) (b or c)`."""
-    left = node.left
-    if isinstance(left, Binary) and _filters(left) and left.operator == node.operator == "unless" and left.labels == node.labels:
-        return replace(left, right=_either(left.right, node.right))
-    return node
+    """`a unless on (x) b unless on (x) c` is `a unless on (x) (b or c)`, whichever filters lie between the two."""
+    def joined(left: Node) -> Binary | None:
+        if not isinstance(left, Binary) or not _filters(left):
+            return None
+        if left.operator == "unless" and left.labels == node.labels:
+            return replace(left, right=_either(left.right, node.right))
+        further = joined(left.left)
+        return further and replace(left, left=further)
+
+    return (joined(node.left) if node.operator == "unless" else None) or node
 
 
 def simplified(node: Node) -> Node:

@@ -1,11 +1,11 @@
 """The rules of alerts/site-probe.yml."""
 from collections.abc import Callable
 
-from between_sites import SERVERS_RESPOND, SILENT_SITES, SITE_UP, UNREACHED
+from between_sites import SERVERS_RESPOND, SILENT_SITES, SITE_UP, UNREACHED, cut_off, newly_seen
 from common import (cause_query, certificate_expiring, declared, event_window, exporter_down, exporter_faults, first_names,
                     freshness, labels_renamed, name_conflict, no_exporter, nothing_shared, one_cause, reportable_outage,
                     reported_outage)
-from floors import counted_downtime, failing_again, fails_often, needs_attention, often_down, repeated_outages
+from floors import counted_downtime, failing_again, fails_often, needs_attention, often_down, repeated_outages, share_after_failure
 from inhibitions import DATABASE_FAILS, SERVICE_DOWN
 from rule import (FAILOVER, FOR_ALERTMANAGER, HEALTH, OVERVIEW, P0, P1, P2, TARGET_SITE,
                   Rule, RuleFile, alert, define, record, threshold)
@@ -23,6 +23,10 @@ fires. README.md explains the conventions, and runbooks/ALERT.md what to do.
 MARKER = "site_down_objective_seconds"
 OUTAGES = "SiteDown|SitesDown|SiteUnreachable"
 LACKS_DEPENDENCY = 'ha_cause_info{cause="dependency_down"}'
+# The standby sites that lack only what a promotion gives them.
+AWAITS_PROMOTION = 'ha_cause_info{cause="awaits_promotion"}'
+DATABASE_DOWN = {SERVICE_DOWN: ""}
+CUT_OFF = {"site:cut_off": ""}
 
 # The beginning of a summary. In a configuration with only checks, their site is called "none".
 AT_SITE = '{{ if ne $labels.target_site "none" }}{{ $labels.target_site }}: {{ end }}'
@@ -92,11 +96,12 @@ def share_of_check(name: str, alert_name: str = "", begins: str = FOR_TICKET) ->
 
 
 # An exporter cannot see whether users reach its own site, nor the public name while that site is active.
-INSIDE = site_scopes("site_observer_info") + """
-    or label_replace(
+INSIDE_ACTIVE_SITE = """
+    label_replace(
       site_observer_info and on (job, instance, target_site)
         label_replace(ha_active{service="site",scope="all"} == 1, "target_site", "$1", "holder", "(.+)"),
       "scope", "all", "", "")"""
+INSIDE = f'{site_scopes("site_observer_info")} or {INSIDE_ACTIVE_SITE}'
 # The alerts on a site or a check have other scopes than the causes that they cover.
 EXCUSED_CAUSES = f"""
     ha_cause_level_info{{service=~"site.*",cause_alert=~"ServiceFailsOften|SiteCheckFailsOften|SiteRequestsFail"}}
@@ -121,6 +126,12 @@ RULES: list[Rule] = [
         How long after a database's RTO its own page may arrive, which then holds back the page of a site that responds."""),
 
     threshold("site:link_patience_seconds", 30, "How long a site must serve its users while its servers do not respond from here."),
+
+    threshold("site:other_prometheus_servers", 0, """
+        How many Prometheus servers on other sites page for the same exporters. If there is one, a Prometheus that has lost its own
+        network raises no alert on what it can no longer reach. The setting prometheus_on_each_site makes it 1."""),
+    *newly_seen("site", 'service="site"'),
+    cut_off("site"),
 
     threshold("site:failure_ratio", 0.05, "The share of the requests to a site or a check that may fail while others are served."),
     threshold("site:repeated_outages", 0, """
@@ -183,7 +194,8 @@ RULES: list[Rule] = [
         "site:active_down:fresh",
         why="""
             The site to which users were sent when it failed, until it is up again, even after a failover. If the active
-            site is unknown, the preferred site counts. The value is the time of the evaluation.""",
+            site is unknown, the preferred site counts. The exporter remembers the site for a Prometheus that has restarted.
+            The value is the time of the evaluation.""",
         expr="""
             site:down + time()
             and on (target_site) (
@@ -191,6 +203,7 @@ RULES: list[Rule] = [
               or last_over_time(site:active_down:fresh[3m])
                 unless last_over_time(site:up_timestamp_seconds[3m]) > last_over_time(site:active_down:fresh[3m])
               or site_info{role="preferred"} unless on () site:active:fresh
+              or label_join(ha_cause_level_info{cause_alert="SiteDown"}, "target_site", "", "scope")
             )"""),
     record(
         "site:answering:fresh",
@@ -222,16 +235,16 @@ RULES: list[Rule] = [
     alert(
         "SiteFailoverAwaited", FOR_ALERTMANAGER, keep="75s", site=TARGET_SITE,
         why="""
-            Only for inhibit rules. Until the objective has passed, a failover may restore all services of the lost
-            site. It ends a minute after the objective, and keeps firing 15 s longer than the P1 alerts that it holds back.""",
+            It notifies no receiver, but holds back other alerts. Until the objective has passed, a failover may restore all
+            services of the lost site. It ends a minute after the objective.""",
         expr="""
             site:outage_seconds <= on () group_left () max(ha_rto_objective_seconds{service="site"}) - 15
             and on (target_site) site:active_down:fresh
             unless on (target_site) site:responding:fresh""",
         summary="{{ $labels.target_site }}: unreachable for {{ $value | humanizeDuration }}, a failover is expected",
         description="""
-            Nothing on this site responds. Alertmanager holds back alerts on the write port and on servers in an unknown
-            state, because the failover may still complete in time. SiteDown reports the loss.""",
+            Nothing on this site responds. The alerts on the write port and on servers in an unknown state are held
+            back, because the failover may still complete in time. SiteDown reports the loss.""",
         dashboard=FAILOVER),
 
     define(
@@ -241,36 +254,51 @@ RULES: list[Rule] = [
     define(
         "site:lost_seconds:fresh",
         why="""
-            The site must have been active, or all sites must be down. After a takeover it stays lost while its former leader must stay
-            stopped, whichever other parts have been started.""",
+            SiteDown, SitesDown or SiteStandbyNotReady must be about to report the site. After a takeover it stays lost while its former
+            leader must stay stopped, whichever other parts have been started.""",
         expr="""
             site:outage_seconds
-            and on (target_site) (site:active_down:fresh or site:down and on () site:all_down)
+            and on (target_site) (site:active_down:fresh or site:down and on () site:all_down or ALERTS{alertname="SiteStandbyNotReady"})
             unless on (target_site) (
               (site:responding:fresh or site:inhabited:fresh)
               unless on (target_site) (
                 label_join(ha_cause_info{cause="former_leader_site"}, "target_site", "", "who")
                 and on (target_site) ALERTS{alertname="SiteLost"}))"""),
+    define(
+        "site:beyond_own_network",
+        why="""
+            If this Prometheus has lost its own network, all other sites are lost to it. Anchors that have not responded for a day
+            prove nothing. The value is -1.""",
+        expr="""
+            group by (target_site) (label_join(ha_cause_info{cause="own_network_fails"}, "target_site", "", "scope")) - 2
+            unless on (target_site) site:up:fresh
+            and on () max_over_time(site_anchor_up[1d]) * scalar(site:other_prometheus_servers) > 0"""),
     alert(
         "SiteLost", FOR_ALERTMANAGER, keep="3m", site=TARGET_SITE,
-        labels={"others": """{{ if query "site:up:fresh == 1 or ha_cause_info{cause='dependency_down'}" }}work{{ else }}fail{{ end }}"""},
+        labels={"others": """
+            {{ if lt $value 0.0 }}unknown{{ else if query "site:up:fresh == 1 or ha_cause_info{cause='dependency_down'}"
+            }}work{{ else }}fail{{ end }}"""},
         why="""
             It notifies no receiver, but other alerts depend on it. It fires once for the site, and once for each PostgreSQL cluster and Redis
             master with a server there.""",
         expr="""
             (
-              group by (target_site) (site:up:fresh)
+              group by (target_site) (site:up:fresh or site_info)
               or group by (target_site, pg_cluster) (postgres_ha_member_state)
               or group by (target_site, master_name) (redis_sentinel_node_site_info)
             )
-            * on (target_site) group_left () site:lost_seconds:fresh""",
-        summary="{{ $labels.target_site }}: nothing there has responded for {{ $value | humanizeDuration }}",
+            * on (target_site) group_left () (site:lost_seconds:fresh or site:beyond_own_network)""",
+        summary="""
+            {{ $labels.target_site }}: {{ if lt $value 0.0 }}out of reach, because the exporter's own network is down{{ else
+            }}nothing there has responded for {{ $value | humanizeDuration }}{{ end }}""",
         description="""
             Neither the checks of the site nor its database servers get a response. The alerts on the consequences are
-            held back. SiteDown or SitesDown reports the loss.""",
+            held back. SiteDown, SitesDown or SiteStandbyNotReady reports the loss.""",
         dashboard=FAILOVER),
 
-    record("site:serving", "site:up == 1", why="For rules that are evaluated less often than site:up:fresh."),
+    record("site:state", "site:up", why="The same as site:up:fresh, for rules that are evaluated less often."),
+    define("site:serving", "site:state == 1"),
+    define("site:not_serving", "site:state == 0"),
     record(
         "site:unreached_since_timestamp_seconds",
         why="Since when none of the site's servers and none of its own checks has responded, while it seemed to serve its users.",
@@ -330,7 +358,8 @@ RULES: list[Rule] = [
                 unless on () site:database_awaited,
                 "answers", "yes", "", "")
             )
-            and on () site:all_down"""),
+            and on () site:all_down
+            unless on () site:newly_seen_outage"""),
     alert(
         "SitesDown", P0, labels={"answers": "{{ $labels.answers }}"},
         when="all sites are down, after the same waiting time as SiteDown",
@@ -351,6 +380,8 @@ RULES: list[Rule] = [
         dashboard=OVERVIEW),
 
     define("site:objective_if_down", "site:down + on () group_left () max(site_down_objective_seconds)"),
+    define("site:returning", 'label_join(site:newly_seen_outage, "target_site", "", "scope")',
+           why="The site's outage began while this Prometheus could not see it. A host has just returned, and its servers are starting."),
     record(
         "site:patience_seconds",
         why="""
@@ -358,12 +389,13 @@ RULES: list[Rule] = [
             SiteDown fires, `answers` keeps its value, so that a slow recovery does not page again.""",
         expr="""
             0 * group by (target_site, answers) (ALERTS{alertname="SiteDown"})
-            or on (target_site) label_replace(
-              site:objective_if_down unless site:answering:fresh, "answers", "no", "", "")
-            or on (target_site) label_replace(
-              site:objective_if_down + scalar(site:unready_patience_seconds) and site:answering:fresh offset 75s
-              unless on (target_site) site:database_awaited,
-              "answers", "yes", "", "")"""),
+            or on (target_site) (
+              label_replace(site:objective_if_down unless site:answering:fresh, "answers", "no", "", "")
+              or on (target_site) label_replace(
+                site:objective_if_down + scalar(site:unready_patience_seconds) and site:answering:fresh offset 75s
+                unless on (target_site) site:database_awaited,
+                "answers", "yes", "", "")
+            ) unless on (target_site) site:returning"""),
     alert(
         "SiteDown", P0, site=TARGET_SITE, labels={"answers": "{{ $labels.answers }}"},
         when="""
@@ -381,7 +413,8 @@ RULES: list[Rule] = [
             {{ $labels.target_site }}: down for {{ $value | humanizeDuration }}""" + why_down("$labels.target_site") + """,
             {{ if printf "site:active:fresh{target_site=%q}" $labels.target_site | query }}and users are sent
             there{{ else if query "ha_cause_info{cause='name_server_keeps_failed_site'}" }}and a name server still sends users
-            there{{ else if query "site:active:fresh" }}users are sent elsewhere{{ else }}and the active site is
+            there{{ else if query "site:active:fresh" }}users are sent elsewhere{{ if query
+            "ha_cause_info{cause='sent_to_standby'}" }} and fail there, too{{ end }}{{ else }}and the active site is
             unknown{{ end }}""",
         description="""
             {{ if printf "site_check_up{target_site=%q,check='provider'} == 1 and on (target_site) site:active:fresh"
@@ -391,32 +424,44 @@ RULES: list[Rule] = [
             lasts until this site is up again. Check that DNS moves the users, and that the database accepts writes.""",
         dashboard=OVERVIEW),
 
-    alert(
-        "SiteStandbyNotReady", P1, for_="5m", site=TARGET_SITE,
-        when="the standby site has been down, or has failed the DNS provider's check, for 5 minutes",
-        why="The loss of the active site would then be an outage without a failover.",
+    record(
+        "site:unready_sites",
+        why="""
+            The sites that do not respond, or that have been down or failed the provider's check for three minutes. A standby that
+            awaits its promotion may fail a check that needs its database, so the exporter judges whether it has another reason.""",
         expr=f"""
             (
-              site:up:fresh == 0
+              site:down and on (target_site) ({SILENT_SITES} or site:up:fresh offset 3m == 0)
               or max by (target_site) (label_replace(
                 min by (scope) (ha_downtime_ratio{{service="site_check"}}) > scalar(site:often_down_ratio)
                 and {declared("SiteStandbyNotReady")}, "target_site", "$1", "scope", "(.+)/provider"))
                 and on (target_site) site_info
               or max by (target_site) (fresh(site_check_up{{check="provider"}})) == 0
-                unless on (target_site) site:active:fresh
+                and max by (target_site) (site_check_up{{check="provider"}} offset 3m) == 0
+                unless on (target_site) (
+                  site:active:fresh
+                  or label_join(
+                    {AWAITS_PROMOTION} unless on (job, instance, who) ha_cause_level_info{{cause_alert="SiteStandbyNotReady"}},
+                    "target_site", "", "who"))
                 and on () site:active:fresh
             )
-            unless on (target_site) site:active_down:fresh
-            unless on () (site:all_down or ALERTS{{alertname="SitesDown"}})""",
+            unless on () site:all_down"""),
+    alert(
+        "SiteStandbyNotReady", P1, for_="2m", keep="1m", site=TARGET_SITE,
+        when="the standby site has not responded for 2 minutes, or has been down or failed the DNS provider's check for 5 minutes",
+        why="The loss of the active site would then be an outage without a failover.",
+        expr='site:unready_sites unless on (target_site) site:active_down:fresh unless on () ALERTS{alertname="SitesDown"}',
         summary="""
-            {{ $labels.target_site }}: the standby site is not ready for a failover{{ if printf
+            {{ $labels.target_site }}: the standby site {{ if printf
+            "site_check_failure_info{target_site=%q,check='public',reason=~'connect_timeout|unreachable'}" $labels.target_site
+            | query }}does not respond, and {{ end }}is not ready for a failover{{ if printf
             "site:up:fresh{target_site=%q} == 0" $labels.target_site | query }}""" + why_down("$labels.target_site")
         + "{{ else }}" + PROVIDER_CAUSE + "{{ end }}",
         description="""
             The site does not serve the public URL at its own address, or fails the DNS provider's check. Users are
             unaffected. But if the active site failed now, they would be sent to a site that is down, or the provider
             would not fail over. Repair it before any work on the active site.""",
-        dashboard=FAILOVER),
+        dashboard=FAILOVER, covered_by=DATABASE_DOWN | {"PostgresSiteWithoutStandby": "target_site"}),
 
     define(
         "site:clients_up:fresh",
@@ -424,37 +469,43 @@ RULES: list[Rule] = [
         expr='max by (scope) (fresh(ha_service_up{service="site_path"}))'),
     alert(
         "SiteUnreachable", P0, for_="45s",
-        when="a site is up, but DNS has sent no client to it for 45 s",
+        when="a site is up, but DNS has sent no client to a site that serves it for 45 s",
         why="""
-            The name is missing or points to a wrong address. A site that is down has its own alerts. But if a lost site responds again
-            and passes the provider's check without serving, users are sent there for good, which its first page did not say.""",
+            The name is missing, or points to a wrong address or to a standby that was not promoted. After a site has returned, DNS
+            gets the time that it needs to follow. A site that is down has its own alerts, and so has a database. But the first page
+            did not say that users fail on the standby, or that the lost site has taken them back without serving them.""",
         expr="""
             max(site:clients_up:fresh) == 0
             unless on () (
               site:all_down
-              or site:active_down:fresh unless on (target_site) (
-                ALERTS{alertname="SiteDown",answers="no"}
-                and on (target_site) site_http_status_code{check="public"}
-                and on (target_site) site_check_up{check="provider"} == 1
-                unless on () max by (scope) (ha_service_up{service="postgres"}) == 0))""",
+              or ha_cause_info{cause="dns_return_awaited"}
+              or site:active_down:fresh unless on () (
+                (
+                  ha_cause_info{cause="sent_to_standby"}
+                  or ALERTS{alertname="SiteDown",answers="no"}
+                    and on (target_site) site_http_status_code{check="public"}
+                    and on (target_site) site_check_up{check="provider"} == 1
+                ) unless on () max by (scope) (ha_service_up{service="postgres"}) == 0))""",
         summary="""
-            No client reaches the public service{{ range query "topk(1, site:active_down:fresh)" }}. Users are sent to {{
+            No client reaches the public service{{ range query
+            "topk(1, site:active_down:fresh) unless on () ha_cause_info{cause='sent_to_standby'}" }}. Users are sent to {{
             .Labels.target_site }}, which is down""" + why_down(".Labels.target_site") + "{{ else }}"
         + one_cause(cause_query("ha_cause_info{service='site',scope='all',who!=''}", arguments=""),
                     ". {{ .Labels.who }}: {{ .Labels.is }}") + "{{ end }}",
         description="""
-            The site that should be active is up, but no resolver sends its clients to an address that serves them.
-            Check the DNS record of the public name first.""",
+            A site is up, but no resolver sends its clients to an address that serves them. Check the DNS record of the public name
+            first. If it leads to the standby while the first site is up, move it back, and do not promote.""",
         dashboard=OVERVIEW),
-    record(
-        "site:resolver_fails:fresh",
-        why="Resolvers that give no address while another one does. Clients fall back to that other one.",
+    define(
+        "site:resolvers_without_address",
+        why="Resolvers that time out or respond with an error. Their clients fall back to another one.",
         expr="""
-            max by (scope) (
-              label_replace(
-                fresh(ha_cause_info{service="site",scope="all",cause=~"resolver_silent|name_error"}),
-                "scope", "$1", "who", "(.+)")
-            )
+            max by (scope) (label_join(
+              fresh(ha_cause_info{service="site",scope="all",cause=~"resolver_silent|name_error"}), "scope", "", "who"))"""),
+    define(
+        "site:resolver_fails:fresh",
+        expr="""
+            site:resolvers_without_address
             and on (scope) site:clients_up:fresh == 0
             and on () site:clients_up:fresh == 1"""),
     alert(
@@ -470,14 +521,14 @@ RULES: list[Rule] = [
             the service. If it is a Pi-hole, pihole-exporter shows the reason.""",
         dashboard=FAILOVER),
     alert(
-        "SiteClientsNotServed", P1, for_="2m",
+        "SiteClientsNotServed", P1, for_="2m", keep="1m",
         when="the clients of one resolver have not been served for 2 minutes",
         why="These users have an outage while all others are served. A resolver that fails for every name has another alert.",
         expr="""
             site:clients_up:fresh == 0
-            unless on (scope) site:resolver_fails:fresh
+            unless on (scope) site:resolvers_without_address
             unless on () max(site:clients_up:fresh) == 0
-            unless on () site:active_down:fresh
+            unless on () (site:active_down:fresh or ha_cause_info{cause="dns_return_awaited"})
             or max by (scope) (label_replace(
               fresh(ha_cause_info{cause=~"name_server_keeps_failed_site|name_server_lacks_name"}), "scope", "$1", "who", "(.+)"))""",
         summary="""
@@ -487,10 +538,9 @@ RULES: list[Rule] = [
         description="""
             Clients of other resolvers are served. This resolver returns another address for the public name, or none,
             so its clients cannot reach the service. Look for a local record or a blocklist entry, and empty its cache.""",
-        dashboard=FAILOVER),
-    record("site:not_serving", "site:up == 0", why="The sites that are down, for alerts outside the group of site:up:fresh."),
+        dashboard=FAILOVER, covered_by=DATABASE_DOWN),
     alert(
-        "SiteAddressDown", P1, for_="2m", site=TARGET_SITE,
+        "SiteAddressDown", P1, for_="2m", keep="1m", site=TARGET_SITE,
         when="one address of a site has been down for 2 minutes",
         why="Some users of the site fail, while its other addresses keep it up.",
         expr="""
@@ -501,7 +551,7 @@ RULES: list[Rule] = [
         description="""
             DNS sends users to all addresses of a site in turn. Users who get this address see an error. Remove it from
             DNS, or repair the server behind it.""",
-        dashboard=FAILOVER),
+        dashboard=FAILOVER, covered_by=DATABASE_DOWN),
     *failing_again(FILE, "site_check", INSIDE),
     record(
         "site:single_failures:ratio",
@@ -524,7 +574,7 @@ RULES: list[Rule] = [
     record("site:often_down:ratio", share_of_downtime("SiteRequestsFail", site_scopes, SITE_SCOPE, "target_site", begins=FOR_PAGE),
            why="The share of downtime of a site or an address that keeps failing."),
     alert(
-        "SiteRequestsFail", P1, for_="1m", site=TARGET_SITE,
+        "SiteRequestsFail", P1, for_="1m", keep="1m", site=TARGET_SITE,
         when="more than 5 % of the requests to a site fail, or it or one of its addresses is often down",
         why="Users notice these failures, although each is too short for an alert of its own.",
         expr="site:single_failures:ratio or site:often_down:ratio",
@@ -535,9 +585,12 @@ RULES: list[Rule] = [
             The site is up, but some users get errors. Check for one broken server behind the load balancer, or for a
             limit that was reached.""",
         dashboard=FAILOVER,
-        covered_by={f"SitesDown|SiteOftenDown|{DATABASE_FAILS}": "", "SiteDown|SiteStandbyNotReady|SiteAddressDown": "target_site"}),
+        covered_by={f"SitesDown|SiteOftenDown|{DATABASE_FAILS}": "",
+                    "SiteDown|SiteLost|SiteStandbyNotReady|SiteAddressDown": "target_site"}),
+    # With a record of its own, this P0 does not make the rules on all sites and checks as frequent as itself.
+    share_after_failure(FILE, "site:public_name_failing_again", "site", INSIDE_ACTIVE_SITE),
     often_down(FILE, "SiteOftenDown", P0, {f"{OUTAGES}|{DATABASE_FAILS}": ""}, subject="The public name",
-               begins=BEYOND_THRESHOLDS, outages_of="the public name"),
+               begins=BEYOND_THRESHOLDS, outages_of="the public name", again="site:public_name_failing_again"),
     fails_often(FILE, "target_site",
                 {f"{OUTAGES}|SiteOftenDown|SiteRequestsFail|{DATABASE_FAILS}": "",
                  "SiteResolverDown|SiteClientsNotServed": "scope", "SiteStandbyNotReady": "target_site"},
@@ -566,21 +619,29 @@ RULES: list[Rule] = [
             phase takes the time.""",
         dashboard=FAILOVER),
 
+    define("site:holder", 'label_join(fresh(ha_active{service="site",scope="all"}) == 1, "target_site", "", "holder")'),
+    define("site:standby_with_users", f'site:holder and on (holder) label_join({AWAITS_PROMOTION}, "holder", "", "who")'),
     alert(
-        "SiteProviderCheckMisleads", P2, for_="2m", site=TARGET_SITE,
-        why="The provider checks another URL than the one that users need. That matters only if another site could serve them.",
+        "SiteProviderCheckMisleads", P2, for_="30s", site=TARGET_SITE,
+        why="""
+            The provider checks another URL than the one that users need. That matters if another site could serve them, once a
+            failover of the database would be over. It also matters if DNS has moved them to a standby that cannot serve them.""",
         expr="""
             max by (target_site) (site_check_up{check="provider"}) == 1
-            and on (target_site) site:not_serving
-            and on () site:serving""",
-        summary="{{ $labels.target_site }}: does not serve users, but passes the check of the DNS provider",
+            and on (target_site) (
+              site:not_serving and site:state offset 90s == 0 and on () site:serving
+              or site:standby_with_users)""",
+        summary="""
+            {{ $labels.target_site }}: {{ with printf "ha_cause_info{cause='awaits_promotion',who=%q}" $labels.target_site | query
+            }}DNS has moved the users to this standby, which {{ first . | label "is" }}{{ else }}does not serve users{{ end
+            }}, but passes the check of the DNS provider""",
         description="""
-            The provider will not remove this site from DNS, or will send users back to it too early. The runbook says when
-            to move DNS manually. Let the provider check the URL that users need.""",
+            The provider sends users to a site that cannot serve them, or keeps them there. The runbook says when
+            to move DNS manually. Let the provider check a URL that needs what the users need, such as /health/ready.""",
         dashboard=FAILOVER),
 
     alert(
-        "SiteFailoverOverdue", P1, site=TARGET_SITE,
+        "SiteFailoverOverdue", P1, keep="1m", site=TARGET_SITE,
         when="DNS still returns a failed site, `objectives.failover_overdue` after the provider should have removed it",
         why="""
             Users are still sent to that site. The alert does not fire once the site is up again, or for five minutes after all
@@ -600,7 +661,7 @@ RULES: list[Rule] = [
             According to its own settings, the provider should have failed over. Its health check is disabled, is inverted,
             or checks something else. The runbook says when to move DNS manually.""",
         dashboard=FAILOVER,
-        covered_by={"PostgresNoLeader|PostgresPromoteByHand|RedisNoMaster": ""}),
+        covered_by=DATABASE_DOWN | {"site:newly_seen_outage": ""}),
 
     define("site:overdue_certificates", "site_certificate_warning_timestamp_seconds < time()"),
     alert(
@@ -647,10 +708,18 @@ RULES: list[Rule] = [
 
     record("site:check_often_down:ratio", share_of_check("SiteCheckDown", begins=FOR_PAGE),
            why="The share of downtime of a paging check that keeps failing."),
+    define(
+        "site:database_restarts",
+        why="A leader was shut down cleanly, and PostgresNoLeader pages if it does not return within its RTO.",
+        expr="""
+            ha_open_outage_seconds{service="postgres"} < ha_rto_objective_seconds + scalar(site:database_margin_seconds)
+            and on (scope) ha_cause_info{cause="shut_down"}"""),
     alert(
-        "SiteCheckDown", P1, for_="2m", site=TARGET_SITE,
-        when="a check with `page: true` has failed for 2 minutes, or for about a quarter of the time",
-        why="The configuration asks for this page. A check that fails with its whole site is a detail of that outage.",
+        "SiteCheckDown", P1, for_="105s", keep="1m", site=TARGET_SITE,
+        when="a check with `page: true` has failed for about 2 minutes, or for about a quarter of the time",
+        why="""
+            The configuration asks for this page. The first failure takes about 15 s to reach Prometheus. A check that fails with its
+            whole site is a detail of that outage.""",
         expr="""
             (
               site:check_often_down:ratio
@@ -661,7 +730,7 @@ RULES: list[Rule] = [
         description="""
             A check that is marked to page fails for every exporter that can judge it.
             Try the target from another network, and look at its last change.""",
-        dashboard=HEALTH, covered_by={"SiteLinkDown": "target_site"}),
+        dashboard=HEALTH, covered_by={"SiteLost|SiteLinkDown": "target_site", "site:database_restarts": ""} | DATABASE_DOWN),
 
     alert(
         "SiteDependencyDown", P2, for_="2m", site=TARGET_SITE,
@@ -757,7 +826,7 @@ RULES: list[Rule] = [
             unless on (target_site, check) site_check_up
             unless on (target_site) site:not_serving"""),
     alert(
-        "SiteNobodyLooking", P1, for_="90s",
+        "SiteNobodyLooking", P1, for_="90s", keep="1m",
         when="the state of a site, or of a check with `page: true`, has been unknown for 90 s",
         why="All checks share one alert, because they usually become unknown together.",
         expr="""
@@ -774,7 +843,7 @@ RULES: list[Rule] = [
         description="""
             The service may be healthy, but its failure would raise no alert. The status page says what the exporter has
             observed.""",
-        dashboard=OVERVIEW),
+        dashboard=OVERVIEW, covered_by=DATABASE_DOWN | CUT_OFF),
 
     *no_exporter("Site", "site-probe", MARKER, "The sites are"),
 
@@ -799,17 +868,28 @@ RULES: list[Rule] = [
            "max by (target_site) (timestamp(site_failovers_unexpected_total) and irate(site_failovers_unexpected_total[3m]) > 0)"),
     alert(
         "SiteFailoverUnexpected", P2, site=TARGET_SITE,
-        why="The rule subtracts instead of using increase(), which extrapolates.",
+        why="""
+            The rule subtracts instead of using increase(), which extrapolates. After the failure of a site, the value is 0, and the
+            alert ends when the users leave the standby. SiteProviderCheckMisleads reports a move to one that cannot serve them.""",
         expr="""
             max by (target_site) (
               site_failovers_unexpected_total - min_over_time(site_failovers_unexpected_total[1h])
             ) > 0
             unless on (target_site)
-            time() - max_over_time(site:unexpected_failover_timestamp_seconds[1h]) >= scalar(site:event_window_seconds)""",
-        summary="{{ $labels.target_site }}: became the active site without a visible reason",
+            time() - max_over_time(site:unexpected_failover_timestamp_seconds[1h]) >= scalar(site:event_window_seconds)
+            or 0 * group by (target_site) (
+              site:holder
+              and on (target_site) site_info{role="standby"}
+              and on () ALERTS{alertname=~"SiteDown|SiteFailoverAwaited|SiteFailoverUnexpected"}
+              and on (job, instance)
+                time() - true_time(ha_last_failover_timestamp_seconds{service="site"}) < scalar(site:event_window_seconds)
+              unless on (target_site) site:standby_with_users)""",
+        summary="""
+            {{ $labels.target_site }}: {{ if gt $value 0.0 }}became the active site without a visible reason{{ else }}DNS has moved the
+            users to this site, because the previous one failed{{ end }}""",
         description="""
-            Within the last hour the public name moved to this site, although the previous site passed the DNS
-            provider's check. The record was changed manually, or the provider gets other results than the exporter.""",
+            Within the last hour the public name moved to this site, and no planned switchover was observed. If the previous site
+            passed the DNS provider's check, the record was changed manually, or the provider gets other results than the exporter.""",
         dashboard=FAILOVER),
 
     reported_outage("site", 'service="site",scope="all"'),

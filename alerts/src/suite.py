@@ -5,6 +5,7 @@ from collections.abc import Sequence
 
 import all_sites
 import backup_status
+import lost_site
 import month
 import nodes
 import pihole
@@ -39,7 +40,8 @@ Without this file, or while a label is empty, alerts leave that link out.
 def sources(settings: Settings) -> list[tuple[RuleFile, Sequence[Rule]]]:
     files: list[tuple[RuleFile, Sequence[Rule]]] = [
         (postgres_ha.FILE, postgres_ha.RULES), (redis_sentinel.FILE, redis_sentinel.RULES), (pihole.FILE, pihole.RULES),
-        (site_probe.FILE, site_probe.RULES), (backup_status.FILE, backup_status.RULES),
+        (site_probe.FILE, lost_site.after_site_down(site_probe.RULES, settings.exporters)),
+        (backup_status.FILE, backup_status.RULES),
         (nodes.FILE, nodes.rules(all_selected=bool(settings.node_selector))), (month.FILE, month.RULES),
         (all_sites.FILE, all_sites.RULES)]
     return [(file, [ending_before_its_cause(rule, file.component) for rule in rules])
@@ -47,7 +49,7 @@ def sources(settings: Settings) -> list[tuple[RuleFile, Sequence[Rule]]]:
 
 
 def thresholds() -> list[Threshold]:
-    return [rule for _, rules in sources(Settings()) for rule in rules if isinstance(rule, Threshold)]
+    return list(dict.fromkeys(rule for _, rules in sources(Settings()) for rule in rules if isinstance(rule, Threshold)))
 
 
 def alert_labels(settings: Settings) -> list[dict[str, str]]:

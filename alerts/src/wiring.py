@@ -1,11 +1,16 @@
 """The scrape jobs, Alertmanagers and route, which connect the exporters to Prometheus and its alerts to the user's receivers."""
 import json
+import re
 from collections.abc import Sequence
 
+from inhibitions import ON_DNS
 from settings import NODE_JOB, Settings
 
 # The receiver without any channel.
 DISCARD = "sentinel-discard"
+# The P1 alerts that mean that users or clients fail now.
+OUTAGES = ("Site(CheckDown|ClientsNotServed|AddressDown|RequestsFail|FailoverOverdue)|Piholes(Often)?Down"
+           "|Postgres(HungPostmaster|SessionsRefused)|Redis(WritesRefused|ReadOnlyErrors|ClientsRefused|CanaryFailing|AofWriteFailing)")
 
 
 def scrape_jobs(settings: Settings) -> str:
@@ -23,7 +28,7 @@ def alertmanagers(settings: Settings) -> str:
     """The entries of `alerting.alertmanagers`.
 
     Prometheus sends no further alert until every Alertmanager has responded or timed out. The default of 10 s would use up the
-    group_wait of a P0 while a site is lost, so a consequence could page before the alert that holds it back has arrived."""
+    group_wait of a P0 while a site is lost, so its alerts would no longer make one message."""
     if not settings.alertmanagers:
         return ""
     timeout = "  timeout: 3s    # A silent Alertmanager delays the alerts to the others for so long.\n"
@@ -38,6 +43,11 @@ def route(settings: Settings, alerts: Sequence[dict[str, str]]) -> str:
     def one_of(label: str) -> str:
         return "|".join(sorted({alert[label] for alert in alerts if alert["alertname"] != "Watchdog"}))
 
+    def if_any(pattern: str, text: str) -> str:
+        """A route for those of the alerts that the installation has. The text has {} for their names."""
+        names = "|".join(sorted({alert["alertname"] for alert in alerts if re.fullmatch(pattern, alert["alertname"])}))
+        return names and text.format(names)
+
     def group_by(*labels: str) -> str:
         return f"group_by: {json.dumps([*labels, *settings.keep_labels])}"
 
@@ -46,6 +56,17 @@ def route(settings: Settings, alerts: Sequence[dict[str, str]]) -> str:
     ticket_line = f"  receiver: {json.dumps(ticket, ensure_ascii=False)}\n" if ticket else ""
     failed_machine = settings.renamed_labels.get("failed_machine", "failed_machine")
     by_machine = group_by("priority", failed_machine)
+    outages = if_any(OUTAGES, """\
+        # A further outage must not wait a minute behind the first.
+        - matchers: ['alertname=~"{}"']
+          group_interval: 20s
+""")
+    moves = if_any(ON_DNS, """\
+    # The users may return from a standby within minutes.
+    - matchers: ['alertname=~"{}"']
+      group_wait: 5s
+      group_interval: 1m
+""")
     return f"""\
 - matchers:
     - 'component=~"{one_of("component")}"'
@@ -69,22 +90,27 @@ def route(settings: Settings, alerts: Sequence[dict[str, str]]) -> str:
       routes:
         - matchers: ['{failed_machine}!=""']
           {by_machine}
-    # These wait for a minute, so that a P0 with the same cause can hold them back.
+        # A lost site is one notification, with the databases that need a manual failover.
+        - matchers: ['target_site!=""']
+          {group_by("priority", "target_site")}
+    # The rules have already waited. Only a notification of several different alerts waits for the last of them.
     - matchers: ['priority="P1"']
       {page}
+      group_wait: 5s
       group_interval: 1m
       repeat_interval: 4h
       routes:
         - matchers: ['{failed_machine}!=""']
           {by_machine}
+          group_wait: 1m
         - matchers: ['alertname=~".+NoExporter"']
           {group_by("priority")}
+          group_wait: 30s
           repeat_interval: 1d
-        # The exporter may already have waited for a restore.
-        - matchers: ['alertname="PostgresDataLost"', 'kind=~"new_cluster|empty_upgrade|size_collapsed"']
-          group_wait: 10s
+{outages}\
     - matchers: ['{failed_machine}!=""']
       {by_machine}
+{moves}\
     # A second ticket on lost data must not wait five minutes behind the first.
     - matchers: ['alertname=~".+DataMayBeLost"']
       group_interval: 1m

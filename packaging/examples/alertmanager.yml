@@ -33,127 +33,102 @@ route:
       repeat_interval: 4h
     - matchers: ['failed_machine!=""']
       group_by: *machine
+    # A lost site is one notification, with the databases that need a manual failover.
+    - matchers: ['target_site!=""', 'priority="P0"']
+      receiver: page
+      group_by: [priority, target_site, namespace, env, environment, team]
+      group_wait: 10s
+      group_interval: 20s
+      repeat_interval: 4h
     - matchers: ['priority="P0"']                      # the service is down
       receiver: page
-      group_wait: 10s                                  # the alert on its cause can still hold it back
+      group_wait: 10s
       group_interval: 20s                              # with less, a second Alertmanager repeats a page that has ended
       repeat_interval: 4h
     # One machine with several exporters is one incident.
     - matchers: ['alertname=~".+NoExporter"', 'priority="P1"']
       receiver: page
       group_by: [priority, namespace, env, environment, team]
+      group_wait: 30s
       group_interval: 1m
-    # These wait for a minute: a P0 with the same cause can still hold them back.
     - matchers: ['priority="P1"']
       receiver: page
+      group_wait: 5s                                   # the rules have already waited
       group_interval: 1m
       repeat_interval: 4h
-      routes:                                          # the exporter may already have waited for a restore
-        - matchers: ['alertname="PostgresDataLost"', 'kind=~"new_cluster|empty_upgrade|size_collapsed"']
-          group_wait: 10s
+      routes:                                          # a further outage must not wait a minute behind the first
+        - matchers: ['alertname=~"Site(CheckDown|ClientsNotServed|AddressDown|RequestsFail|FailoverOverdue)|Piholes(Often)?Down|Postgres(HungPostmaster|SessionsRefused)|Redis(WritesRefused|ReadOnlyErrors|ClientsRefused|CanaryFailing|AofWriteFailing)"']
+          group_interval: 20s
+    # The users may return from a standby within minutes.
+    - matchers: ['alertname=~"SiteProviderCheckMisleads|SiteFailoverUnexpected"']
+      group_wait: 5s
+      group_interval: 1m
     # A second ticket on lost data must not wait five minutes behind the first.
     - matchers: ['alertname=~".+DataMayBeLost"']
       group_interval: 1m
 
 # The same rules as alertmanager/inhibit-rules.yml. `sentinel-rules alertmanager` writes them for other settings.
 inhibit_rules:
-  # A lost site takes all its servers with it. A missing leader is held back only if no other site works, because an operator
-  # has to act on the other site.
+  # A lost site takes all its servers with it.
   - source_matchers: ['alertname="SiteLost"']
-    target_matchers: ['alertname=~"(Postgres|Redis|Backup|SiteCheck|SiteMetrics).+"', 'priority=~"P1|P2"', 'component=~"postgres|redis|dns|backup|site"']
+    target_matchers: ['alertname=~"(Postgres|Redis|Backup|SiteCheck).+"', 'priority="P2"', 'component=~"postgres|redis|dns|backup|site"']
     equal: ["namespace", "env", "environment", "team", "site"]
-  # The runbook of SiteDown explains how to save lost writes.
   - source_matchers: ['alertname="SiteLost"', 'pg_cluster!=""']
-    target_matchers: ['alertname=~"PostgresDataLost|PostgresWeakened"']
+    target_matchers: ['alertname="PostgresWeakened"']
     equal: ["namespace", "env", "environment", "team", "pg_cluster"]
   - source_matchers: ['alertname="SiteLost"', 'master_name!=""']
-    target_matchers: ['alertname=~"RedisWritesLost|RedisWeakened|RedisFailoverNotPossible|RedisSentinelMissing|RedisReplicaMissing"']
+    target_matchers: ['alertname=~"RedisWeakened|RedisSentinelMissing|RedisReplicaMissing"']
     equal: ["namespace", "env", "environment", "team", "master_name"]
   # These do not know the site of what they miss.
   - source_matchers: ['alertname=~"SiteLost|SiteLinkDown"']
     target_matchers: ['alertname=~"SiteAnchorDown|NodeMetricsMissing|ConfigurationUnmatched"']
     equal: ["namespace", "env", "environment", "team"]
   - source_matchers: ['alertname="SiteLost"', 'others="fail"', 'pg_cluster!=""']
-    target_matchers: ['alertname=~"Postgres.+"', 'component="postgres"']
+    target_matchers: ['alertname=~"Postgres.+"', 'priority="P2"', 'component="postgres"']
     equal: ["namespace", "env", "environment", "team", "pg_cluster"]
   - source_matchers: ['alertname="SiteLost"', 'others="fail"', 'master_name!=""']
-    target_matchers: ['alertname=~"Redis.+"', 'component="redis"']
+    target_matchers: ['alertname=~"Redis.+"', 'priority="P2"', 'component="redis"']
     equal: ["namespace", "env", "environment", "team", "master_name"]
   # A Redis that was lost with its whole site has nothing left to repair.
   - source_matchers: ['alertname="RedisLostWithSite"']
-    target_matchers: ['alertname=~"Redis.+"', 'priority=~"P1|P2"', 'component="redis"']
+    target_matchers: ['alertname=~"Redis.+"', 'priority="P2"', 'component="redis"']
     equal: ["namespace", "env", "environment", "team", "master_name"]
-  - source_matchers: ['alertname="RedisLostWithSite"']
-    target_matchers: ['alertname="RedisNoSentinelAnswers"']
-    equal: ["namespace", "env", "environment", "team", "deployment"]
   - source_matchers: ['alertname="RedisLostWithSite"']
     target_matchers: ['alertname="MonthBudgetBurning"', 'service="redis"']
     equal: ["namespace", "env", "environment", "team"]
   # A broken link hides all servers of the other site. What is measured at its public address still counts.
   - source_matchers: ['alertname="SiteLinkDown"']
-    target_matchers: ['alertname=~"(Postgres|Backup|SiteCheck|SiteDependency|SiteMetrics).+"', 'priority=~"P1|P2"', 'component=~"postgres|redis|dns|backup|site"']
+    target_matchers: ['alertname=~"(Postgres|Backup|SiteCheck|SiteDependency).+"', 'priority="P2"', 'component=~"postgres|redis|dns|backup|site"']
     equal: ["namespace", "env", "environment", "team", "site"]
   - source_matchers: ['alertname="SiteLinkDown"']
     target_matchers: ['alertname=~"PostgresWeakened|SiteVpnDown"']
     equal: ["namespace", "env", "environment", "team"]
   - source_matchers: ['alertname="RedisBehindLink"']
-    target_matchers: ['alertname=~"RedisWeakened|RedisRtoMissed|RedisFailoverNotPossible|RedisReplicationLag|RedisNobodyLooking|RedisReplicaMissing|RedisSentinelMissing"']
+    target_matchers: ['alertname=~"RedisWeakened|RedisRtoMissed|RedisReplicationLag|RedisSentinelMissing|RedisReplicaMissing"']
     equal: ["namespace", "env", "environment", "team", "master_name"]
-  - source_matchers: ['alertname="RedisBehindLink"']
-    target_matchers: ['alertname="RedisNoSentinelAnswers"']
-    equal: ["namespace", "env", "environment", "team", "deployment"]
-  # The write port, and possibly all servers that an exporter knows, were on the lost site.
-  - source_matchers: ['alertname="SiteFailoverAwaited"']
-    target_matchers: ['alertname=~"PostgresWriteRouteDown|PostgresNobodyLooking|RedisWriteRouteDown|RedisNobodyLooking|RedisNoSentinelAnswers"']
-    equal: ["namespace", "env", "environment", "team"]
   - source_matchers: ['alertname="SiteDown"']
-    target_matchers: ['alertname=~"Site.+"', 'priority=~"P1|P2"', 'alertname!~"SiteFailoverOverdue|SiteCertificateExpiring"', 'component=~"postgres|redis|dns|backup|site"']
+    target_matchers: ['alertname=~"Site.+"', 'alertname!~"SiteCertificateExpiring|SiteProviderCheckMisleads|SiteFailoverUnexpected"', 'priority="P2"', 'component=~"postgres|redis|dns|backup|site"']
     equal: ["namespace", "env", "environment", "team", "site"]
-  # This page names the member to promote.
-  - source_matchers: ['alertname="PostgresPromoteByHand"']
-    target_matchers: ['alertname="PostgresNoLeader"']
-    equal: ["namespace", "env", "environment", "team", "pg_cluster"]
-  # A site that responds with errors lacks its database or Redis.
+  # A site fails whenever its database does.
   - source_matchers: ['alertname=~"PostgresNoLeader|PostgresPromoteByHand|PostgresWriteRouteDown|PostgresWriteRouteReadOnly|RedisNoMaster|RedisWriteRouteDown"']
-    target_matchers: ['alertname=~"SiteDown|SitesDown"', 'answers="yes"']
-    equal: ["namespace", "env", "environment", "team"]
-  - source_matchers: ['alertname=~"PostgresNoLeader|PostgresPromoteByHand|PostgresWriteRouteDown|PostgresWriteRouteReadOnly|RedisNoMaster|RedisWriteRouteDown"']
-    target_matchers: ['alertname=~"(Site|MonthBudget).+"', 'priority=~"P1|P2"', 'component=~"postgres|redis|dns|backup|site"']
-    equal: ["namespace", "env", "environment", "team"]
-  # A site fails whenever its database or Redis does.
-  - source_matchers: ['alertname=~"PostgresNoLeader|PostgresPromoteByHand|PostgresWriteRouteDown|PostgresWriteRouteReadOnly|RedisNoMaster|RedisWriteRouteDown|PostgresOftenDown|RedisOftenDown"']
-    target_matchers: ['alertname=~"SiteOftenDown|SiteRequestsFail"']
+    target_matchers: ['alertname=~"(Site|MonthBudget).+"', 'alertname!~"SiteProviderCheckMisleads|SiteFailoverUnexpected"', 'priority="P2"', 'component=~"postgres|redis|dns|backup|site"']
     equal: ["namespace", "env", "environment", "team"]
   - source_matchers: ['alertname="PiholesOftenDown"']
     target_matchers: ['alertname=~"PiholeNeedsAttention|PiholeDegraded"']
     equal: ["namespace", "env", "environment", "team"]
-  - source_matchers: ['alertname="SiteOftenDown"']
-    target_matchers: ['alertname="SiteRequestsFail"']
-    equal: ["namespace", "env", "environment", "team"]
-  # An outage or a split brain covers the other alerts of the same service.
+  # An outage or a split brain covers the tickets of the same service.
   - source_matchers: ['alertname=~"PostgresNoLeader|PostgresPromoteByHand|PostgresWriteRouteDown|PostgresWriteRouteReadOnly|RedisNoMaster|RedisWriteRouteDown|PostgresSplitBrain|RedisSplitBrain|PiholesDown"']
-    target_matchers: ['alertname=~"(Postgres|Redis|Pihole).+"', 'priority=~"P1|P2"']
+    target_matchers: ['alertname=~"(Postgres|Redis|Pihole).+"', 'priority="P2"']
     equal: ["namespace", "env", "environment", "team", "component", "pg_cluster", "master_name"]
-  # Blocked clients go on to use up all connections.
-  - source_matchers: ['alertname=~"PostgresNoLeader|PostgresWriteRouteDown"']
-    target_matchers: ['alertname="PostgresClientsBlocked"']
-    equal: ["namespace", "env", "environment", "team", "pg_cluster"]
   - source_matchers: ['alertname="PostgresClientsBlocked"']
     target_matchers: ['alertname=~"PostgresOldTransaction|PostgresConnectionsNearLimit|PostgresPoolNearLimit|PostgresSequenceRunningOut"']
     equal: ["namespace", "env", "environment", "team", "pg_cluster"]
-  - source_matchers: ['alertname=~"PostgresNoLeader|PostgresPromoteByHand|PostgresArchiverFailing"']
-    target_matchers: ['alertname="BackupWalOld"']
-    equal: ["namespace", "env", "environment", "team"]
   - source_matchers: ['alertname="PostgresSiteNotMonitored"']
     target_matchers: ['alertname="PostgresLagUnknown"']
     equal: ["namespace", "env", "environment", "team", "pg_cluster"]
-  # The failed leader is now a missing standby, and may hold the lost writes.
-  - source_matchers: ['alertname="PostgresDataLost"', 'kind!="size_collapsed"']
-    target_matchers: ['alertname=~"PostgresNoFailoverCandidate|PostgresMemberDiverged"']
-    equal: ["namespace", "env", "environment", "team", "pg_cluster"]
   # A diverged member no longer counts as a standby.
   - source_matchers: ['alertname="PostgresMemberDiverged"']
-    target_matchers: ['alertname=~"PostgresNoFailoverCandidate|PostgresSiteWithoutStandby|PostgresStandbyMissing"']
+    target_matchers: ['alertname="PostgresStandbyMissing"']
     equal: ["namespace", "env", "environment", "team", "pg_cluster", "site"]
   # The alert on a failed part already explains the lost redundancy.
   - source_matchers: ['alertname=~"PostgresNoFailoverCandidate|PostgresStandbyMissing|PostgresSiteWithoutStandby|PostgresDcs.+"']
@@ -161,27 +136,6 @@ inhibit_rules:
     equal: ["namespace", "env", "environment", "team", "pg_cluster"]
   - source_matchers: ['alertname=~"RedisFailoverNotPossible|RedisSentinelMissing|RedisReplicaMissing"']
     target_matchers: ['alertname="RedisWeakened"']
-    equal: ["namespace", "env", "environment", "team", "master_name"]
-  # A standby is missing or lags.
-  - source_matchers: ['alertname="PostgresSiteWithoutStandby"']
-    target_matchers: ['alertname="PostgresReplicationLag"']
-    equal: ["namespace", "env", "environment", "team", "pg_cluster", "site"]
-  - source_matchers: ['alertname=~"PostgresSiteWithoutStandby|PostgresReplicationLag"']
-    target_matchers: ['alertname="PostgresRpoAtRisk"']
-    equal: ["namespace", "env", "environment", "team", "pg_cluster", "site"]
-  - source_matchers: ['alertname="PostgresSiteWithoutStandby"']
-    target_matchers: ['alertname="SiteStandbyNotReady"']
-    equal: ["namespace", "env", "environment", "team", "site"]
-  - source_matchers: ['alertname="PostgresSiteWithoutStandby"']
-    target_matchers: ['alertname="PostgresDcsWithoutQuorum"']
-    equal: ["namespace", "env", "environment", "team", "pg_cluster", "site"]
-  # An exporter has already proved what the sites' disagreement suggests.
-  - source_matchers: ['alertname=~"PostgresSplitBrain|RedisSplitBrain"']
-    target_matchers: ['alertname="SitesDisagreeOnLeader"']
-    equal: ["namespace", "env", "environment", "team", "service", "scope"]
-  # Sentinels that disagree cannot fail over.
-  - source_matchers: ['alertname="RedisSentinelsDisagree"']
-    target_matchers: ['alertname="RedisFailoverNotPossible"']
     equal: ["namespace", "env", "environment", "team", "master_name"]
 
 receivers:

@@ -17,6 +17,10 @@ only_generated_jobs: false
 # The Alertmanagers that `sentinel-rules patch` adds to a prometheus.yml that has none, as HOST or HOST:PORT.
 # alertmanagers: [10.0.0.9, 10.1.0.9]
 
+# Each site has a Prometheus and an Alertmanager that page for all sites. A site that loses its Internet connection then leaves
+# the page to the other one. Otherwise it sends its own pages when the connection is back. This needs site-probe's `anchors`.
+# prometheus_on_each_site: true
+
 # Receivers of your alertmanager.yml. `page` gets P0 and P1. `ticket` gets P2, and defaults to that of your top route.
 receivers: {page: pager, ticket: mail}
 

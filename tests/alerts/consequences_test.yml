@@ -78,33 +78,45 @@ tests:
         expr: 'count(ALERTS{alertname="SiteDown",alertstate="firing"})'
         exp_samples: [{labels: '{}', value: 1}]
 
-  - name: "PostgresNobodyLooking: its wait runs while a site's failover is awaited"
+  - name: "PostgresNobodyLooking: fires only when the wait for a site's failover ends"
     interval: 15s
     input_series:
-      - {series: 'ha_look_interval_seconds{service="postgres",scope="p"}', values: 1x12}
-      - {series: 'ALERTS{alertname="SiteFailoverAwaited",alertstate="firing",target_site="s"}', values: 1x12}
+      - {series: 'ha_look_interval_seconds{service="postgres",scope="p"}', values: 1x30}
+      - {series: 'ALERTS{alertname="SiteFailoverAwaited",alertstate="firing",target_site="s"}', values: 1x24 stale}
+      - {series: 'ha_open_outage_seconds{service="site",scope="s"}', values: 0+15x30}
+      - {series: 'ha_rto_objective_seconds{service="site",scope="s"}', values: 300x30}
     promql_expr_test:
-      - eval_time: 2m
+      - eval_time: 345s
+        expr: 'count(ALERTS{alertname="PostgresNobodyLooking",alertstate="firing"})'
+      - eval_time: 6m
         expr: 'count(ALERTS{alertname="PostgresNobodyLooking",alertstate="firing"})'
         exp_samples: [{labels: '{}', value: 1}]
 
-  - name: "RedisNobodyLooking: its wait runs while a site's failover is awaited"
+  - name: "RedisNobodyLooking: fires only when the wait for a site's failover ends"
     interval: 15s
     input_series:
-      - {series: 'ha_look_interval_seconds{service="redis",scope="r"}', values: 1x12}
-      - {series: 'ALERTS{alertname="SiteFailoverAwaited",alertstate="firing",target_site="s"}', values: 1x12}
+      - {series: 'ha_look_interval_seconds{service="redis",scope="r"}', values: 1x30}
+      - {series: 'ALERTS{alertname="SiteFailoverAwaited",alertstate="firing",target_site="s"}', values: 1x24 stale}
+      - {series: 'ha_open_outage_seconds{service="site",scope="s"}', values: 0+15x30}
+      - {series: 'ha_rto_objective_seconds{service="site",scope="s"}', values: 300x30}
     promql_expr_test:
-      - eval_time: 2m
+      - eval_time: 345s
+        expr: 'count(ALERTS{alertname="RedisNobodyLooking",alertstate="firing"})'
+      - eval_time: 6m
         expr: 'count(ALERTS{alertname="RedisNobodyLooking",alertstate="firing"})'
         exp_samples: [{labels: '{}', value: 1}]
 
-  - name: "RedisNoSentinelAnswers: its wait runs while a site's failover is awaited"
+  - name: "RedisNoSentinelAnswers: fires only when the wait for a site's failover ends"
     interval: 15s
     input_series:
-      - {series: 'redis_sentinel_answering_sentinels{deployment="d"}', values: 0x12}
-      - {series: 'ALERTS{alertname="SiteFailoverAwaited",alertstate="firing",target_site="s"}', values: 1x12}
+      - {series: 'redis_sentinel_answering_sentinels{deployment="d"}', values: 0x30}
+      - {series: 'ALERTS{alertname="SiteFailoverAwaited",alertstate="firing",target_site="s"}', values: 1x24 stale}
+      - {series: 'ha_open_outage_seconds{service="site",scope="s"}', values: 0+15x30}
+      - {series: 'ha_rto_objective_seconds{service="site",scope="s"}', values: 300x30}
     promql_expr_test:
-      - eval_time: 2m
+      - eval_time: 345s
+        expr: 'count(ALERTS{alertname="RedisNoSentinelAnswers",alertstate="firing"})'
+      - eval_time: 6m
         expr: 'count(ALERTS{alertname="RedisNoSentinelAnswers",alertstate="firing"})'
         exp_samples: [{labels: '{}', value: 1}]
 

@@ -123,13 +123,11 @@ tests:
         exp_samples: [{labels: '{env="b"}', value: 1}, {labels: '{env="c"}', value: 1}]
       - eval_time: 3m
         expr: 'count by (env) (ALERTS{alertname="PostgresNoLeader",alertstate="firing"})'
-        exp_samples: [{labels: '{env="b"}', value: 1}, {labels: '{env="c"}', value: 1}]
       - eval_time: 4m
         expr: 'count by (env) (ALERTS{alertname="PostgresPromoteByHand",alertstate="firing"})'
         exp_samples: [{labels: '{env="b"}', value: 1}, {labels: '{env="c"}', value: 1}, {labels: '{env="d"}', value: 1}]
       - eval_time: 330s
         expr: 'count by (env) (ALERTS{alertname="PostgresNoLeader",alertstate="firing"})'
-        exp_samples: [{labels: '{env="b"}', value: 1}, {labels: '{env="c"}', value: 1}, {labels: '{env="d"}', value: 1}]
       - {eval_time: 6m, expr: 'ALERTS{alertname="PostgresRtoMissed",env="a"}'}
       - {eval_time: 11m, expr: 'ALERTS{alertname="PostgresRtoMissed",env="a"}'}
       - eval_time: 5m

@@ -24,7 +24,7 @@ tests:
         exp_samples: [{labels: '{scope="c"}', value: 1}]
       - eval_time: 180s
         expr: 'count by (scope) (ALERTS{alertname="PostgresNoLeader",alertstate="firing"})'
-        exp_samples: [{labels: '{scope="b"}', value: 1}, {labels: '{scope="c"}', value: 1}]
+        exp_samples: [{labels: '{scope="c"}', value: 1}]
       - eval_time: 120s
         expr: 'count by (scope) (ALERTS{alertname="PostgresPromoteByHand",alertstate="firing"})'
         exp_samples: []
@@ -61,7 +61,7 @@ tests:
       - {series: 'ha_service_up{service="postgres",scope="a"}', values: _x10 0x10}
       - {series: 'ha_open_outage_seconds{service="postgres",scope="a"}', values: _x10 150+15x10}
     promql_expr_test:
-      - eval_time: 180s
+      - eval_time: 210s
         expr: 'count by (scope) (ALERTS{alertname="PostgresNoLeader",alertstate="firing"})'
         exp_samples: [{labels: '{scope="a"}', value: 1}]
 

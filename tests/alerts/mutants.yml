@@ -114,8 +114,8 @@
    name: a site of one member, old: "> 1", new: ">= 1"}
 - {rule: "postgres:own_replicas", alert: PostgresNoFailoverCandidate, name: a standby cluster has none to promote here,
    old: 'unless on (pg_cluster, target_site) postgres_ha_patroni_role{role="standby_leader"} == 1', new: ""}
-- {rule: "postgres:own_replicas", alert: PostgresNoFailoverCandidate, name: together with a site without any,
-   old: "postgres:sites_without_standby or", new: ""}
+- {rule: "postgres:failover_candidates:fresh", alert: PostgresNoFailoverCandidate, name: together with a site without any,
+   old: "unless on (pg_cluster) postgres:sites_without_standby", new: ""}
 - {rule: "postgres:healthy_members:count", alert: PostgresStandbyMissing, name: missing details counted as down,
    old: "unless on (pg_cluster, target_site, member) (\n              max by (pg_cluster, target_site, member) (\n                postgres_ha_replication_receiver_streaming) == 0\n              unless",
    new: "and on (pg_cluster, target_site, member) (\n              max by (pg_cluster, target_site, member) (\n                postgres_ha_replication_receiver_streaming) == 1\n              unless"}
@@ -218,12 +218,12 @@
    old: "and on (pg_cluster, target_site, member) postgres:member_writable:fresh == 1", new: ""}
 - {rule: PostgresArchiverFailing, name: archiving off,
    old: "and on (pg_cluster, target_site, member) postgres_ha_archiver_enabled == 1", new: ""}
-- {rule: PostgresArchiverFailing, name: never archived is no failure, old: "unless max by", new: "and max by"}
-- {rule: PostgresArchiverFailing, name: the counter's increase instead of the times,
+- {rule: "postgres:unarchived_seconds", alert: PostgresArchiverFailing, name: never archived is no failure, old: "unless max by", new: "and max by"}
+- {rule: "postgres:unarchived_seconds", alert: PostgresArchiverFailing, name: the counter's increase instead of the times,
    old: "max by (pg_cluster, target_site, member) (\n                postgres_ha_archiver_last_success_timestamp_seconds)\n              <",
    new: "            time() - increase(postgres_ha_archiver_failed_total[5m]) <"}
-- {rule: PostgresArchiverFailing, name: boundary, old: "            < max by", new: "            <= max by"}
-- {rule: PostgresArchiverFailing, name: boundary of those that wait, old: "> scalar", new: ">= scalar"}
+- {rule: "postgres:unarchived_seconds", alert: PostgresArchiverFailing, name: boundary, old: "            < max by", new: "            <= max by"}
+- {rule: "postgres:unarchived_seconds", alert: PostgresArchiverFailing, name: boundary of those that wait, old: "> scalar", new: ">= scalar"}
 - {rule: PostgresSlotRetention, name: sum over observers, old: "max by (pg_cluster, target_site, member, slot)",
    new: "sum by (pg_cluster, target_site, member, slot)"}
 - {rule: PostgresSlotRetention, name: boundary, old: "> on", new: ">= on"}
@@ -535,9 +535,9 @@
 - {rule: RedisCanaryFailing, name: a range of one scrape a minute, old: "[3m]", new: "[1m]"}
 
 # ---- Redis, blindness
-- {rule: RedisNobodyLooking, name: only if nobody ever said, old: "redis:service_up:fresh", new: "ha_service_up"}
-- {rule: RedisNobodyLooking, name: down is no verdict, old: "redis:service_up:fresh", new: "redis:service_up:fresh == 1"}
-- {rule: RedisNobodyLooking, name: of PostgreSQL as well, old: '{service="redis"}', new: ""}
+- {rule: "redis:without_verdict", alert: RedisNobodyLooking, name: only if nobody ever said, old: "redis:service_up:fresh", new: "ha_service_up"}
+- {rule: "redis:without_verdict", alert: RedisNobodyLooking, name: down is no verdict, old: "redis:service_up:fresh", new: "redis:service_up:fresh == 1"}
+- {rule: "redis:without_verdict", alert: RedisNobodyLooking, name: of PostgreSQL as well, old: '{service="redis"}', new: ""}
 - {rule: RedisNoSentinelAnswers, name: the observer that sees least, old: max by, new: min by}
 - {rule: RedisNoSentinelAnswers, name: each observer, old: by (deployment), new: "by (deployment, instance)"}
 - {rule: RedisNoSentinelAnswers, name: one is too few, old: "== 0", new: "<= 1"}
@@ -716,12 +716,12 @@
 - {rule: PiholeSeatsLow, name: for too short, old: "for: 30m", new: "for: 29m"}
 
 # ---- Pi-holes, blindness and events
-- {rule: PiholeNobodyLooking, name: only if nobody ever said, old: "pihole:service_up:fresh", new: "ha_service_up"}
-- {rule: PiholeNobodyLooking, name: down is no verdict, old: "pihole:service_up:fresh", new: "pihole:service_up:fresh == 1"}
-- {rule: PiholeNobodyLooking, name: of Redis as well, old: '{service="dns"}', new: ""}
-- {rule: PiholeNobodyLooking, name: also one that resolves,
+- {rule: "pihole:without_verdict", alert: PiholeNobodyLooking, name: only if nobody ever said, old: "pihole:service_up:fresh", new: "ha_service_up"}
+- {rule: "pihole:without_verdict", alert: PiholeNobodyLooking, name: down is no verdict, old: "pihole:service_up:fresh", new: "pihole:service_up:fresh == 1"}
+- {rule: "pihole:without_verdict", alert: PiholeNobodyLooking, name: of Redis as well, old: '{service="dns"}', new: ""}
+- {rule: "pihole:without_verdict", alert: PiholeNobodyLooking, name: also one that resolves,
    old: 'label_replace(pihole:dns_up:fresh, "scope", "$1", "pihole", "(.+)")', new: 'vector(0)'}
-- {rule: PiholeNobodyLooking, name: also all though one resolves,
+- {rule: "pihole:without_verdict", alert: PiholeNobodyLooking, name: also all though one resolves,
    old: '"scope", "all"', new: '"scope", "none"'}
 - {rule: PiholeBlockingUnknown, name: also one that does not resolve, old: "== 1", new: ""}
 - {rule: PiholeBlockingUnknown, name: for too short, old: "for: 1h", new: "for: 59m"}
@@ -909,7 +909,7 @@
 - {rule: "site:resolver_fails:fresh", alert: SiteResolverDown, name: one observer is enough, old: "and on (scope) site:clients_up:fresh == 0", new: ""}
 - {rule: SiteResolverDown, name: for too short, old: "for: 5m", new: "for: 4m"}
 - {rule: SiteCheckUnknown, name: also one that fails, old: "unless on (target_site, check) site_check_up", new: ""}
-- {rule: SiteClientsNotServed, name: also of one that is silent, old: "unless on (scope) site:resolver_fails:fresh", new: ""}
+- {rule: SiteClientsNotServed, name: also of one that is silent, old: "unless on (scope) site:resolvers_without_address", new: ""}
 - {rule: SiteClientsNotServed, name: for too short, old: "for: 2m", new: "for: 1m"}
 - {rule: SiteAddressDown, name: minimum over observers, old: max by, new: min by}
 - {rule: SiteAddressDown, name: beside SiteDown,
@@ -923,7 +923,20 @@
 - {rule: SiteSlow, name: for too short, old: "for: 5m", new: "for: 4m"}
 - {rule: SiteVpnUnwatched, name: for too short, old: "for: 5m", new: "for: 4m"}
 - {rule: SiteProviderCheckMisleads, name: whatever users see,
-   old: "and on (target_site) site:not_serving", new: ""}
+   old: "site:not_serving and site:state offset 90s == 0", new: "site:state"}
+- {rule: SiteProviderCheckMisleads, name: during a failover of the database, old: "and site:state offset 90s == 0", new: ""}
+- {rule: "site:standby_with_users", alert: SiteProviderCheckMisleads, name: without users, old: "site:holder and", new: "ha_active and"}
+- {rule: SiteFailoverUnexpected, name: after a planned move,
+   old: 'and on () ALERTS{alertname=~"SiteDown|SiteFailoverAwaited|SiteFailoverUnexpected"}', new: ""}
+- {rule: SiteUnreachable, name: before DNS can return, old: 'or ha_cause_info{cause="dns_return_awaited"}', new: ""}
+- {rule: "site:unready_sites", alert: SiteStandbyNotReady, name: before the promotion, old: awaits_promotion, new: slow}
+- {rule: "site:active_down:fresh", alert: SiteDown, name: forgotten in a restart, old: 'cause_alert="SiteDown"', new: 'cause_alert="SiteSlow"'}
+- {rule: "postgres:page_awaited", alert: PostgresPromoteByHand, name: during a short break, old: "site_up:fresh == 0", new: "site_up:fresh < 0"}
+- {rule: "postgres:page_awaited", alert: PostgresPromoteByHand, name: waits for a site that responds, old: 'check="public"', new: 'check="none"'}
+- {rule: "postgres:page_awaited", alert: PostgresNoLeader, name: during a boot, old: "or postgres:newly_seen_outage", new: ""}
+- {rule: "postgres:standby_page_pending", alert: PostgresDcsWithoutQuorum, name: held back for good, old: "> 0", new: "< 0"}
+- {rule: "redis:rejections_have_ended", alert: RedisClientsRefused, name: after the end, old: "== 0", new: "< 0"}
+- {rule: "redis:rejections_have_ended", alert: RedisClientsRefused, name: every pause counts, old: "> 0", new: "< 0"}
 - {rule: SiteProviderCheckMisleads, name: any check, old: '{check="provider"}) == 1', new: ") >= 0"}
 - {rule: SiteFailoverOverdue, name: also for a site that serves, old: "unless on (target_site) fresh(site:up:fresh) == 1", new: ""}
 - {rule: SiteFailoverOverdue, name: where nothing works,
@@ -1030,12 +1043,11 @@
    old: "SiteCheckUnknown|SiteNobodyLooking", new: none}
 - {rule: PiholeDegraded, name: one observer is enough, old: min by, new: max by}
 - {rule: PiholeDegraded, name: beside PiholeDown, old: "unless on (pihole) pihole:not_resolving", new: ""}
-- {rule: SiteStandbyNotReady, name: the provider's check without an active site, old: "and on () site:active:fresh", new: ""}
+- {rule: "site:unready_sites", alert: SiteStandbyNotReady, name: the provider's check without an active site, old: "and on () site:active:fresh", new: ""}
 
 # ---- Floors
-- {rule: "redis:failing_again", alert: RedisOftenDown, name: one observer suffices, old: "unless on (service, scope)",
-   new: "or on (service, scope)"}
-- {rule: "redis:failing_again", alert: RedisOftenDown, name: begins after the end, old: "< scalar", new: "!= scalar"}
+- {rule: "redis:failing_again", alert: RedisOftenDown, name: one observer suffices, old: "min by", new: "max by"}
+- {rule: "redis:failing_again", alert: RedisOftenDown, name: begins after the end, old: "< bool scalar", new: "!= bool scalar"}
 - {rule: PostgresOftenDown, name: the higher share of two observers, old: "min by", new: "max by"}
 - {rule: PiholesOftenDown, name: ends between two outages, old: "or ALERTS", new: "unless ALERTS"}
 - {rule: SiteOftenDown, name: the higher share of two observers, old: "min by", new: "max by"}

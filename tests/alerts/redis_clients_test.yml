@@ -200,3 +200,60 @@ tests:
         expr: 'group by (master_name) (ALERTS{alertname="RedisClientsRefused",alertstate="firing"})'
         exp_samples:
           - {labels: '{master_name="a"}', value: 1}
+
+  - name: "RedisClientsRefused: the errors of a have stopped before it would fire, and those of b return every minute"
+    interval: 15s
+    input_series:
+      - {series: 'ha_active{service="redis",scope="m",holder="n",env="a"}', values: 1x60}
+      - {series: 'ha_active{service="redis",scope="m",holder="n",env="b"}', values: 1x60}
+      - {series: 'redis_sentinel_node_up{master_name="m",node="n",env="a"}', values: 1x60}
+      - {series: 'redis_sentinel_node_up{master_name="m",node="n",env="b"}', values: 1x60}
+      - {series: 'redis_sentinel_rejections_harmful{master_name="m",node="n",kind="clients",env="a"}', values: 1x60}
+      - {series: 'redis_sentinel_rejections_harmful{master_name="m",node="n",kind="clients",env="b"}', values: 1x60}
+      - {series: 'redis_sentinel_node_errors_total{node="n",error="WRONGPASS",env="a"}', values: 0+100x5 500x40}
+      - {series: 'redis_sentinel_node_errors_total{node="n",error="WRONGPASS",env="b"}', values: 0x3 100x3 200x3 300x3 400x3 500x3 600x3 700x3 800x3 900x3 1000x3 1100x3}
+    promql_expr_test:
+      - eval_time: 150s
+        expr: 'count by (env) (ALERTS{alertname="RedisClientsRefused",alertstate="firing",env="a"})'
+      - eval_time: 8m
+        expr: 'count by (env) (ALERTS{alertname="RedisClientsRefused",alertstate="firing"})'
+        exp_samples:
+          - {labels: '{env="b"}', value: 1}
+
+  - name: "RedisWritesRefused: the errors of a have stopped before it would fire, and those of b return every minute"
+    interval: 15s
+    input_series:
+      - {series: 'ha_active{service="redis",scope="m",holder="n",env="a"}', values: 1x60}
+      - {series: 'ha_active{service="redis",scope="m",holder="n",env="b"}', values: 1x60}
+      - {series: 'redis_sentinel_node_up{master_name="m",node="n",env="a"}', values: 1x60}
+      - {series: 'redis_sentinel_node_up{master_name="m",node="n",env="b"}', values: 1x60}
+      - {series: 'redis_sentinel_rejections_harmful{master_name="m",node="n",kind="writes",env="a"}', values: 1x60}
+      - {series: 'redis_sentinel_rejections_harmful{master_name="m",node="n",kind="writes",env="b"}', values: 1x60}
+      - {series: 'redis_sentinel_node_errors_total{node="n",error="OOM",env="a"}', values: 0+100x13 1300x40}
+      - {series: 'redis_sentinel_node_errors_total{node="n",error="OOM",env="b"}', values: 0x3 100x3 200x3 300x3 400x3 500x3 600x3 700x3 800x3 900x3 1000x3 1100x3}
+    promql_expr_test:
+      - eval_time: 270s
+        expr: 'count by (env) (ALERTS{alertname="RedisWritesRefused",alertstate="firing",env="a"})'
+      - eval_time: 8m
+        expr: 'count by (env) (ALERTS{alertname="RedisWritesRefused",alertstate="firing"})'
+        exp_samples:
+          - {labels: '{env="b"}', value: 1}
+
+  - name: "RedisReadOnlyErrors: the errors of a have stopped before it would fire, and those of b return every minute"
+    interval: 15s
+    input_series:
+      - {series: 'ha_active{service="redis",scope="m",holder="n",env="a"}', values: 1x60}
+      - {series: 'ha_active{service="redis",scope="m",holder="n",env="b"}', values: 1x60}
+      - {series: 'redis_sentinel_node_up{master_name="m",node="n",env="a"}', values: 1x60}
+      - {series: 'redis_sentinel_node_up{master_name="m",node="n",env="b"}', values: 1x60}
+      - {series: 'redis_sentinel_rejections_harmful{master_name="m",node="n",kind="writes",env="a"}', values: 1x60}
+      - {series: 'redis_sentinel_rejections_harmful{master_name="m",node="n",kind="writes",env="b"}', values: 1x60}
+      - {series: 'redis_sentinel_node_errors_total{node="n",error="READONLY",env="a"}', values: 0+100x13 1300x40}
+      - {series: 'redis_sentinel_node_errors_total{node="n",error="READONLY",env="b"}', values: 0x3 100x3 200x3 300x3 400x3 500x3 600x3 700x3 800x3 900x3 1000x3 1100x3}
+    promql_expr_test:
+      - eval_time: 270s
+        expr: 'count by (env) (ALERTS{alertname="RedisReadOnlyErrors",alertstate="firing",env="a"})'
+      - eval_time: 8m
+        expr: 'count by (env) (ALERTS{alertname="RedisReadOnlyErrors",alertstate="firing"})'
+        exp_samples:
+          - {labels: '{env="b"}', value: 1}

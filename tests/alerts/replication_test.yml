@@ -418,9 +418,40 @@ tests:
     promql_expr_test:
       - eval_time: 5m
         expr: 'count by (site) (ALERTS{alertname="PostgresReplicationLag",alertstate="firing"})'
-        exp_samples: [{labels: '{site="b"}', value: 1}, {labels: '{site="c"}', value: 1}]
       - eval_time: 5m
         expr: 'count by (site) (ALERTS{alertname="PostgresSiteWithoutStandby",alertstate="firing"})'
+        exp_samples: [{labels: '{site="b"}', value: 1}, {labels: '{site="c"}', value: 1}]
+
+  - name: "PostgresReplicationLag: fires for b and c of the previous test if PostgresSiteWithoutStandby is left out"
+    interval: 15s
+    input_series:
+      - {series: 'postgres_ha_replication_lag_objective_seconds{pg_cluster="p"}', values: 10x40}
+      - {series: 'ha_service_up{service="postgres",scope="p"}', values: 1x40}
+      - {series: 'postgres_ha_expected_members{pg_cluster="p",target_site="a"}', values: 1x40}
+      - {series: 'postgres_ha_expected_members{pg_cluster="p",target_site="b"}', values: 1x40}
+      - {series: 'postgres_ha_expected_members{pg_cluster="p",target_site="c"}', values: 1x40}
+      - {series: 'postgres_ha_member_up{pg_cluster="p",target_site="a",member="a"}', values: 1x40}
+      - {series: 'postgres_ha_member_up{pg_cluster="p",target_site="b",member="b"}', values: 1x40}
+      - {series: 'postgres_ha_member_up{pg_cluster="p",target_site="c",member="c"}', values: 1x40}
+      - series: 'postgres_ha_member_writable{pg_cluster="p",target_site="a",member="a"}'
+        values: 0x40
+      - series: 'postgres_ha_member_writable{pg_cluster="p",target_site="c",member="c"}'
+        values: 1x4 0x36
+      - series: 'postgres_ha_replication_receiver_streaming{pg_cluster="p",target_site="a",member="a"}'
+        values: 0x40
+      - series: 'postgres_ha_replication_receiver_streaming{pg_cluster="p",target_site="b",member="b"}'
+        values: 1x4 0x36
+      - series: 'postgres_ha_replication_receiver_streaming{pg_cluster="p",target_site="c",member="c"}'
+        values: _x5 0x36
+      - series: 'postgres_ha_replication_lag_seconds{pg_cluster="p",target_site="a",member="a"}'
+        values: 0+15x40
+      - series: 'postgres_ha_replication_lag_seconds{pg_cluster="p",target_site="b",member="b"}'
+        values: 0+15x40
+      - series: 'postgres_ha_replication_lag_seconds{pg_cluster="p",target_site="c",member="c"}'
+        values: 0+15x40
+    promql_expr_test:
+      - eval_time: 5m
+        expr: 'count by (site) (ALERTS{alertname="PostgresReplicationLag",alertstate="firing"})'
         exp_samples: [{labels: '{site="b"}', value: 1}, {labels: '{site="c"}', value: 1}]
 
   - name: "PostgresSiteWithoutStandby: quiet if the leader streams to the member that no observer reaches;
@@ -485,4 +516,28 @@ tests:
     promql_expr_test:
       - eval_time: 5m
         expr: 'count by (pg_cluster) (ALERTS{alertname="PostgresRpoAtRisk",alertstate="firing"})'
+
+  - name: "PostgresRpoAtRisk: fires for b of the previous test if PostgresSiteWithoutStandby is left out"
+    interval: 15s
+    input_series:
+      - {series: 'ha_service_up{service="postgres",scope="a"}', values: 1x30}
+      - {series: 'ha_rpo_objective_seconds{service="postgres",scope="a"}', values: 300x30}
+      - {series: 'postgres_ha_expected_members{pg_cluster="a",target_site="far"}', values: 2x30}
+      - {series: 'postgres_ha_member_up{pg_cluster="a",target_site="far",member="m1"}', values: 0x30}
+      - {series: 'postgres_ha_prospective_loss_seconds{pg_cluster="a",target_site="far",member="m2"}', values: 400x30}
+      - series: 'ha_cause_level_info{service="postgres",scope="a",who="m1",is="expired",cause_alert="PostgresStandbyMissing"}'
+        values: 1x30
+      - {series: 'ha_service_up{service="postgres",scope="b"}', values: 1x30}
+      - {series: 'ha_rpo_objective_seconds{service="postgres",scope="b"}', values: 300x30}
+      - {series: 'postgres_ha_expected_members{pg_cluster="b",target_site="far"}', values: 2x30}
+      - {series: 'postgres_ha_member_up{pg_cluster="b",target_site="far",member="m1"}', values: 0x30}
+      - {series: 'postgres_ha_prospective_loss_seconds{pg_cluster="b",target_site="far",member="m2"}', values: 400x30}
+      - series: 'ha_cause_level_info{service="postgres",scope="b",who="m1",is="expired",cause_alert="PostgresStandbyMissing"}'
+        values: 1x30
+      - {series: 'ha_cause_level_info{service="postgres",scope="b",cause_alert="PostgresRpoAtRisk"}', values: 1x30}
+      - {series: 'ha_cause_level_info{service="postgres",scope="b",cause_alert="PostgresSiteWithoutStandby"}', values: 1x30}
+    promql_expr_test:
+      - eval_time: 5m
+        expr: 'count by (pg_cluster) (ALERTS{alertname="PostgresRpoAtRisk",alertstate="firing"})'
         exp_samples: [{labels: '{pg_cluster="b"}', value: 1}]
+

@@ -70,7 +70,7 @@ tests:
       - {series: 'site_check_pages{target_site="none",check="far",instance="x"}', values: 1x40}
       - {series: 'site_check_pages{target_site="none",check="unknown",instance="x"}', values: 1x40}
     alert_rule_test:
-      - {eval_time: 105s, alertname: SiteCheckDown}
+      - {eval_time: 90s, alertname: SiteCheckDown}
       - eval_time: 3m
         alertname: SiteCheckDown
         exp_alerts:

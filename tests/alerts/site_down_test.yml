@@ -67,7 +67,7 @@ tests:
       - {series: 'ha_service_up{env="b",service="site",scope="home"}', values: 0x60}
       - {series: 'ha_open_outage_seconds{env="b",service="site",scope="home"}', values: 0+15x60}
     promql_expr_test:
-      - eval_time: 2m
+      - eval_time: 4m
         expr: 'count by (env, alertname) (ALERTS{alertname=~"SitesDown|SiteDown|SiteStandbyNotReady"})'
         exp_samples:
           - {labels: '{env="a",alertname="SiteStandbyNotReady"}', value: 1}

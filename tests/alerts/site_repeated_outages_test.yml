@@ -19,7 +19,7 @@ tests:
         values: 1x40 stale
       - {series: 'ha_downtime_ratio{service="site_check",scope="none/b",instance="y"}', values: 0x80}
     alert_rule_test:
-      - {eval_time: 105s, alertname: SiteCheckDown}
+      - {eval_time: 90s, alertname: SiteCheckDown}
       - eval_time: 9m
         alertname: SiteCheckDown
         exp_alerts:

@@ -9,7 +9,7 @@ HERE = pathlib.Path(__file__).resolve().parent
 
 
 class Page(NamedTuple):
-    """An expected page: its alert, and words that its text contains.
+    """An expected page: its alert, which is empty if it has several, and a pattern that its text contains.
 
     For a P0, `patience` is the seconds that the rule waits before it fires, and `fault` is the time of the failure.
     """
@@ -36,7 +36,8 @@ class Part(NamedTuple):
 LOST = Part("lost-site", without="postgres_ha_etcd_", more=(
     'redis_sentinel_node_site_info{master_name="mymaster",node="127.0.0.1:29905",target_site="on-premise"}'))
 SITE_DOWN = Page("SiteDown", "on-premise: down", 15)
-PROMOTE = Page("PostgresPromoteByHand", "no automatic failover; promote pgc1")
+LOSS_AND_PROMOTION = Page("", "(?=.*on-premise: down)(?=.*no automatic failover; promote pgc1)", 15)
+WRITES_LOST = Page("PostgresDataLost", "of WAL was lost")
 NO_MASTER = Page("RedisNoMaster", "no writable master")
 BACKUP_FAILED = Page("BackupFailed", "orders: the last backup failed")
 EXPECTED = {
@@ -48,14 +49,13 @@ EXPECTED = {
     "redis-disk-full": [Page("RedisAofWriteFailing", "cannot write its append-only file")],
     "pihole-down": [],
     "piholes-down": [Page("PiholesDown", "pihole2 pihole3")],
-    "exporters-stopped": [Page("", "pihole: no exporter responds. site-probe: no exporter responds")],
+    "exporters-stopped": [Page("", "pihole: no exporter responds[.] site-probe: no exporter responds")],
     "backup-failed": [BACKUP_FAILED],
-    # The databases have no automatic failover, so they page too. If the only page reported that users are sent to the other
-    # site, the operator would take no action.
-    "lost-site": [SITE_DOWN, PROMOTE, NO_MASTER],
-    "lost-site-for-good": [SITE_DOWN, PROMOTE, NO_MASTER],
+    # The Redis exporter does not know the sites, so its page is a separate one. The promotion proves that writes were lost.
+    "lost-site": [LOSS_AND_PROMOTION, NO_MASTER, WRITES_LOST],
+    "lost-site-for-good": [LOSS_AND_PROMOTION, NO_MASTER],
     # Failures that are unrelated to the site still page.
-    "lost-site-and-more": [SITE_DOWN, PROMOTE, NO_MASTER, BACKUP_FAILED, Page("PiholesDown", "pihole2 pihole3")],
+    "lost-site-and-more": [LOSS_AND_PROMOTION, NO_MASTER, WRITES_LOST, BACKUP_FAILED, Page("PiholesDown", "pihole2 pihole3")],
     # The database on that site stays up, but loses its standby.
     "site-and-standby": [SITE_DOWN, Page("PostgresNoFailoverCandidate", "no standby on site on-premise can be promoted")],
     "site-and-redis": [SITE_DOWN],
@@ -72,8 +72,8 @@ TICKETS = {
     "etcd-majority-lost": {"PostgresRtoMissed", "SiteCertificateExpiring"},  # The lab's certificates are short-lived.
     "redis-master-killed": {"RedisFailover", "RedisReplicaMissing"},
 }
-# Without inhibit rules, each critical alert pages. Incidents that PLAIN_ROUTE omits send the same pages as above.
-SITE_LOST = ["SiteDown", "PostgresPromoteByHand", "PostgresNoLeader", "RedisNoMaster"]
+# Without the suite's route, each critical alert is a page of its own. Incidents that PLAIN_ROUTE omits send the same pages as above.
+SITE_LOST = ["SiteDown", "PostgresPromoteByHand", "RedisNoMaster"]
 PLAIN_ROUTE = {
     "exporters-stopped": ["PiholeNoExporter", "SiteNoExporter"],
     "lost-site": [*SITE_LOST, "PostgresDataLost"],

@@ -1,5 +1,6 @@
 """The kinds of Prometheus installation in which the incidents are replayed. The committed rules must send the same
 pages in all of them."""
+import re
 from typing import Iterator, NamedTuple
 
 from incidents import EXPECTED, Page
@@ -50,11 +51,11 @@ def foreign_series() -> Iterator[tuple[str, float]]:
 
 def wrong_pages(incident: str, installation: Installation, pages: list[tuple[str, str]]) -> list[str]:
     """Returns how `pages`, given as (alert, text), differ from the pages that the incident must send."""
-    # An alert about the installation itself is sent at most once for each exporter, and an outage may inhibit it.
+    # An alert about the installation itself is sent at most once for each exporter.
     left = [(alert, text) for alert, text in pages if not any(alert == page.alert for page in installation.more_pages)]
     wrong = []
     for page in EXPECTED[incident]:
-        found = next((one for one in left if one[0] == page.alert and page.words in one[1]), None)
+        found = next((one for one in left if one[0] == page.alert and re.search(page.words, one[1])), None)
         if found:
             left.remove(found)
         else:
@@ -62,5 +63,5 @@ def wrong_pages(incident: str, installation: Installation, pages: list[tuple[str
     wrong += [f"unexpected page {alert}: {text}" for alert, text in left]
     if not EXPECTED[incident]:
         wrong += [f"no page {page.alert}" for page in installation.more_pages
-                  if not any(alert == page.alert and page.words in text for alert, text in pages)]
+                  if not any(alert == page.alert and re.search(page.words, text) for alert, text in pages)]
     return wrong

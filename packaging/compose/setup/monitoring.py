@@ -32,6 +32,8 @@ def _settings(env: Env) -> str:
     may_have_other_jobs = env["PROMETHEUS_DIRECTORY"] or re.search(r"(?m)^(exporters|only_generated_jobs) *:", own)
     if not may_have_other_jobs:
         added["only_generated_jobs"] = True
+    if len(hosts) > 1 and not re.search(r"(?m)^prometheus_on_each_site *:", own):
+        added["prometheus_on_each_site"] = True
     lines = "".join(f"{key}: {json.dumps(value)}\n" for key, value in added.items())
     return f"{own}\n{lines}"
 

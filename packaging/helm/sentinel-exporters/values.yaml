@@ -95,7 +95,7 @@ prometheusRule:
   #   --set-file prometheusRule.files.postgres-ha=rules/postgres-ha.yml
   files: {}
 
-# The inhibit rules, with which one incident pages once. The operator restricts them to alerts of this namespace, unless
+# The inhibit rules, which hold back tickets during an outage. The operator restricts them to alerts of this namespace, unless
 # the Alertmanager has `alertmanagerConfigMatcherStrategy: {type: None}`.
 alertmanagerConfig:
   enabled: false

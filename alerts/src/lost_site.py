@@ -1,0 +1,54 @@
+"""The pages on a database that has failed with the active site, and needs an operator. They make one message with SiteDown.
+
+Each is a second form of the database's own alert, with the further label `target_site`, by which the route groups them. They follow
+SiteDown in its group, so that they begin and end in the same evaluation. If one ended a moment later, Alertmanager could send it as
+firing once more, after the site has returned.
+"""
+from collections.abc import Collection, Sequence
+from dataclasses import replace
+
+import postgres_ha
+import redis_sentinel
+from between_sites import SITES_WITHOUT_MEMBER
+from rule import Alert, Rule
+
+
+def _with_site_down(rules: Sequence[Rule], name: str, service: str, margin: str, begins: str, summary: str = "") -> list[Rule]:
+    """margin: a threshold of these rules that `begins` needs. begins: the `scope` and `target_site` of the services that qualify."""
+    own, threshold = (next(rule for rule in rules if rule.name == wanted) for wanted in (name, margin))
+    assert isinstance(own, Alert)
+    firing = f'ALERTS{{alertname="{name}",target_site!=""}}'
+    return [threshold, replace(
+        own, summary=summary or own.summary, keep="", covered_by={}, labels=own.labels | {"component": service, "service": service},
+        why="""
+            With a lost site, the alert fires and ends together with SiteDown. If the site stays down, it ends 150 s after the
+            service is up again.""",
+        expr=f"""
+            group by (scope, target_site) (
+              {begins}
+              unless on (scope) (ha_service_up{{service="{service}"}} == 1 or ALERTS{{alertname="{name}",target_site=""}})
+              or {firing} unless (
+                {firing} and on (target_site) site:active_down:fresh
+                unless on (scope) last_over_time(ha_open_outage_seconds{{service="{service}"}}[150s])))
+            and on (target_site) ALERTS{{alertname="SiteDown"}}""")]
+
+
+FORMS = {
+    "postgres-ha": _with_site_down(
+        postgres_ha.RULES, "PostgresPromoteByHand", "postgres", "postgres:promotion_margin_seconds", f"""
+            {SITES_WITHOUT_MEMBER}
+            and on (scope) ha_cause_info{{cause="only_by_hand"}}
+            unless on (scope) ha_cause_info{{cause=~"about_to_take_over|not_taken_over"}}
+            and on () ha_open_outage_seconds{{service="site"}} > scalar(postgres:promotion_margin_seconds)"""),
+    "redis-sentinel": _with_site_down(
+        redis_sentinel.RULES, "RedisNoMaster", "redis", "redis:failover_margin_seconds", """
+            group by (scope, target_site) (ha_holder_info{service="redis"})
+            and on (scope) count by (scope) (group by (scope, target_site) (ha_holder_info{service="redis"})) > 1
+            and on (scope) ha_open_outage_seconds{service="redis"} > ha_rto_objective_seconds + scalar(redis:failover_margin_seconds)""",
+        summary="{{ $labels.scope }}: no writable master, and the Sentinels have not replaced the one on the lost site")}
+
+
+def after_site_down(rules: Sequence[Rule], exporters: Collection[str]) -> list[Rule]:
+    """Adds the forms for these exporters to the rules of site-probe."""
+    end = next(index for index, rule in enumerate(rules) if rule.name == "SiteDown") + 1
+    return [*rules[:end], *(rule for exporter, forms in FORMS.items() if exporter in exporters for rule in forms), *rules[end:]]

@@ -1,0 +1,232 @@
+# A short break pages nobody, and a lost site pages with its databases at once. The site's objective is 90 s.
+rule_files: [../../alerts/site-probe.yml, ../../alerts/postgres-ha.yml, ../../alerts/redis-sentinel.yml, addresses.rules]
+evaluation_interval: 15s
+tests:
+  - name: "A break of 60 s raises no page on PostgreSQL or Redis"
+    interval: 15s
+    input_series:
+      - {series: 'site_down_objective_seconds{env="a"}', values: 90x60}
+      - {series: 'ha_active{service="site",scope="all",holder="home",env="a"}', values: 1x60}
+      - {series: 'ha_service_up{service="site",scope="cloud",env="a"}', values: 1x60}
+      - {series: 'ha_service_up{service="site",scope="home",env="a"}', values: 0x4 1x56}
+      - {series: 'ha_open_outage_seconds{service="site",scope="home",env="a"}', values: 0+15x4 stale}
+      - {series: 'ha_service_up{service="postgres",scope="db",env="a"}', values: 0x4 1x56}
+      - {series: 'ha_open_outage_seconds{service="postgres",scope="db",env="a"}', values: 0+15x4 stale}
+      - {series: 'ha_rto_objective_seconds{service="postgres",scope="db",env="a"}', values: 120x60}
+      - {series: 'postgres_ha_member_up{pg_cluster="db",target_site="home",env="a"}', values: 0x4 1x56}
+      - {series: 'ha_cause_info{service="postgres",scope="db",who="pgc1",cause="only_by_hand",env="a"}', values: 1x4 stale}
+      - {series: 'ha_service_up{service="redis",scope="m",env="a"}', values: 0x4 1x56}
+      - {series: 'ha_open_outage_seconds{service="redis",scope="m",env="a"}', values: 0+15x4 stale}
+      - {series: 'ha_rto_objective_seconds{service="redis",scope="m",env="a"}', values: 10x60}
+      - {series: 'ha_active{service="redis",scope="m",holder="1",env="a"}', values: 1x60}
+      - {series: 'ha_holder_info{service="redis",scope="m",holder="1",target_site="home",env="a"}', values: 1x60}
+      - {series: 'ha_holder_info{service="redis",scope="m",holder="2",target_site="cloud",env="a"}', values: 1x60}
+    promql_expr_test:
+      - eval_time: 1m
+        expr: 'count by (env) (ALERTS{alertname=~"SiteDown|PostgresPromoteByHand|PostgresNoLeader|RedisNoMaster",alertstate="firing"})'
+      - eval_time: 2m
+        expr: 'count by (env) (ALERTS{alertname=~"SiteDown|PostgresPromoteByHand|PostgresNoLeader|RedisNoMaster",alertstate="firing"})'
+
+  - name: "PostgresPromoteByHand: begins with SiteDown, and ends with it although the leader returns first"
+    interval: 15s
+    input_series:
+      - {series: 'site_down_objective_seconds{env="a"}', values: 90x60}
+      - {series: 'ha_active{service="site",scope="all",holder="home",env="a"}', values: 1x60}
+      - {series: 'ha_service_up{service="site",scope="cloud",env="a"}', values: 1x60}
+      - {series: 'ha_service_up{service="site",scope="home",env="a"}', values: 0x18 1x42}
+      - {series: 'ha_open_outage_seconds{service="site",scope="home",env="a"}', values: 0+15x18 stale}
+      - {series: 'ha_service_up{service="postgres",scope="db",env="a"}', values: 0x16 1x44}
+      - {series: 'ha_open_outage_seconds{service="postgres",scope="db",env="a"}', values: 0+15x16 stale}
+      - {series: 'ha_rto_objective_seconds{service="postgres",scope="db",env="a"}', values: 120x60}
+      - {series: 'postgres_ha_member_up{pg_cluster="db",target_site="home",env="a"}', values: 0x16 1x44}
+      - {series: 'ha_cause_info{service="postgres",scope="db",who="pgc1",cause="only_by_hand",env="a"}', values: 1x16 stale}
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: PostgresPromoteByHand
+        exp_alerts:
+          - exp_labels: {env: a, service: postgres, scope: db, pg_cluster: db, target_site: home, site: all, severity: critical,
+                         priority: P0, component: postgres}
+            exp_annotations:
+              summary: "db: writes fail and there is no automatic failover; promote pgc1 once the old leader is off, which loses all writes that have not reached it"
+    promql_expr_test:
+      - eval_time: 90s
+        expr: 'count by (env, alertname, target_site) (ALERTS{alertname=~"SiteDown|PostgresPromoteByHand|PostgresNoLeader",alertstate="firing"})'
+      - eval_time: 105s
+        expr: 'count by (env, alertname, target_site) (ALERTS{alertname=~"SiteDown|PostgresPromoteByHand|PostgresNoLeader",alertstate="firing"})'
+        exp_samples:
+          - {labels: '{env="a",alertname="SiteDown",target_site="home"}', value: 1}
+          - {labels: '{env="a",alertname="PostgresPromoteByHand",target_site="home"}', value: 1}
+      - eval_time: 390s
+        expr: 'count by (env, alertname, target_site) (ALERTS{alertname=~"SiteDown|PostgresPromoteByHand|PostgresNoLeader",alertstate="firing"})'
+        exp_samples:
+          - {labels: '{env="a",alertname="SiteDown",target_site="home"}', value: 1}
+          - {labels: '{env="a",alertname="PostgresPromoteByHand",target_site="home"}', value: 1}
+      - eval_time: 405s
+        expr: 'count by (env, alertname, target_site) (ALERTS{alertname=~"SiteDown|PostgresPromoteByHand|PostgresNoLeader",alertstate="firing"})'
+
+  - name: "PostgresPromoteByHand: a clean shutdown is no reason to wait beyond SiteDown, and a promotion ends it while the site stays
+      down"
+    interval: 15s
+    input_series:
+      - {series: 'site_down_objective_seconds{env="a"}', values: 90x60}
+      - {series: 'ha_active{service="site",scope="all",holder="home",env="a"}', values: 1x60}
+      - {series: 'ha_service_up{service="site",scope="cloud",env="a"}', values: 1x60}
+      - {series: 'ha_service_up{service="site",scope="home",env="a"}', values: 0x60}
+      - {series: 'ha_open_outage_seconds{service="site",scope="home",env="a"}', values: 0+15x60}
+      - {series: 'ha_service_up{service="postgres",scope="db",env="a"}', values: 0x12 1x48}
+      - {series: 'ha_open_outage_seconds{service="postgres",scope="db",env="a"}', values: 0+15x12 stale}
+      - {series: 'ha_rto_objective_seconds{service="postgres",scope="db",env="a"}', values: 120x60}
+      - {series: 'postgres_ha_member_up{pg_cluster="db",target_site="home",env="a"}', values: 0x12 1x48}
+      - {series: 'ha_cause_info{service="postgres",scope="db",who="pgc1",cause="only_by_hand",env="a"}', values: 1x12 stale}
+      - {series: 'ha_cause_info{service="postgres",scope="db",cause="shut_down",env="a"}', values: 1x12 stale}
+    promql_expr_test:
+      - eval_time: 105s
+        expr: 'count by (env, alertname, target_site) (ALERTS{alertname=~"SiteDown|PostgresPromoteByHand|PostgresNoLeader",alertstate="firing"})'
+        exp_samples:
+          - {labels: '{env="a",alertname="SiteDown",target_site="home"}', value: 1}
+          - {labels: '{env="a",alertname="PostgresPromoteByHand",target_site="home"}', value: 1}
+      - eval_time: 5m
+        expr: 'count by (env, alertname, target_site) (ALERTS{alertname=~"SiteDown|PostgresPromoteByHand|PostgresNoLeader",alertstate="firing"})'
+        exp_samples:
+          - {labels: '{env="a",alertname="SiteDown",target_site="home"}', value: 1}
+          - {labels: '{env="a",alertname="PostgresPromoteByHand",target_site="home"}', value: 1}
+      - eval_time: 6m
+        expr: 'count by (env, alertname, target_site) (ALERTS{alertname=~"SiteDown|PostgresPromoteByHand|PostgresNoLeader",alertstate="firing"})'
+        exp_samples:
+          - {labels: '{env="a",alertname="SiteDown",target_site="home"}', value: 1}
+
+  - name: "PostgresPromoteByHand: pages again if the site returns, and its database does not"
+    interval: 15s
+    input_series:
+      - {series: 'site_down_objective_seconds{env="a"}', values: 90x60}
+      - {series: 'ha_active{service="site",scope="all",holder="home",env="a"}', values: 1x60}
+      - {series: 'ha_service_up{service="site",scope="cloud",env="a"}', values: 1x60}
+      - {series: 'ha_service_up{service="site",scope="home",env="a"}', values: 0x12 1x48}
+      - {series: 'ha_open_outage_seconds{service="site",scope="home",env="a"}', values: 0+15x12 stale}
+      - {series: 'ha_service_up{service="postgres",scope="db",env="a"}', values: 0x60}
+      - {series: 'ha_open_outage_seconds{service="postgres",scope="db",env="a"}', values: 0+15x60}
+      - {series: 'ha_rto_objective_seconds{service="postgres",scope="db",env="a"}', values: 120x60}
+      - {series: 'postgres_ha_member_up{pg_cluster="db",target_site="home",env="a"}', values: 0x60}
+      - {series: 'ha_cause_info{service="postgres",scope="db",who="pgc1",cause="only_by_hand",env="a"}', values: 1x60}
+    promql_expr_test:
+      - eval_time: 4m
+        expr: 'count by (env, alertname, target_site) (ALERTS{alertname=~"SiteDown|PostgresPromoteByHand|PostgresNoLeader",alertstate="firing"})'
+        exp_samples:
+          - {labels: '{env="a",alertname="SiteDown",target_site="home"}', value: 1}
+          - {labels: '{env="a",alertname="PostgresPromoteByHand",target_site="home"}', value: 1}
+      - eval_time: 6m
+        expr: 'count by (env, alertname, target_site) (ALERTS{alertname=~"SiteDown|PostgresPromoteByHand|PostgresNoLeader",alertstate="firing"})'
+        exp_samples:
+          - {labels: '{env="a",alertname="PostgresPromoteByHand"}', value: 1}
+
+  - name: "PostgresPromoteByHand: does not wait if the site responds with errors"
+    interval: 15s
+    input_series:
+      - {series: 'site_down_objective_seconds{env="a"}', values: 90x60}
+      - {series: 'ha_active{service="site",scope="all",holder="home",env="a"}', values: 1x60}
+      - {series: 'ha_service_up{service="site",scope="cloud",env="a"}', values: 1x60}
+      - {series: 'ha_service_up{service="site",scope="home",env="a"}', values: 0x60}
+      - {series: 'ha_open_outage_seconds{service="site",scope="home",env="a"}', values: 0+15x60}
+      - {series: 'ha_service_up{service="postgres",scope="db",env="a"}', values: 0x60}
+      - {series: 'ha_open_outage_seconds{service="postgres",scope="db",env="a"}', values: 0+15x60}
+      - {series: 'ha_rto_objective_seconds{service="postgres",scope="db",env="a"}', values: 120x60}
+      - {series: 'postgres_ha_member_up{pg_cluster="db",target_site="home",env="a"}', values: 0x60}
+      - {series: 'ha_cause_info{service="postgres",scope="db",who="pgc1",cause="only_by_hand",env="a"}', values: 1x60}
+      - {series: 'site_http_status_code{target_site="home",check="public",env="a"}', values: 503x60}
+      - {series: 'ha_rto_objective_seconds{service="site",scope="all",env="a"}', values: 300x60}
+    promql_expr_test:
+      - eval_time: 30s
+        expr: 'count by (env, alertname, target_site) (ALERTS{alertname=~"SiteDown|PostgresPromoteByHand|PostgresNoLeader",alertstate="firing"})'
+        exp_samples:
+          - {labels: '{env="a",alertname="PostgresPromoteByHand"}', value: 1}
+      - eval_time: 4m
+        expr: 'count by (env, alertname, target_site) (ALERTS{alertname=~"SiteDown|PostgresPromoteByHand|PostgresNoLeader",alertstate="firing"})'
+        exp_samples:
+          - {labels: '{env="a",alertname="PostgresPromoteByHand"}', value: 1}
+
+  - name: "PostgresPromoteByHand: pages by itself after the objective if the leader's site is not the active one"
+    interval: 15s
+    input_series:
+      - {series: 'site_down_objective_seconds{env="a"}', values: 90x60}
+      - {series: 'ha_active{service="site",scope="all",holder="cloud",env="a"}', values: 1x60}
+      - {series: 'ha_service_up{service="site",scope="cloud",env="a"}', values: 1x60}
+      - {series: 'ha_service_up{service="site",scope="home",env="a"}', values: 0x60}
+      - {series: 'ha_open_outage_seconds{service="site",scope="home",env="a"}', values: 0+15x60}
+      - {series: 'ha_service_up{service="postgres",scope="db",env="a"}', values: 0x60}
+      - {series: 'ha_open_outage_seconds{service="postgres",scope="db",env="a"}', values: 0+15x60}
+      - {series: 'ha_rto_objective_seconds{service="postgres",scope="db",env="a"}', values: 120x60}
+      - {series: 'postgres_ha_member_up{pg_cluster="db",target_site="home",env="a"}', values: 0x60}
+      - {series: 'ha_cause_info{service="postgres",scope="db",who="pgc1",cause="only_by_hand",env="a"}', values: 1x60}
+    promql_expr_test:
+      - eval_time: 90s
+        expr: 'count by (env, alertname, target_site) (ALERTS{alertname=~"SiteDown|PostgresPromoteByHand|PostgresNoLeader",alertstate="firing"})'
+      - eval_time: 2m
+        expr: 'count by (env, alertname, target_site) (ALERTS{alertname=~"SiteDown|PostgresPromoteByHand|PostgresNoLeader",alertstate="firing"})'
+        exp_samples:
+          - {labels: '{env="a",alertname="PostgresPromoteByHand"}', value: 1}
+
+  - name: "PostgresNoLeader: a standby site that has long been down does not delay it"
+    interval: 15s
+    input_series:
+      - {series: 'site_down_objective_seconds{env="a"}', values: 90x60}
+      - {series: 'ha_active{service="site",scope="all",holder="cloud",env="a"}', values: 1x60}
+      - {series: 'ha_service_up{service="site",scope="cloud",env="a"}', values: 1x60}
+      - {series: 'ha_service_up{service="site",scope="home",env="a"}', values: 0x60}
+      - {series: 'ha_open_outage_seconds{service="site",scope="home",env="a"}', values: 0+15x60}
+      - {series: 'postgres_ha_member_up{pg_cluster="db",target_site="home",env="a"}', values: 0x60}
+      - {series: 'ha_rto_objective_seconds{service="postgres",scope="db",env="a"}', values: 120x60}
+      - {series: 'ha_service_up{service="postgres",scope="db",env="a"}', values: 1x19 0x40}
+      - {series: 'ha_open_outage_seconds{service="postgres",scope="db",env="a"}', values: _x20 0+15x40}
+    promql_expr_test:
+      - eval_time: 330s
+        expr: 'count by (env) (ALERTS{alertname="PostgresNoLeader",alertstate="firing"})'
+        exp_samples:
+          - {labels: '{env="a"}', value: 1}
+
+  - name: "PostgresNoLeader: SitesDown is the only page if no site is left"
+    interval: 15s
+    input_series:
+      - {series: 'site_down_objective_seconds{env="a"}', values: 90x60}
+      - {series: 'ha_service_up{service="site",scope="home",env="a"}', values: 0x60}
+      - {series: 'ha_open_outage_seconds{service="site",scope="home",env="a"}', values: 0+15x60}
+      - {series: 'ha_service_up{service="postgres",scope="db",env="a"}', values: 0x60}
+      - {series: 'ha_open_outage_seconds{service="postgres",scope="db",env="a"}', values: 0+15x60}
+      - {series: 'ha_rto_objective_seconds{service="postgres",scope="db",env="a"}', values: 120x60}
+      - {series: 'postgres_ha_member_state{pg_cluster="db",target_site="home",state="timeout",env="a"}', values: 1x60}
+    promql_expr_test:
+      - eval_time: 4m
+        expr: 'count by (env, alertname, pg_cluster) (ALERTS{alertname=~"SitesDown|SiteLost|PostgresNoLeader",alertstate="firing"})'
+        exp_samples:
+          - {labels: '{env="a",alertname="SitesDown"}', value: 1}
+          - {labels: '{env="a",alertname="SiteLost"}', value: 1}
+          - {labels: '{env="a",alertname="SiteLost",pg_cluster="db"}', value: 1}
+
+  - name: "RedisNoMaster: begins and ends with SiteDown if a replica on the other site is not promoted"
+    interval: 15s
+    input_series:
+      - {series: 'site_down_objective_seconds{env="a"}', values: 90x60}
+      - {series: 'ha_active{service="site",scope="all",holder="home",env="a"}', values: 1x60}
+      - {series: 'ha_service_up{service="site",scope="cloud",env="a"}', values: 1x60}
+      - {series: 'ha_service_up{service="site",scope="home",env="a"}', values: 0x18 1x42}
+      - {series: 'ha_open_outage_seconds{service="site",scope="home",env="a"}', values: 0+15x18 stale}
+      - {series: 'ha_service_up{service="redis",scope="m",env="a"}', values: 0x16 1x44}
+      - {series: 'ha_open_outage_seconds{service="redis",scope="m",env="a"}', values: 0+15x16 stale}
+      - {series: 'ha_rto_objective_seconds{service="redis",scope="m",env="a"}', values: 10x60}
+      - {series: 'ha_active{service="redis",scope="m",holder="1",env="a"}', values: 1x60}
+      - {series: 'ha_holder_info{service="redis",scope="m",holder="1",target_site="home",env="a"}', values: 1x60}
+      - {series: 'ha_holder_info{service="redis",scope="m",holder="2",target_site="cloud",env="a"}', values: 1x60}
+    promql_expr_test:
+      - eval_time: 90s
+        expr: 'count by (env, alertname, target_site) (ALERTS{alertname=~"SiteDown|RedisNoMaster",alertstate="firing"})'
+      - eval_time: 105s
+        expr: 'count by (env, alertname, target_site) (ALERTS{alertname=~"SiteDown|RedisNoMaster",alertstate="firing"})'
+        exp_samples:
+          - {labels: '{env="a",alertname="SiteDown",target_site="home"}', value: 1}
+          - {labels: '{env="a",alertname="RedisNoMaster",target_site="home"}', value: 1}
+      - eval_time: 390s
+        expr: 'count by (env, alertname, target_site) (ALERTS{alertname=~"SiteDown|RedisNoMaster",alertstate="firing"})'
+        exp_samples:
+          - {labels: '{env="a",alertname="SiteDown",target_site="home"}', value: 1}
+          - {labels: '{env="a",alertname="RedisNoMaster",target_site="home"}', value: 1}
+      - eval_time: 405s
+        expr: 'count by (env, alertname, target_site) (ALERTS{alertname=~"SiteDown|RedisNoMaster",alertstate="firing"})'
