@@ -68,12 +68,13 @@ def refusal_of(site, command):
 
 
 def checks(world):
-    """The check also passes beside the running suite, and whatif knows that a host runs a whole Redis."""
-    exporters = [f"--exporter={one['instance']}" for one in world.cloud.query("sentinel_exporter_build_info")]
-    documented = re.search("docker compose (exec .* whatif .*)", MANUAL)[1].split()
-    for command in (documented, documented[:-2] + exporters):
-        eventually("whatif refuses", lambda: re.search("(?s)cloud/mymaster +DOWN.*No: ", refusal_of(world.on_premise, command)), 60)
+    """The check also passes beside the running suite. On either host, whatif allows the standby's reboot, and refuses the active host's."""
+    command = re.search("docker compose (exec .* whatif .*) cloud-host", MANUAL)[1].split()
     for site in world.sites:
+        print(eventually("whatif allows the standby", lambda: re.fullmatch(
+            "(?s).*cloud/mymaster +stops.*Yes: .*", site.suite(*command, "cloud-host")), 120)[0])
+        printed = refusal_of(site, [*command, "on-premise-host"])
+        assert re.search("(?s)on-premise/mymaster +DOWN.*No: ", printed), printed
         assert "All checks passed" in site.type("./check")
 
 
