@@ -10,6 +10,8 @@
 
 // Members of PostgreSQL have this role if they would accept writes beside the new leader once they are started.
 inline constexpr char kFormerLeaderRole[] = "former leader";
+// The subject of the fault that clients are sent to a standby site that awaits its promotion.
+inline constexpr char kUnpromotedStandby[] = "unpromoted standby";
 
 enum class FailureExtent {
   kPart,        // The site is up and responds. It is listed only because it has a former leader.

@@ -28,6 +28,8 @@ struct Consequences {
   bool is_outage = false;
   bool postgres_spans_sites = false;
   bool needs_promotion = false;
+  bool is_standby_site = false;            // According to a site-probe, no user was sent there when it failed.
+  bool is_former_site = false;             // According to a site-probe, users were. The other may have missed that.
   std::set<std::string> on_standbys = {};  // What the exporters say about the servers that could take over.
   std::set<std::string> on_dns = {};       // The advice of site-probe.
   std::set<std::string> failed_elsewhere = {};
@@ -61,6 +63,9 @@ Bearing BearingOfProbe(const Report& report, const SiteFailure& failure) {
   }
   // Its advice is to restore any site, and that may be the one that has to stay stopped.
   if (card.runbook == "SitesDown") return Bearing::kOwnFault;
+  // Its advice on a promotion, or on moving DNS back, takes no account of the databases.
+  const bool users_meet_standby = std::ranges::count(card.faults, kUnpromotedStandby, &CardFault::subject) > 0;
+  if (users_meet_standby && (failure.up.IsNo() || !failure.former_leaders.empty())) return Bearing::kOwnFault;
   if (card.grade == Grade::kDown && card.runbook != "SiteCheckDown") return Bearing::kUnrelated;
   bool names_site = failure.up.IsNo();
   for (const CardFault& fault : card.faults) {
@@ -109,6 +114,8 @@ void AddConsequences(const Report& report, Bearing bearing, const std::string& s
   const std::string& service = report.forecasts.at(0).service;
   all.postgres_spans_sites = all.postgres_spans_sites || service == "postgres";
   all.is_outage = all.is_outage || bearing == Bearing::kDown;
+  all.is_standby_site = all.is_standby_site || report.now.runbook == "SiteStandbyNotReady";
+  all.is_former_site = all.is_former_site || report.now.runbook == "SiteDown";
   if (service == "site" && bearing != Bearing::kOwnFault)
     for (auto& [heading, text] : report.now.rows)
       if (heading.starts_with(kAdviceHeading)) all.on_dns.insert(text);
@@ -194,6 +201,14 @@ ReportCard LostSiteCard(const SiteFailure& failure, const Consequences& conseque
   return card;
 }
 
+ReportCard LostStandbyCard(const SiteFailure& failure) {
+  return {.grade = Grade::kWarn,
+          .title = WhoServes(failure) + "; the standby site " + failure.site + " does not respond",
+          .lead = "Neither its public address nor its database servers respond, so no failover to it is possible.",
+          .rows = {{"Do now", std::string("Check whether that site is running, ") + kByAnotherPath + "."}},
+          .runbook = "SiteStandbyNotReady"};
+}
+
 ReportCard TakeoverCard(const SiteFailure& failure, const Consequences& consequences) {
   const std::string& site = failure.site;
   const std::string former = ListOf(failure.former_leaders);
@@ -218,6 +233,9 @@ ReportCard CardOfFailure(const SiteFailure& failure, const Consequences& consequ
   if (!failure.former_leaders.empty()) return TakeoverCard(failure, consequences);
   if (failure.extent == FailureExtent::kLink) return LinkCard(failure);
   if (failure.extent == FailureExtent::kSiteOrLink) return SiteOrLinkCard(failure, consequences);
+  const bool had_only_standbys =
+      consequences.is_standby_site && !consequences.is_former_site && failure.leaders.empty();
+  if (had_only_standbys && !consequences.is_outage && !failure.serving_sites.empty()) return LostStandbyCard(failure);
   return LostSiteCard(failure, consequences);
 }
 

@@ -301,9 +301,38 @@ TEST(SiteFailure, ALostStandbySiteIsNoOutage) {
   world.cloud.serves = false;
   world.postgres = kOtherSiteSilent;
   world.probe = {Grade::kWarn, "shop.test is up, but site cloud is down", "", {}, "SiteStandbyNotReady"};
-  EXPECT_THAT(CardsOf(world),
-              testing::ElementsAre(AllOf(HasSubstr("<h1>Site on-premise serves the users; site cloud is down"),
-                                         HasSubstr("card warn"), Not(HasSubstr("promot")))));
+  EXPECT_THAT(CardsOf(world), testing::ElementsAre(AllOf(
+                                  HasSubstr("serves the users; the standby site cloud does not respond"),
+                                  HasSubstr("card warn"), Not(HasSubstr("promot")), Not(HasSubstr("stay stopped")))));
+}
+
+TEST(SiteFailure, ALostSiteThatHadTheUsersOrTheLeaderIsNoMereStandby) {
+  World had_users = Takeover(false);
+  had_users.home.role = "standby";
+  EXPECT_THAT(CardsOf(had_users), testing::ElementsAre(HasSubstr("stay stopped")));
+  World had_leader = Takeover(false);
+  had_leader.home.role = "leader";
+  had_leader.probe.runbook = "SiteStandbyNotReady";
+  EXPECT_THAT(CardsOf(had_leader), testing::ElementsAre(HasSubstr("stay stopped")));
+}
+
+TEST(SiteFailure, UsersAtAnUnpromotedStandbyGetTheAdviceOfTheOutermostFailure) {
+  const auto with_users_at_standby = [](World world) {
+    world.home.has_users = false;
+    world.cloud.has_users = true;
+    world.probe = {Grade::kDown, "Clients are sent to a standby", "", {{"Do now", "Wait for DNS."}}, "SiteUnreachable"};
+    world.probe.AddFault("Why", {kUnpromotedStandby, "It reports that its database is down."});
+    return world.Page();
+  };
+  const auto blames_standby = testing::ContainsRegex("cloud is down|cloud serves the users");
+  EXPECT_THAT(with_users_at_standby(LostSite(false)),
+              AllOf(HasSubstr("Only then promote"), HasSubstr("its database is down"), Not(HasSubstr("Wait for DNS")),
+                    Not(blames_standby)));
+  EXPECT_THAT(with_users_at_standby(World()), AllOf(HasSubstr("Wait for DNS"), Not(blames_standby)));
+  World returned_after_takeover = Takeover(true);
+  returned_after_takeover.home.serves = true;
+  EXPECT_THAT(with_users_at_standby(returned_after_takeover),
+              AllOf(HasSubstr("Keep stopped"), Not(HasSubstr("Wait for DNS"))));
 }
 
 TEST(SiteFailure, ATakeoverLeadsWithWhoServesAndWhatStaysStopped) {

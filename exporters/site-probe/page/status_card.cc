@@ -1,6 +1,7 @@
 // The card at the top of the status page: whether the public name works, why not, and what to do.
 #include <algorithm>
 
+#include "common/pages/site_failure.h"
 #include "exporters/site-probe/causes.h"
 #include "exporters/site-probe/page/page.h"
 
@@ -30,12 +31,16 @@ ReportCard CardWithCauses(Grade grade, std::string title, std::string lead, cons
   return card;
 }
 
+bool IsSilent(const CheckSnapshot& check) {
+  return check.last && OutcomeOf(check.last->reason) == PollOutcome::kSilent;
+}
+
 // Whether the site has several checks besides the built-in ones, and none of them gets a response.
 bool AllOtherChecksTimeOut(const SiteSnapshot& site) {
   int others = 0;
   for (auto& check : site.checks) {
     if (IsBuiltInCheck(check.name) || !check.last) continue;
-    if (OutcomeOf(check.last->reason) != PollOutcome::kSilent) return false;
+    if (!IsSilent(check)) return false;
     ++others;
   }
   return others > 1;
@@ -157,8 +162,9 @@ ReportCard StandbyCard(const Found& why, const SitesSnapshot& snapshot) {
                   std::string(some_served ? "Some clients" : "Clients") + " of " + snapshot.record +
                       " are sent to a standby that is not promoted",
                   "They have not been served " + ForSince(since, snapshot.now) + ".",
-                  {{"Why", "Resolver " + why.who + " " + why.WithDetail() + "."}},
+                  {},
                   std::string(why.fault().runbook)};
+  card.AddFault("Why", {kUnpromotedStandby, "Resolver " + why.who + " " + why.WithDetail() + "."});
   if (!down.empty()) card.rows.push_back(DownSitesRow(down, snapshot));
   card.rows.emplace_back("Clients", WhereClientsGo(snapshot));
   card.rows.emplace_back(kAdviceHeading, why.cause->do_now);
@@ -270,6 +276,8 @@ ReportCard OtherSiteDownCard(const std::vector<std::string>& down, const SitesSn
     // The page refers to the same runbook as the alert that is still firing.
     card.lead = "Clients are served by " + snapshot.active_site() + " instead.";
     card.runbook = "SiteDown";
+  } else if (down.size() == 1 && IsSilent(snapshot.FindSite(down.at(0))->public_check())) {
+    card.title = snapshot.record + " is up, but the standby site " + down.at(0) + " does not respond";
   }
   return card;
 }

@@ -114,6 +114,8 @@ TEST(SitesReport, ReportsARecordWithSeveralSites) {
 TEST(SitesReport, DistinguishesTheRemainingStates) {
   EXPECT_EQ(After(kDead, kDead).now.title, "No site serves shop.example");
   EXPECT_EQ(After(kWell, kDead).now.title, "shop.example is up, but site cloud is down");
+  EXPECT_EQ(After(kWell, Reason::kConnectTimeout).now.title,
+            "shop.example is up, but the standby site cloud does not respond");
   EXPECT_EQ(After(kDead, kWell, "cloud").now.title, "shop.example is up, but site home is down");
   Sites sites(TwoSites());
   for (double at = 0; at < 10; ++at) Look(sites, at, kWell, kWell, "home");
