@@ -206,6 +206,12 @@ bool HasRouteHost(const Scenario& s, const std::vector<std::string>& hosts) {
          });
 }
 
+// Several machines may list the same network for their containers, so an address depends on where it is used.
+bool IsOwnAddressOf(const HaproxyOptions& haproxy, const std::string& address) {
+  const MachineIndex machines(DeclaredMachines(), MachineOf(HaproxyHost(haproxy)));
+  return machines.own() != nullptr && machines.Find(address) == machines.own();
+}
+
 // The server sees the sessions through HAProxy come from HAProxy's machine. Returns that address if it is one of the
 // failed machine, on which no HAProxy is known.
 std::optional<std::string> UnexpectedProxyAddress(const Scenario& s, const SiteOptions& site,
@@ -215,6 +221,7 @@ std::optional<std::string> UnexpectedProxyAddress(const Scenario& s, const SiteO
   for (auto& session : s.cluster.routes.sessions) {
     if (session.site != site.name || session.kind != route.kind || session.pooled) continue;
     const std::string& address = session.client_address;
+    if (std::ranges::any_of(site.haproxies, [&](auto& haproxy) { return IsOwnAddressOf(haproxy, address); })) continue;
     if (!address.empty() && NormalHost(address) != "localhost" && s.LosesMachine(address)) return address;
   }
   return std::nullopt;

@@ -264,6 +264,19 @@ TEST(PostgresForecast, HaproxyWhoseSessionsComeFromAMemberMayShareItsMachine) {
   DeclareMachines({});
 }
 
+TEST(PostgresForecast, SessionsFromAContainerOfHaproxysMachineDoNotComeFromTheExportersMachine) {
+  Cluster c;
+  c.site().routes = {{RouteKind::kReadWrite, "10.1.0.1", 5000}};
+  c.AddHaproxy("10.1.0.1");
+  c.sql["pg1"].client_address = "172.18.0.5";
+  const DeclaredMachine standby{"db2", "", {"10.0.0.2", "172.16.0.0/12"}};
+  DeclareMachines({{"proxy", "", {"10.1.0.1", "172.16.0.0/12"}}, standby}, "db2");
+  EXPECT_EQ(c.Impact("db2"), "works");
+  DeclareMachines({{"proxy", "", {"10.1.0.1"}}, standby}, "db2");
+  EXPECT_THAT(c.Without("db2").remedy, HasSubstr("in machines"));
+  DeclareMachines({});
+}
+
 TEST(PostgresForecast, OtherStoresNeedStoreServers) {
   Cluster c;
   c.site().etcd.endpoints.clear();
