@@ -14,6 +14,7 @@
 #include "exporters/sentinelctl/live/local_exporters.h"
 #include "exporters/sentinelctl/live/names.h"
 #include "exporters/sentinelctl/live/placement.h"
+#include "exporters/sentinelctl/live/standby_services.h"
 #include "exporters/sentinelctl/live/status.h"
 #include "exporters/sentinelctl/live/whatif.h"
 
@@ -87,7 +88,7 @@ std::vector<ReportedForecast> WithDependencies(const std::vector<ReportedForecas
 
 WhatIfAnswer EvaluateWhatIf(const CommandLine& command, const WhatIfOptions& options) {
   const Deadline deadline = Deadline::In(kSnapshotTimeout);
-  Snapshot snapshot = ReadExporters(command.access, options.exporters, deadline);
+  Snapshot snapshot = ReadExportersAndPeers(command.access, options.exporters, deadline);
   if (!command.prometheus.empty()) {
     const Snapshot stored = ReadPrometheus({command.access, command.prometheus, command.selector, deadline},
                                            command.kept_labels, options.max_age);
@@ -102,6 +103,7 @@ WhatIfAnswer EvaluateWhatIf(const CommandLine& command, const WhatIfOptions& opt
     if (answer.gaps.empty()) answer.gaps.push_back("the exporters have no forecasts");
   } else if (command.operands.empty()) {
     PlaceForecasts(snapshot);
+    MarkStandbyServices(snapshot.forecasts);
     answer.by_name.emplace_back("", WithDependencies(snapshot.forecasts));
     if (std::any_of(snapshot.forecasts.begin(), snapshot.forecasts.end(),
                     [](auto& forecast) { return forecast.stale; }))
@@ -187,6 +189,7 @@ std::string WhatIfJson(const WhatIfAnswer& answer, const std::string& sentence) 
       JsonObject item = ForecastJson(forecast);
       item.emplace_back("exporter_host", forecast.exporter_host);
       if (!name.empty()) item.emplace_back("name", name);
+      if (forecast.harms_no_user) item.emplace_back("harms_no_user", true);
       if (!forecast.environment.empty()) item.emplace_back("environment", forecast.environment);
       items.push_back(item);
     }

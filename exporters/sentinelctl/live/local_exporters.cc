@@ -124,14 +124,18 @@ LocalFolders FoldersOfThisProcess() {
 }
 
 std::vector<ExporterAddress> LocalAddresses(const LocalFolders& folders, InDoubt in_doubt) {
+  const std::vector<std::string> names = {"postgres-ha", "redis-sentinel", "pihole", "backup-status", "site-probe"};
+  const auto holds_lock = [&](const std::string& name) {
+    return !folders.state.empty() && MayBeHeld(folders.state / (name + "-exporter.lock"));
+  };
+  // Where the exporters share a state volume, it shows which of them have run.
+  if (std::ranges::count_if(names, holds_lock) > 1) in_doubt = InDoubt::kSkip;
   std::vector<ExporterAddress> all;
   int port = 10061;
-  for (const std::string name : {"postgres-ha", "redis-sentinel", "pihole", "backup-status", "site-probe"}) {
+  for (const std::string& name : names) {
     const std::string why = WhyRequired(name, folders, in_doubt);
     all.push_back({.url = "127.0.0.1:" + std::to_string(port++), .required = !why.empty(), .why_required = why});
-    const std::string program = name + "-exporter";
-    if (!folders.state.empty() && MayBeHeld(folders.state / (program + ".lock")))
-      all.back().program_in_other_container = program;
+    if (holds_lock(name)) all.back().program_in_other_container = name + "-exporter";
   }
   return all;
 }

@@ -217,7 +217,7 @@ std::string FolderGap(const Snapshot& snapshot, const std::vector<ReportedForeca
     ServiceForecasts suspects;
     std::ranges::copy_if(view, std::back_inserter(suspects), may_be_there);
     for (const ReportedForecast* location : suspects)
-      if (IsFolder(*location) && !IsDispensable(*location, suspects, view))
+      if (IsFolder(*location) && !location->harms_no_user && !IsDispensable(*location, suspects, view))
         return "the " + PartInWords(location->gone) + " of " + location->scope +
                " may be on that machine, and no valid backup is known to be elsewhere" +
                FolderRemedy(*location, "set the key machine of each folder, or keep a copy at another target_site");

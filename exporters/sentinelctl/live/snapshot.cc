@@ -137,6 +137,7 @@ void AddReports(const std::string& url, PeerReports reports, Snapshot& snapshot)
     for (const Forecast& forecast : report.forecasts) {
       ReportedForecast reported{forecast, reports.host};
       if (forecast.by == "machine") reported.addresses = reports.machines[forecast.gone];
+      reported.service_is_healthy = report.now.grade == Grade::kGood;
       RejectUnverified(reported);
       snapshot.forecasts.push_back(std::move(reported));
     }

@@ -17,6 +17,8 @@ struct ReportedForecast : Forecast {
   std::string environment = {};             // Such as "namespace=prod". Set only where it distinguishes services.
   bool stale = false;                       // Prometheus had this forecast, but no longer receives it.
   std::string machine_name = {};            // The declared machine of a machine or part, as the user wrote it.
+  bool service_is_healthy = false;          // Its status is good now. Only an exporter reports that.
+  bool harms_no_user = false;  // The service stops, but it is a standby site's own. See standby_services.h.
 };
 
 struct Snapshot {

@@ -7,6 +7,7 @@
 #include "common/text/strings.h"
 #include "common/verdict/words.h"
 #include "exporters/sentinelctl/live/placement.h"
+#include "exporters/sentinelctl/live/standby_services.h"
 
 namespace sentinelctl {
 namespace {
@@ -117,6 +118,7 @@ std::vector<std::string> DeclaredMachinesOf(const ForecastList& parts) {
 
 Selection SelectForecasts(Snapshot snapshot, const std::string& name, bool part_only, const Resolver& resolve) {
   const MachineIndex declared = PlaceForecasts(snapshot);
+  MarkStandbyServices(snapshot.forecasts);
   const ForecastList& forecasts = snapshot.forecasts;
   const std::string wanted = AsciiLower(name);
   const ForecastList parts = WithName(forecasts, "part", wanted);
@@ -162,7 +164,7 @@ void ApplyDependencies(ForecastList& forecasts) {
     if (users.service != "site" || users.after > After::kTakesOver) continue;
     const auto database = std::ranges::find_if(forecasts, [&](const ReportedForecast& other) {
       const bool stays_down = other.after == After::kByHand || other.after == After::kDown;
-      return stays_down && (other.service == "postgres" || other.service == "redis") &&
+      return stays_down && !other.harms_no_user && (other.service == "postgres" || other.service == "redis") &&
              other.environment == users.environment;
     });
     if (database == forecasts.end()) continue;
@@ -174,7 +176,8 @@ void ApplyDependencies(ForecastList& forecasts) {
   }
 }
 
-void RequireNoActiveRole(Forecast& forecast) {
+void RequireNoActiveRole(ReportedForecast& forecast) {
+  if (forecast.harms_no_user) return;
   // Prometheus and older exporters do not name the active part, but a failover implies one.
   if (forecast.active_part.empty() && forecast.after != After::kTakesOver) return;
   const std::string evidence =
@@ -189,7 +192,8 @@ void RequireNoActiveRole(Forecast& forecast) {
   forecast.remedy = remedy;
 }
 
-Result ResultOf(const Forecast& forecast) {
+Result ResultOf(const ReportedForecast& forecast) {
+  if (forecast.harms_no_user) return Result::kYes;
   if (forecast.after == After::kDown || forecast.after == After::kByHand) return Result::kNo;
   Tri safe = Both(Tri(forecast.within_objectives), forecast.after == After::kUnknown ? Tri() : Tri(true));
   for (const Precondition& entry : forecast.preconditions) safe = Both(safe, entry.met);
@@ -199,7 +203,7 @@ Result ResultOf(const Forecast& forecast) {
 
 Result ResultOf(const Selection& selection) {
   Result result = selection.gap.empty() && !selection.forecasts.empty() ? Result::kYes : Result::kUnknown;
-  for (const Forecast& forecast : selection.forecasts) result = Worse(result, ResultOf(forecast));
+  for (const ReportedForecast& forecast : selection.forecasts) result = Worse(result, ResultOf(forecast));
   return result;
 }
 

@@ -31,10 +31,11 @@ void ApplyDependencies(std::vector<ReportedForecast>& forecasts);
 inline constexpr std::string_view kBeforeCommand = "Switch over first: ";
 inline constexpr char kNoActiveRole[] = "no_active_role";
 // Planned work must not rely on a failover. This adds the failed precondition kNoActiveRole if it would.
-void RequireNoActiveRole(Forecast& forecast);
+void RequireNoActiveRole(ReportedForecast& forecast);
 
-// Yes if the service continues or fails over within its objectives, and all preconditions are met.
-Result ResultOf(const Forecast& forecast);
+// Yes if the service continues or fails over within its objectives, and all preconditions are met, or if it harms no
+// user.
+Result ResultOf(const ReportedForecast& forecast);
 Result ResultOf(const Selection& selection);
 
 // Whether the forecast rests on a poll from before the question that will soon be repeated. A server may have failed

@@ -24,7 +24,7 @@ using ForecastPointers = std::vector<const ReportedForecast*>;
 ForecastPointers WorstFirst(const std::vector<ReportedForecast>& forecasts) {
   ForecastPointers sorted;
   for (const ReportedForecast& forecast : forecasts) sorted.push_back(&forecast);
-  std::ranges::stable_sort(sorted, std::greater(), [](const Forecast* forecast) {
+  std::ranges::stable_sort(sorted, std::greater(), [](const ReportedForecast* forecast) {
     return std::tuple(ResultOf(*forecast) != Result::kYes, forecast->after, forecast->by == "site",
                       forecast->by == "machine", forecast->seconds);
   });
@@ -41,7 +41,8 @@ std::string Padded(std::string text, std::size_t width) {
   return text + "  ";
 }
 
-std::string ImpactText(const Forecast& forecast) {
+std::string ImpactText(const ReportedForecast& forecast) {
+  if (forecast.harms_no_user) return forecast.service == "backup" ? "unavailable" : "stops";
   switch (forecast.after) {
     case After::kWorks:
       return forecast.seconds > 0 ? "stalls up to " + RoundedInWords(*forecast.seconds) : "no impact";
@@ -62,7 +63,7 @@ std::string TookOverText(const Successor& successor) {
   return successor.name + " last took over " + AgoText(*successor.took_over_unix_seconds, Now::Read()) + ".";
 }
 
-bool HasNoImpact(const Forecast& forecast) {
+bool HasNoImpact(const ReportedForecast& forecast) {
   return forecast.after == After::kWorks && forecast.seconds.value_or(0) == 0 && ResultOf(forecast) == Result::kYes;
 }
 
@@ -132,6 +133,7 @@ std::string FailureName(const ReportedForecast& forecast) {
 }
 
 std::string ForecastDetails(const ReportedForecast& forecast) {
+  if (forecast.harms_no_user) return "It belongs to the standby site, and the active site has its own.";
   std::vector<std::string> sentences = {forecast.why};
   if (const Precondition* entry = RefusingEntry(forecast); entry != nullptr && forecast.after <= After::kTakesOver) {
     sentences = RefusalSentences(forecast, *entry);
@@ -258,7 +260,9 @@ std::string AnswerSentence(Result result, const std::vector<std::string>& names,
   if (result == Result::kYes) {
     const auto longest = std::ranges::max_element(forecasts, {}, &Forecast::seconds);
     const std::string yes = "Yes: " + subject + " may be switched off";
-    if (longest == forecasts.end() || longest->seconds.value_or(0) == 0) return yes + ", without impact.";
+    const char* on_whom = std::ranges::any_of(forecasts, &ReportedForecast::harms_no_user) ? " on users" : "";
+    if (longest == forecasts.end() || longest->seconds.value_or(0) == 0)
+      return yes + ", without impact" + on_whom + ".";
     return yes + ". Clients of " + ServiceText(*longest) + " wait up to " + RoundedInWords(*longest->seconds) + ".";
   }
   const ReportedForecast* obstacle = DecidingForecast(result, forecasts);

@@ -113,6 +113,17 @@ TEST(LocalExporters, OnlyTheStateOfAStoppedOneMayBeDeleted) {
   }
 }
 
+TEST(LocalExporters, ASharedStateVolumeShowsWhichHaveRun) {
+  Machine machine(false);
+  const Descriptor own(open(machine.Write("state/postgres-ha-exporter.lock").c_str(), O_RDWR | O_CLOEXEC));
+  const Descriptor other(open(machine.Write("state/site-probe-exporter.lock").c_str(), O_RDWR | O_CLOEXEC));
+  machine.Write("state/redis-sentinel-exporter.lock");
+  ASSERT_EQ(flock(own.fd(), LOCK_EX | LOCK_NB), 0);
+  EXPECT_THAT(machine.Required(InDoubt::kRequire), SizeIs(5));
+  ASSERT_EQ(flock(other.fd(), LOCK_EX | LOCK_NB), 0);
+  EXPECT_THAT(machine.Required(InDoubt::kRequire), ElementsAre(kPostgres, "127.0.0.1:10062", "127.0.0.1:10065"));
+}
+
 TEST(LocalExporters, AContainerAlsoHasTheConfigurationsOfOtherHosts) {
   Machine machine(false);
   machine.Write("state/postgres-ha-exporter.lock");
