@@ -25,6 +25,7 @@ void ProviderWatch::Observe(const std::string& name, const Attempt& attempt, boo
 
 bool ProviderWatch::ExplainsRemoval(const Site& site, Instant at) const {
   if (site.rejected) return true;
+  if (own_network_down_ && at - *own_network_down_ <= policy_.detection_time() + policy_.ttl) return true;
   // The site may have begun to fail right after the last attempt that passed.
   const Duration shortest_failure = (policy_.failures - 1) * policy_.interval;
   if (site.failure && (!site.last_passed || at - *site.last_passed >= shortest_failure)) return true;

@@ -129,6 +129,8 @@ class ProviderWatch {
   // Takes an attempt of a site's provider check. `rejected` means that the site refused the exporter, and perhaps the
   // provider as well.
   void Observe(const std::string& site, const Attempt& attempt, bool rejected);
+  // While the exporter's own network is down, the provider may see a failure that the exporter does not.
+  void ObserveOwnNetworkDown(Instant at) { own_network_down_ = at; }
   // Counts a change of the record as unexpected unless the provider's own rules explain it.
   void ObserveRecordChange(const std::string& from, const std::string& to, bool is_failback, Instant at);
 
@@ -156,5 +158,6 @@ class ProviderWatch {
   ProviderPolicy policy_;
   Duration cached_for_{};  // Without a name server of the zone, a change of the record shows this much later.
   Duration stale_after_{};
+  std::optional<Instant> own_network_down_;  // The last such time.
   std::map<std::string, Site> sites_;
 };

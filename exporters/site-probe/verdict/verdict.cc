@@ -182,7 +182,8 @@ void Sites::Evaluate(const Look& times, const CheckLook& look, bool network_work
 
 void Sites::Evaluate(const Look& times, const PathLook& look, bool network_worked, const Now& now) {
   const ResolverTracker* resolver = routing_.resolvers().Find(look.resolver);
-  if (resolver == nullptr) return;                     // A reload has removed it.
+  if (resolver == nullptr) return;  // A reload has removed it.
+  if (!network_worked) provider_.ObserveOwnNetworkDown(times.end);
   if (!look.dns.responded && !network_worked) return;  // The query itself may have been lost.
 
   const std::optional<RecordChange> change = routing_.Observe(look, times.begin, times.end, sites_, now);

@@ -286,6 +286,31 @@ TEST(Sites, AChangeOfTheRecordWithoutAReasonIsUnexpected) {
   EXPECT_EQ(ValueOf(sites, 60, "ha_failovers_total{service=\"site\",scope=\"all\",kind=\"switchover\"}"), "1");
 }
 
+// The exporter is in home, which it reaches all the while. The provider does not.
+TEST(Sites, AChangeOfTheRecordWhileTheOwnNetworkWasDownIsNotUnexpected) {
+  Sites sites(TwoSites("anchors: [{name: outside, tcp: '192.0.2.53:53'}]\nobserver_site: home\n"));
+  const auto observe = [&](double begin, double end, const std::string& destination) {
+    Each(begin, end, 2, [&](double at) {
+      const bool is_connected = !destination.empty();
+      for (auto* check : {"public", "provider"}) {
+        Step(sites, Check(at, "home", check));
+        Step(sites, Check(at, "cloud", check, is_connected ? Reason::kPassed : Reason::kConnectTimeout));
+      }
+      for (auto* resolver : {"record", "a", "b", "c"}) Step(sites, Path(at + 0.1, resolver, destination));
+      Step(sites, Anchor(at + 0.2, "outside", is_connected));
+    });
+  };
+  const std::string changes = "site_failovers_unexpected_total{target_site=\"cloud\"}";
+  observe(0, 30, "home");
+  observe(32, 270, "");
+  observe(272, 380, "cloud");
+  EXPECT_EQ(ValueOf(sites, 381, changes), "0");
+
+  observe(382, 600, "home");
+  observe(602, 630, "cloud");
+  EXPECT_EQ(ValueOf(sites, 631, changes), "1");
+}
+
 // Home passes the provider's check without its database, so the record returns too early.
 TEST(Sites, AMoveToASiteThatIsDownIsNoSwitchover) {
   Sites sites(TwoSites());
