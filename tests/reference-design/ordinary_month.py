@@ -49,7 +49,7 @@ class Episode:
         self.world, self.user, self.scenario = world, user, scenario
         self.home, self.cloud = world.sites
         self.failures = []
-        self.began = self.ended = time.time()
+        self._started = self.began = self.ended = time.time()
         self.folder = pathlib.Path(LOGS, scenario.name)
         self._first_message = len(world.messages)
         self._first_leader = self._leader()
@@ -140,9 +140,10 @@ class Episode:
         recent = f"[{SECONDS_OF_QUIET}s]"
         alerts = 'ALERTS{priority=~"P0|P1|P2",alertname!="MonthBudgetBurning"}'
         old_events = f'ALERTS{{alertname=~"{"|".join(EVENTS)}",alertstate="firing"}} offset {SECONDS_OF_QUIET}s'
+        left_over = f'ALERTS{{alertstate="firing"}} @ {self._started:.0f}'  # An earlier scenario has failed for these.
 
         def is_quiet(site):
-            active = site.query(f"last_over_time({alerts}{recent}) unless {old_events}")
+            active = site.query(f"last_over_time({alerts}{recent}) unless {old_events} unless {left_over}")
             assert not active, (site.name, {one["alertname"] for one in active})
             return site.query(f'count(min_over_time(up{{job=~"sentinel-.*"}}{recent}) == 1) == 9')
 
