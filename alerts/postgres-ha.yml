@@ -192,8 +192,8 @@ groups:
           )
 
       # The services that cannot be reached from here while their site still serves its users. SiteLinkDown pages for them.
-      # If it does not, the outage pages after all. Thresholds: postgres:link_alert_seconds = 180,
-      # postgres:link_check_seconds = 45.
+      # If it does not, the outage pages after all. Thresholds: postgres:unseen_outage_seconds = 65,
+      # postgres:link_alert_seconds = 180, postgres:link_check_seconds = 45.
       - record: postgres:behind_link
         expr: >-
           (
@@ -212,7 +212,11 @@ groups:
                     postgres:silent_leaders and present_over_time(postgres:silent_leaders[89s])
                     and on (namespace, env, environment, team, scope) (
                       min by (namespace, env, environment, team, scope) (
-                        ha_open_outage_seconds{service="postgres",exported_service=""}
+                        (
+                          ha_open_outage_seconds{service="postgres",exported_service=""}
+                          - (min_over_time(ha_open_outage_seconds{service="postgres",exported_service=""}[5m]) > 65)
+                        )
+                        or ha_open_outage_seconds{service="postgres",exported_service=""}
                       ) <= 180
                     )
                     and on (namespace, env, environment, team, target_site) (
@@ -3417,10 +3421,14 @@ groups:
           )
           unless on (namespace, env, environment, team, scope) (
             label_join(
-              ALERTS{alertname=~"PostgresNoFailoverCandidate|PostgresStandbyMissing|PostgresSiteWithoutStandby|PostgresDcs.+",alertstate="firing"},
+              ALERTS{alertname=~"PostgresNoFailoverCandidate|PostgresStandbyMissing|PostgresSiteWithoutStandby|PostgresDcs.+|SiteLost",alertstate="firing"},
               "scope", "", "pg_cluster"
             )
             unless on (namespace, env, environment, team, scope) ALERTS{alertname="PostgresWeakened",alertstate="firing"}
+          )
+          unless on (namespace, env, environment, team) (
+            ALERTS{alertname="SiteLinkDown",alertstate="firing"}
+            unless on (namespace, env, environment, team) ALERTS{alertname="PostgresWeakened",alertstate="firing"}
           )
         for: 5m
         keep_firing_for: 1m

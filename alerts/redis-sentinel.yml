@@ -123,8 +123,8 @@ groups:
           )
 
       # The services that cannot be reached from here while their site still serves its users. SiteLinkDown pages for them.
-      # If it does not, the outage pages after all. Thresholds: redis:link_alert_seconds = 180, redis:link_check_seconds =
-      # 45.
+      # If it does not, the outage pages after all. Thresholds: redis:unseen_outage_seconds = 65, redis:link_alert_seconds =
+      # 180, redis:link_check_seconds = 45.
       - record: redis:behind_link
         expr: >-
           (
@@ -144,7 +144,11 @@ groups:
                       redis:master_site and present_over_time(redis:master_site[89s])
                       and on (namespace, env, environment, team, scope) (
                         min by (namespace, env, environment, team, scope) (
-                          ha_open_outage_seconds{service="redis",exported_service=""}
+                          (
+                            ha_open_outage_seconds{service="redis",exported_service=""}
+                            - (min_over_time(ha_open_outage_seconds{service="redis",exported_service=""}[5m]) > 65)
+                          )
+                          or ha_open_outage_seconds{service="redis",exported_service=""}
                         ) <= 180
                       )
                       and on (namespace, env, environment, team, target_site) (
@@ -2682,28 +2686,35 @@ groups:
       - alert: RedisSentinelMissing
         expr: >-
           (
-            (redis:missing_sentinels:fresh and present_over_time(redis:missing_sentinels:fresh[89s])) > 0
-            unless (
-              (
-                max by (namespace, env, environment, team, master_name) (
-                  redis_sentinel_failover_possible and present_over_time(redis_sentinel_failover_possible[89s])
-                ) == 0
-              )
-              unless (redis:alone and present_over_time(redis:alone[89s]))
-            )
-          )
-          * on (namespace, env, environment, team, master_name) group_left (failed_machine)
-            topk by (namespace, env, environment, team, master_name) (
-              1,
-              (
-                redis:failed_machine:redis_failover_not_possible
-                and present_over_time(redis:failed_machine:redis_failover_not_possible[89s])
-              )
-              or on (namespace, env, environment, team, master_name)
-                group by (namespace, env, environment, team, master_name) (
-                  redis:missing_sentinels:fresh and present_over_time(redis:missing_sentinels:fresh[89s])
+            (
+              (redis:missing_sentinels:fresh and present_over_time(redis:missing_sentinels:fresh[89s])) > 0
+              unless (
+                (
+                  max by (namespace, env, environment, team, master_name) (
+                    redis_sentinel_failover_possible and present_over_time(redis_sentinel_failover_possible[89s])
+                  ) == 0
                 )
+                unless (redis:alone and present_over_time(redis:alone[89s]))
+              )
             )
+            * on (namespace, env, environment, team, master_name) group_left (failed_machine)
+              topk by (namespace, env, environment, team, master_name) (
+                1,
+                (
+                  redis:failed_machine:redis_failover_not_possible
+                  and present_over_time(redis:failed_machine:redis_failover_not_possible[89s])
+                )
+                or on (namespace, env, environment, team, master_name)
+                  group by (namespace, env, environment, team, master_name) (
+                    redis:missing_sentinels:fresh and present_over_time(redis:missing_sentinels:fresh[89s])
+                  )
+              )
+          )
+          unless on (namespace, env, environment, team, master_name) (
+            ALERTS{alertname=~"SiteLost|RedisBehindLink",alertstate="firing"}
+            unless on (namespace, env, environment, team, master_name)
+              ALERTS{alertname="RedisSentinelMissing",alertstate="firing"}
+          )
         for: 2m
         keep_firing_for: 1m
         labels:
@@ -2758,41 +2769,48 @@ groups:
         expr: >-
           (
             (
-              (redis:missing_replicas and present_over_time(redis:missing_replicas[89s])) > 0
-              or count by (namespace, env, environment, team, master_name) (
-                max by (namespace, env, environment, team, master_name, node) (
-                  redis_sentinel_replication_link_up and present_over_time(redis_sentinel_replication_link_up[89s])
+              (
+                (redis:missing_replicas and present_over_time(redis:missing_replicas[89s])) > 0
+                or count by (namespace, env, environment, team, master_name) (
+                  max by (namespace, env, environment, team, master_name, node) (
+                    redis_sentinel_replication_link_up and present_over_time(redis_sentinel_replication_link_up[89s])
+                  ) == 0
+                )
+              )
+              and (
+                max by (namespace, env, environment, team, master_name) (
+                  label_replace(
+                    max by (namespace, env, environment, team, service, scope) (
+                      ha_service_up{service="redis",exported_service=""} and present_over_time(ha_service_up[89s])
+                    ),
+                    "master_name", "$1", "scope", "(.+)"
+                  )
+                ) == 1
+              )
+              unless (
+                max by (namespace, env, environment, team, master_name) (
+                  redis_sentinel_failover_possible and present_over_time(redis_sentinel_failover_possible[89s])
                 ) == 0
               )
             )
-            and (
-              max by (namespace, env, environment, team, master_name) (
-                label_replace(
-                  max by (namespace, env, environment, team, service, scope) (
-                    ha_service_up{service="redis",exported_service=""} and present_over_time(ha_service_up[89s])
-                  ),
-                  "master_name", "$1", "scope", "(.+)"
+            * on (namespace, env, environment, team, master_name) group_left (failed_machine)
+              topk by (namespace, env, environment, team, master_name) (
+                1,
+                (
+                  redis:failed_machine:redis_failover_not_possible
+                  and present_over_time(redis:failed_machine:redis_failover_not_possible[89s])
                 )
-              ) == 1
-            )
-            unless (
-              max by (namespace, env, environment, team, master_name) (
-                redis_sentinel_failover_possible and present_over_time(redis_sentinel_failover_possible[89s])
-              ) == 0
-            )
-          )
-          * on (namespace, env, environment, team, master_name) group_left (failed_machine)
-            topk by (namespace, env, environment, team, master_name) (
-              1,
-              (
-                redis:failed_machine:redis_failover_not_possible
-                and present_over_time(redis:failed_machine:redis_failover_not_possible[89s])
+                or on (namespace, env, environment, team, master_name)
+                  group by (namespace, env, environment, team, master_name) (
+                    redis:missing_replicas and present_over_time(redis:missing_replicas[89s])
+                  )
               )
-              or on (namespace, env, environment, team, master_name)
-                group by (namespace, env, environment, team, master_name) (
-                  redis:missing_replicas and present_over_time(redis:missing_replicas[89s])
-                )
-            )
+          )
+          unless on (namespace, env, environment, team, master_name) (
+            ALERTS{alertname=~"SiteLost|RedisBehindLink",alertstate="firing"}
+            unless on (namespace, env, environment, team, master_name)
+              ALERTS{alertname="RedisReplicaMissing",alertstate="firing"}
+          )
         for: 2m
         keep_firing_for: 1m
         labels:
@@ -3013,7 +3031,7 @@ groups:
           )
           unless on (namespace, env, environment, team, scope) (
             label_join(
-              ALERTS{alertname=~"Redis(FailoverNotPossible|SentinelMissing|ReplicaMissing)",alertstate="firing"},
+              ALERTS{alertname=~"RedisFailoverNotPossible|RedisSentinelMissing|RedisReplicaMissing|SiteLost|RedisBehindLink",alertstate="firing"},
               "scope", "", "master_name"
             )
             unless on (namespace, env, environment, team, scope) ALERTS{alertname="RedisWeakened",alertstate="firing"}

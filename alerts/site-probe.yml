@@ -2645,6 +2645,10 @@ groups:
       - alert: SiteAnchorDown
         expr: >-
           max by (namespace, env, environment, team, anchor) (site_anchor_up and present_over_time(site_anchor_up[89s])) == 0
+          unless on (namespace, env, environment, team) (
+            ALERTS{alertname=~"SiteLost|SiteLinkDown",alertstate="firing"}
+            unless on (namespace, env, environment, team) ALERTS{alertname="SiteAnchorDown",alertstate="firing"}
+          )
         for: 1h
         keep_firing_for: 1m
         labels:

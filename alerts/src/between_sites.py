@@ -74,9 +74,12 @@ def behind_link(service: str, sites: str, responding: str = "") -> list[Rule]:
     sites: the `scope` and `target_site` of each service's active server. responding: those among them where a server responds."""
     unless_responding = responding and f"unless on (scope, target_site) {responding}"
 
-    def at_most(seconds: str) -> str:
-        return f"""{sites} and on (scope) min by (scope) (ha_open_outage_seconds{{service="{service}"}})
-            <= scalar({service}:{seconds})"""
+    outage = f'ha_open_outage_seconds{{service="{service}"}}'
+    # A Prometheus that starts during an outage needs its own time to notice a broken link.
+    seen = f"{outage} - (min_over_time({outage}[5m]) > scalar({service}:unseen_outage_seconds)) or {outage}"
+
+    def at_most(seconds: str, threshold_name: str) -> str:
+        return f"{sites} and on (scope) min by (scope) ({seconds}) <= scalar({service}:{threshold_name})"
 
     began = f'max by (scope) (true_time(ha_open_outage_start_timestamp_seconds{{service="{service}"}}))'
     no_check_has_passed_since = f"""
@@ -104,8 +107,8 @@ def behind_link(service: str, sites: str, responding: str = "") -> list[Rule]:
                 time() * group by (scope) ((
                   {sites} and on (target_site) {LINK_DOWN} unless on (target_site) {service}:site_up:fresh == 0
                   or (
-                    {at_most("link_alert_seconds")} and on (target_site) ({service}:unreached_sites or {link_has_just_returned})
-                    or {at_most("link_check_seconds")} and on (target_site) ({_LEADER_TIMES_OUT} or {no_check_has_passed_since})
+                    {at_most(seen, "link_alert_seconds")} and on (target_site) ({service}:unreached_sites or {link_has_just_returned})
+                    or {at_most(outage, "link_check_seconds")} and on (target_site) ({_LEADER_TIMES_OUT} or {no_check_has_passed_since})
                   )
                   and on (target_site) {service}:site_up:fresh == 1
                 ) {unless_responding})

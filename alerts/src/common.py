@@ -373,10 +373,10 @@ def last_outage(prefix: str, job: str, match: str, spans_sites: bool = False) ->
                 {too_long % " offset 90s"}""")]
 
 
-def weakened(begin: str, prefix: str, service: str, scope: str, failed_parts: str) -> list[Rule]:
+def weakened(begin: str, prefix: str, service: str, scope: str, covered_by: dict[str, str]) -> list[Rule]:
     """A single failure would take the service down, and would not have before.
 
-    scope: how its other alerts call it. failed_parts: the alerts that explain the weakness."""
+    scope: how its other alerts call it. covered_by: the alerts that explain the weakness."""
     what = "service, scope, by, gone"
 
     def with_holder(forecasts: str) -> str:
@@ -426,7 +426,7 @@ def weakened(begin: str, prefix: str, service: str, scope: str, failed_parts: st
             description="""
                 The service is up. But if one of these parts failed now, it would be down or need a manual failover.
                 That is new, or a successor differs from the active server. The status page shows the reason.""",
-            dashboard=FAILOVER, of="scope", covered_by={failed_parts: scope})]
+            dashboard=FAILOVER, of="scope", covered_by=covered_by)]
 
 
 def rto_missed(prefix: str) -> str:

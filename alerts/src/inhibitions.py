@@ -31,8 +31,7 @@ REDIS_DOWN = "RedisNoMaster|RedisWriteRouteDown"
 SERVICE_DOWN = f"{POSTGRES_DOWN}|{REDIS_DOWN}"
 DATABASE_FAILS = f"{SERVICE_DOWN}|PostgresOftenDown|RedisOftenDown"
 POSTGRES_PARTS = "PostgresNoFailoverCandidate|PostgresStandbyMissing|PostgresSiteWithoutStandby|PostgresDcs.+"
-REDIS_SPARES = "RedisSentinelMissing|RedisReplicaMissing"
-REDIS_PARTS = f"RedisFailoverNotPossible|{REDIS_SPARES}"
+REDIS_PARTS = "RedisFailoverNotPossible|RedisSentinelMissing|RedisReplicaMissing"
 # They say where DNS sends the users, which the operator needs to know during the outage.
 ON_DNS = "SiteProviderCheckMisleads|SiteFailoverUnexpected"
 # They report what is over, so they explain no present fault, and are meant to arrive after it.
@@ -45,9 +44,7 @@ TICKETS = 'priority="P2", component=~"postgres|redis|dns|backup|site"'
 INHIBITIONS = [
     Inhibition('alertname="SiteLost"', 'alertname=~"(Postgres|Redis|Backup|SiteCheck).+", ' + TICKETS,
                ("site",), "A lost site takes all its servers with it."),
-    Inhibition('alertname="SiteLost", pg_cluster!=""', 'alertname="PostgresWeakened"', ("pg_cluster",)),
-    Inhibition('alertname="SiteLost", master_name!=""', f'alertname=~"RedisWeakened|{REDIS_SPARES}"', ("master_name",)),
-    Inhibition('alertname=~"SiteLost|SiteLinkDown"', 'alertname=~"SiteAnchorDown|NodeMetricsMissing|ConfigurationUnmatched"', (),
+    Inhibition('alertname=~"SiteLost|SiteLinkDown"', 'alertname=~"NodeMetricsMissing|ConfigurationUnmatched"', (),
                "These do not know the site of what they miss."),
     Inhibition('alertname="SiteLost", others="fail", pg_cluster!=""', 'alertname=~"Postgres.+", priority="P2", component="postgres"',
                ("pg_cluster",)),
@@ -58,9 +55,8 @@ INHIBITIONS = [
     Inhibition('alertname="RedisLostWithSite"', 'alertname="MonthBudgetBurning", service="redis"'),
     Inhibition('alertname="SiteLinkDown"', 'alertname=~"(Postgres|Backup|SiteCheck|SiteDependency).+", ' + TICKETS, ("site",),
                "A broken link hides all servers of the other site. What is measured at its public address still counts."),
-    Inhibition('alertname="SiteLinkDown"', 'alertname=~"PostgresWeakened|SiteVpnDown"'),
-    Inhibition('alertname="RedisBehindLink"', f'alertname=~"RedisWeakened|RedisRtoMissed|RedisReplicationLag|{REDIS_SPARES}"',
-               ("master_name",)),
+    Inhibition('alertname="SiteLinkDown"', 'alertname="SiteVpnDown"'),
+    Inhibition('alertname="RedisBehindLink"', 'alertname=~"RedisRtoMissed|RedisReplicationLag"', ("master_name",)),
     Inhibition('alertname="SiteDown"', f'alertname=~"Site.+", alertname!~"SiteCertificateExpiring|{ON_DNS}", ' + TICKETS, ("site",)),
     Inhibition(f'alertname=~"{SERVICE_DOWN}"', f'alertname=~"(Site|MonthBudget).+", alertname!~"{ON_DNS}", ' + TICKETS, (),
                "A site fails whenever its database does."),

@@ -642,7 +642,7 @@ RULES: list[Rule] = [
             too far behind, or not eligible. The status page shows the reason.""",
         dashboard=FAILOVER, of="pg_cluster", covered_by={"postgres:missing_candidate_explained": "pg_cluster"}),
 
-    *weakened("Postgres", "postgres", "postgres", "pg_cluster", POSTGRES_PARTS),
+    *weakened("Postgres", "postgres", "postgres", "pg_cluster", {f"{POSTGRES_PARTS}|SiteLost": "pg_cluster", "SiteLinkDown": ""}),
 
     alert(
         "PostgresStandbyMissing", P2, for_="2m", site=TARGET_SITE,

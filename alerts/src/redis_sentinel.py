@@ -26,6 +26,7 @@ OUTAGES = f"{REDIS_DOWN}|RedisBehindLink|RedisLostWithSite"
 DURING_OUTAGE = {f"{REDIS_DOWN}|RedisSplitBrain": "master_name"}
 # The write port may have been on the lost site.
 AWAITED = {"SiteFailoverAwaited": ""}
+OUT_OF_REACH = {"SiteLost|RedisBehindLink": "master_name"}
 WITH_MASTER = "* on (job, instance, node) group_left (master_name) redis:set_of_node"
 OF_DEPLOYMENT = "{{ with $labels.deployment }} (deployment {{ . }}){{ end }}"
 # The causes for which connected clients may still be served.
@@ -321,7 +322,7 @@ RULES: list[Rule] = [
         covered_by=dict.fromkeys((f"{OUTAGES}|RedisSplitBrain|RedisSentinelsDisagree|SiteLost", "redis:disagreement_page_pending"),
                                  "master_name")),
 
-    *weakened("Redis", "redis", "redis", "master_name", REDIS_PARTS),
+    *weakened("Redis", "redis", "redis", "master_name", {REDIS_PARTS: "master_name"} | OUT_OF_REACH),
 
     record(
         "redis:missing_sentinels:fresh",
@@ -343,7 +344,7 @@ RULES: list[Rule] = [
             The others can still fail over, but perhaps not if one more is lost. Check whether the Sentinel is
             down, cut off, or no longer monitors this master"""
         + _causes_of("RedisSentinelMissing") + ".",
-        dashboard=HEALTH, of="master_name"),
+        dashboard=HEALTH, of="master_name", covered_by=OUT_OF_REACH),
 
     define(
         "redis:following_replicas:count",
@@ -382,7 +383,7 @@ RULES: list[Rule] = [
             Fewer replicas than expected respond and are connected to the master""" + all_causes(causes("redis", "master_name")) + """.
             Find out which one is missing, and
             whether it is down, is loading its data, or cannot replicate.""",
-        dashboard=HEALTH, of="master_name"),
+        dashboard=HEALTH, of="master_name", covered_by=OUT_OF_REACH),
 
     alert(
         "RedisGhostSentinel", P2, for_="10m",

@@ -796,7 +796,7 @@ RULES: list[Rule] = [
         description="""
             The exporter uses reference addresses (anchors) to distinguish a site outage from a failure of its own
             network. With one fewer, that distinction is less reliable. Configure an address that always responds.""",
-        dashboard=HEALTH),
+        dashboard=HEALTH, covered_by={"SiteLost|SiteLinkDown": ""}),
     alert(
         "SiteCheckUnknown", P2, for_="1h", site=TARGET_SITE,
         why="An inconclusive check never fails, so it needs an alert of its own. With one site, no provider has to act.",

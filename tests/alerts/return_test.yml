@@ -126,6 +126,24 @@ tests:
         exp_samples:
           - {labels: '{env="a",alertname="SiteDown"}', value: 1}
 
+  - name: "PostgresPromoteByHand: a Prometheus that starts while the link is down waits for SiteLinkDown"
+    interval: 15s
+    input_series:
+      - {series: 'ha_service_up{service="postgres",scope="db",env="a"}', values: 0x60}
+      - {series: 'ha_open_outage_seconds{service="postgres",scope="db",env="a"}', values: 600+15x60}
+      - {series: 'ha_rto_objective_seconds{service="postgres",scope="db",env="a"}', values: 120x60}
+      - {series: 'postgres_ha_member_up{pg_cluster="db",target_site="home",env="a"}', values: 0x60}
+      - {series: 'ha_cause_info{service="postgres",scope="db",who="pgc1",cause="only_by_hand",env="a"}', values: 1x60}
+      - {series: 'ha_cause_info{service="postgres",scope="db",who="home",cause="site_silent",env="a"}', values: 1x60}
+      - {series: 'ha_service_up{service="site",scope="home",env="a"}', values: _x2 1x58}
+      - {series: 'site_check_last_success_timestamp_seconds{target_site="home",check="public",env="a"}', values: _x2 25+15x58}
+      - {series: 'site_check_failure_info{target_site="home",check="backend",reason="connect_timeout",env="a"}', values: _x2 1x58}
+    promql_expr_test:
+      - eval_time: 2m
+        expr: 'count by (env, alertname) (ALERTS{alertname=~"PostgresPromoteByHand|PostgresNoLeader|SiteLinkDown",alertstate="firing"})'
+        exp_samples:
+          - {labels: '{env="a",alertname="SiteLinkDown"}', value: 1}
+
   - name: "Pages on what the Internet carries: quiet in a, which has lost its own network, but not in b, which has lost another site"
     interval: 15s
     input_series:

@@ -13,23 +13,11 @@ spec:
         - {name: priority, matchType: "=", value: "P2"}
         - {name: component, matchType: "=~", value: "postgres|redis|dns|backup|site"}
       equal: ["namespace", "env", "environment", "team", "site"]
-    - sourceMatch:
-        - {name: alertname, matchType: "=", value: "SiteLost"}
-        - {name: pg_cluster, matchType: "!=", value: ""}
-      targetMatch:
-        - {name: alertname, matchType: "=", value: "PostgresWeakened"}
-      equal: ["namespace", "env", "environment", "team", "pg_cluster"]
-    - sourceMatch:
-        - {name: alertname, matchType: "=", value: "SiteLost"}
-        - {name: master_name, matchType: "!=", value: ""}
-      targetMatch:
-        - {name: alertname, matchType: "=~", value: "RedisWeakened|RedisSentinelMissing|RedisReplicaMissing"}
-      equal: ["namespace", "env", "environment", "team", "master_name"]
     # These do not know the site of what they miss.
     - sourceMatch:
         - {name: alertname, matchType: "=~", value: "SiteLost|SiteLinkDown"}
       targetMatch:
-        - {name: alertname, matchType: "=~", value: "SiteAnchorDown|NodeMetricsMissing|ConfigurationUnmatched"}
+        - {name: alertname, matchType: "=~", value: "NodeMetricsMissing|ConfigurationUnmatched"}
       equal: ["namespace", "env", "environment", "team"]
     - sourceMatch:
         - {name: alertname, matchType: "=", value: "SiteLost"}
@@ -74,12 +62,12 @@ spec:
     - sourceMatch:
         - {name: alertname, matchType: "=", value: "SiteLinkDown"}
       targetMatch:
-        - {name: alertname, matchType: "=~", value: "PostgresWeakened|SiteVpnDown"}
+        - {name: alertname, matchType: "=", value: "SiteVpnDown"}
       equal: ["namespace", "env", "environment", "team"]
     - sourceMatch:
         - {name: alertname, matchType: "=", value: "RedisBehindLink"}
       targetMatch:
-        - {name: alertname, matchType: "=~", value: "RedisWeakened|RedisRtoMissed|RedisReplicationLag|RedisSentinelMissing|RedisReplicaMissing"}
+        - {name: alertname, matchType: "=~", value: "RedisRtoMissed|RedisReplicationLag"}
       equal: ["namespace", "env", "environment", "team", "master_name"]
     - sourceMatch:
         - {name: alertname, matchType: "=", value: "SiteDown"}
