@@ -7,7 +7,7 @@ from typing import NamedTuple
 
 from incidents import Recording
 from installations import Target
-from paging import EXAMPLE, STEP_S, evaluated, groups_of, needed, pages_of, scrapes
+from paging import EXAMPLE, STEP_S, evaluated, groups_of, needed, notifications_of, scrapes
 from states import OPEN_OUTAGE, state_of
 
 BEFORE_S = 2 * STEP_S
@@ -76,7 +76,7 @@ def phases_of(recordings: dict[str, Recording], rules: Rules, every_tenth: bool)
 
 
 class Outcome(NamedTuple):
-    pages: tuple[str, ...]  # The alert of each page, in alphabetical order.
+    pages: tuple[str, ...]  # The alerts that each page begins, in alphabetical order.
     fired: dict[str, float]  # The seconds from the fault until each alert fired first.
 
 
@@ -100,6 +100,7 @@ def evaluate_together(recordings: dict[str, Recording], rules: Rules, phases: li
         # An alert that has lost its environment counts for every phase.
         own = {at: [alert for alert in now if alert.labels.get("namespace") in (str(number), None)] for at, now in alerts.items()}
         fired = {alert.labels["alertname"]: at - BEFORE_S + max(phase) for at in reversed(own) for alert in own[at]}
-        return Outcome(tuple(sorted(name or text for name, text in pages_of(own, EXAMPLE))), fired)
+        sent = [{alert.labels["alertname"] for alert in one.new} for one in notifications_of(own, EXAMPLE, "page")]
+        return Outcome(tuple(sorted(name for names in sent for name in names)), fired)
 
     return list(itertools.starmap(outcome, enumerate(phases)))
