@@ -44,7 +44,8 @@ WITH_CONDITIONS = (
     "PostgresTimelineWentBack", "RedisClientsNearLimit", "RedisFailover", "RedisFailoverAborted", "RedisFailoverNotPossible",
     "RedisGhostSentinel", "RedisReplicaListWrong", "RedisReplicaMissing", "RedisSentinelMissing", "ReloadFailed",
     "ServerCertificateExpiring", "SiteCertificateExpiring", "SiteCheckDown", "SiteCheckFailsOften", "SiteCheckUnknown",
-    "SiteDependencyDown", "SiteResolverDown", "SiteSlow", "SiteUnreachable", "SiteVpnDown", "SitesDisagreeOnLeader", "SitesDown")
+    "SiteDependencyDown", "SiteFailoverUnexpected", "SiteProviderCheckMisleads", "SiteResolverDown", "SiteSlow",
+    "SiteStandbyNotReady", "SiteUnreachable", "SiteVpnDown", "SitesDisagreeOnLeader", "SitesDown")
 # The same, but a report cannot tell which branch applied, so the text must be true of each.
 INSTEAD_OF_CONDITIONS = (
     Row("PiholesDown", "names do not resolve"),
@@ -59,6 +60,7 @@ INSTEAD_OF_CONDITIONS = (
     Row("RedisWritesLost", "lost writes: at least {{$value}}"),
     Row("ServerCertificateExpiring", "{{$labels.tls_server}}: its TLS certificate expires soon, or has expired", "kUnknown"),
     Row("SiteCertificateExpiring", "a certificate expires soon, or has expired", "kUnknown"),
+    Row("SiteFailoverUnexpected", "became the active site without a planned switchover", "kUnknown"),
     Row("SiteSlow", "{{$labels.check}} is slow", "kZero"),
     Row("SiteSlow", "responses are slow", "kUnknown"),
     Row("Weakened", "would no longer survive a single failure"))

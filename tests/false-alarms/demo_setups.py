@@ -125,7 +125,7 @@ add(
     setup("patroni-no-etcd", "SICK: etcd is gone, and Patroni gives up the lead", watched(here=ROUTES + ETCD + "}"),
           kill("etcd", "1", "2", "3"), 0, "PostgresNoLeader"),
     setup("patroni-no-members", "SICK: leader and standby are killed", watched(),
-          kill("patroni", "pg1", "pg2"), 0, "PostgresNoLeader PostgresPromoteByHand"),
+          kill("patroni", "pg1", "pg2"), 0, "PostgresPromoteByHand"),
 )
 
 

@@ -150,7 +150,7 @@ def pg_incident_pool_drops_clients(scene: Scene) -> None:
     repeat(lambda: sql_in_background(server.address, "select pg_sleep(3)", user="app", port=POOLER_PORT), pause=0.5)
 
 
-# The clients also wait in the pool. An inhibit rule holds that second alert back.
+# The clients also wait in the pool. That alert does not begin once the first one fires.
 @setup(pages="PostgresWriteRouteDown", may_page="PostgresClientsBlocked", cause="behind_proxy",
        says="PgBouncer cannot connect to its server, or log in", served=False)
 def pg_incident_pooler_cannot_log_in(scene: Scene) -> None:
