@@ -145,7 +145,7 @@ class Episode:
         def is_quiet(site):
             active = site.query(f"last_over_time({alerts}{recent}) unless {old_events} unless {left_over}")
             assert not active, (site.name, {one["alertname"] for one in active})
-            return site.query(f'count(min_over_time(up{{job=~"sentinel-.*"}}{recent}) == 1) == 9')
+            return site.query(f'count(min_over_time(up{{job=~"sentinel-.*",job!="sentinel-node"}}{recent}) == 1) == 9')
 
         eventually("all exporters are up, and no alert is active", lambda: (
             time.time() > self.ended + SECONDS_AFTER_FAULT and all(map(is_quiet, self.world.sites))), 300)

@@ -174,7 +174,7 @@ class World:
         alerts = [alert["labels"] | alert["annotations"] | origin | {key: alert[key] for key in ("status", "fingerprint")}
                   for alert in content["alerts"]]
         message = Message(at=time.time(), **origin, alerts=alerts, were_users_moved=self.sends_users_to(self.cloud))
-        print(message)
+        print(f"{message}\n", end="")  # One write, because two messages may arrive at once.
         self.messages.append(message)
         self.notifications += message.firing
         for alert in alerts:
