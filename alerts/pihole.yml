@@ -356,8 +356,8 @@ groups:
             (
               ALERTS{alertname="PiholesDown",alertstate="firing"}
               or (
-                ALERTS{alertname=~"PiholesDown"}
-                unless ignoring (alertstate) changes(ALERTS_FOR_STATE{alertname=~"PiholesDown"}[8m]) > 0
+                ALERTS_FOR_STATE{alertname="PiholesDown"} > time() - 180
+                unless changes(ALERTS_FOR_STATE{alertname="PiholesDown"}[8m]) > 0
               )
               or ALERTS{alertname="SiteLost",others="unknown"}
             )

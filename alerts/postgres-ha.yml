@@ -330,8 +330,7 @@ groups:
       # The service has failed with a site that no longer responds, and SiteDown decides whether that is more than a short
       # break. Or all sites are lost, which SitesDown reports. Or a host has just returned, and its servers are starting. Or
       # the outage has paged together with SiteDown. An outage that began while this Prometheus could not see it. The host
-      # has just returned, and its servers are starting. Thresholds: postgres:return_seconds = 55,
-      # postgres:unseen_outage_seconds = 65.
+      # has just returned, and its servers get 55 s to start. Thresholds: postgres:unseen_outage_seconds = 65.
       - record: postgres:page_awaited
         expr: >-
           group by (namespace, env, environment, team, scope) (
@@ -360,16 +359,19 @@ groups:
                     )
                   )
                 )
-                or label_join(ALERTS{alertname="SiteLost",others="fail",pg_cluster!=""}, "scope", "", "pg_cluster")
+                or label_join(
+                  ALERTS{alertname="SiteLost"} and on (namespace, env, environment, team) ALERTS{alertname="SitesDown"},
+                  "scope", "", "pg_cluster"
+                )
                 or (
-                  min_over_time(ha_open_outage_seconds{service="postgres",exported_service=""}[90s])
-                  > clamp_min(ha_open_outage_seconds{service="postgres",exported_service=""} - 55, 65)
+                  min_over_time(ha_open_outage_seconds{service="postgres",exported_service=""}[90s]) > 65
+                  unless ha_open_outage_seconds{exported_service=""} offset 55s > 65
                 )
               )
               unless on (namespace, env, environment, team, scope)
                 ALERTS{alertname=~"PostgresNoLeader|PostgresPromoteByHand",target_site=""}
             )
-            or ALERTS{alertname=~"PostgresNoLeader|PostgresPromoteByHand",target_site!=""}
+            or ALERTS{alertname=~"PostgresNoLeader|PostgresPromoteByHand",target_site!="",alertstate="firing"}
           )
 
       # There is no automatic failover to wait for. The service is down if no exporter sees it up. The value is the shortest
@@ -1221,6 +1223,23 @@ groups:
             )
           )
 
+      # Another page reports the standbys of this site, or is about to. After a lost site or link, they have to catch up.
+      # PostgresSiteWithoutStandby has begun to wait within three minutes. If it begins again and again, it may never fire,
+      # and does not count.
+      - record: postgres:lag_explained
+        expr: >-
+          group by (namespace, env, environment, team, pg_cluster, target_site) (
+            ALERTS{alertname=~"PostgresSiteWithoutStandby|PostgresNoFailoverCandidate",alertstate="firing"}
+            or (
+              ALERTS_FOR_STATE{alertname="PostgresSiteWithoutStandby"} > time() - 180
+              unless changes(ALERTS_FOR_STATE{alertname="PostgresSiteWithoutStandby"}[8m]) > 0
+            )
+            or (
+              postgres_ha_member_up
+              and on (namespace, env, environment, team, target_site) ALERTS{alertname=~"SiteLost|SiteLinkDown"}
+            )
+          )
+
       # Readers get old data, and a failover to this standby would lose writes or wait for their replay. The exceptions are
       # intended, or have other alerts.
       - alert: PostgresReplicationLag
@@ -1245,13 +1264,7 @@ groups:
             )
           )
           unless on (namespace, env, environment, team, pg_cluster, target_site) (
-            (
-              ALERTS{alertname=~"PostgresSiteWithoutStandby|PostgresNoFailoverCandidate|SiteLost",alertstate="firing"}
-              or (
-                ALERTS{alertname=~"PostgresSiteWithoutStandby"}
-                unless ignoring (alertstate) changes(ALERTS_FOR_STATE{alertname=~"PostgresSiteWithoutStandby"}[8m]) > 0
-              )
-            )
+            postgres:lag_explained
             unless on (namespace, env, environment, team, pg_cluster, target_site)
               ALERTS{alertname="PostgresReplicationLag",alertstate="firing"}
           )
@@ -1370,8 +1383,8 @@ groups:
             (
               ALERTS{alertname=~"Postgres(SiteWithoutStandby|ReplicationLag|MemberDiverged|NoFailoverCandidate)",alertstate="firing"}
               or (
-                ALERTS{alertname=~"PostgresSiteWithoutStandby"}
-                unless ignoring (alertstate) changes(ALERTS_FOR_STATE{alertname=~"PostgresSiteWithoutStandby"}[8m]) > 0
+                ALERTS_FOR_STATE{alertname="PostgresSiteWithoutStandby"} > time() - 180
+                unless changes(ALERTS_FOR_STATE{alertname="PostgresSiteWithoutStandby"}[8m]) > 0
               )
             )
             unless on (namespace, env, environment, team, pg_cluster, target_site)
@@ -1542,15 +1555,15 @@ groups:
           )
 
       # Another page reports why a standby is missing, or is about to: an outage, a split brain, a diverged member or lost
-      # data. PostgresMemberDiverged is pending. If it begins to wait again and again, it may never fire, and does not count.
-      # PostgresDataLost fires. The failed leader is now a missing standby, and may hold the lost writes.
+      # data. PostgresMemberDiverged has begun to wait within three minutes. If it begins again and again, it may never fire,
+      # and does not count. PostgresDataLost fires. The failed leader is now a missing standby, and may hold the lost writes.
       - record: postgres:missing_candidate_explained
         expr: >-
           group by (namespace, env, environment, team, pg_cluster) (
             ALERTS{alertname=~"PostgresNoLeader|PostgresPromoteByHand|PostgresWriteRouteDown|PostgresWriteRouteReadOnly|PostgresSplitBrain|PostgresMemberDiverged",alertstate="firing"}
             or (
-              ALERTS{alertname=~"PostgresMemberDiverged"}
-              unless ignoring (alertstate) changes(ALERTS_FOR_STATE{alertname=~"PostgresMemberDiverged"}[8m]) > 0
+              ALERTS_FOR_STATE{alertname="PostgresMemberDiverged"} > time() - 180
+              unless changes(ALERTS_FOR_STATE{alertname="PostgresMemberDiverged"}[8m]) > 0
             )
             or ALERTS{alertname="PostgresDataLost",kind!="size_collapsed"}
           )
@@ -1692,8 +1705,8 @@ groups:
             (
               ALERTS{alertname="PostgresMemberDiverged",alertstate="firing"}
               or (
-                ALERTS{alertname=~"PostgresMemberDiverged"}
-                unless ignoring (alertstate) changes(ALERTS_FOR_STATE{alertname=~"PostgresMemberDiverged"}[8m]) > 0
+                ALERTS_FOR_STATE{alertname="PostgresMemberDiverged"} > time() - 180
+                unless changes(ALERTS_FOR_STATE{alertname="PostgresMemberDiverged"}[8m]) > 0
               )
             )
             unless on (namespace, env, environment, team, pg_cluster, target_site)
@@ -1918,8 +1931,8 @@ groups:
             (
               ALERTS{alertname="PostgresSiteWithoutStandby",alertstate="firing"}
               or (
-                ALERTS{alertname=~"PostgresSiteWithoutStandby"}
-                unless ignoring (alertstate) changes(ALERTS_FOR_STATE{alertname=~"PostgresSiteWithoutStandby"}[8m]) > 0
+                ALERTS_FOR_STATE{alertname="PostgresSiteWithoutStandby"} > time() - 180
+                unless changes(ALERTS_FOR_STATE{alertname="PostgresSiteWithoutStandby"}[8m]) > 0
               )
             )
             unless on (namespace, env, environment, team, pg_cluster, target_site)
@@ -3421,7 +3434,7 @@ groups:
           )
           unless on (namespace, env, environment, team, scope) (
             label_join(
-              ALERTS{alertname=~"PostgresNoFailoverCandidate|PostgresStandbyMissing|PostgresSiteWithoutStandby|PostgresDcs.+|SiteLost",alertstate="firing"},
+              ALERTS{alertname=~"Postgres(NoFailoverCandidate|StandbyMissing|SiteWithoutStandby|Dcs).+|SiteLost",alertstate="firing"},
               "scope", "", "pg_cluster"
             )
             unless on (namespace, env, environment, team, scope) ALERTS{alertname="PostgresWeakened",alertstate="firing"}

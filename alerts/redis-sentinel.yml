@@ -273,8 +273,7 @@ groups:
       # The service has failed with a site that no longer responds, and SiteDown decides whether that is more than a short
       # break. Or all sites are lost, which SitesDown reports. Or a host has just returned, and its servers are starting. Or
       # the outage has paged together with SiteDown. An outage that began while this Prometheus could not see it. The host
-      # has just returned, and its servers are starting. Thresholds: redis:return_seconds = 55, redis:unseen_outage_seconds =
-      # 65.
+      # has just returned, and its servers get 55 s to start. Thresholds: redis:unseen_outage_seconds = 65.
       - record: redis:page_awaited
         expr: >-
           group by (namespace, env, environment, team, scope) (
@@ -300,15 +299,18 @@ groups:
                     )
                   )
                 )
-                or label_join(ALERTS{alertname="SiteLost",others="fail",master_name!=""}, "scope", "", "master_name")
+                or label_join(
+                  ALERTS{alertname="SiteLost"} and on (namespace, env, environment, team) ALERTS{alertname="SitesDown"},
+                  "scope", "", "master_name"
+                )
                 or (
-                  min_over_time(ha_open_outage_seconds{service="redis",exported_service=""}[90s])
-                  > clamp_min(ha_open_outage_seconds{service="redis",exported_service=""} - 55, 65)
+                  min_over_time(ha_open_outage_seconds{service="redis",exported_service=""}[90s]) > 65
+                  unless ha_open_outage_seconds{exported_service=""} offset 55s > 65
                 )
               )
               unless on (namespace, env, environment, team, scope) ALERTS{alertname=~"RedisNoMaster",target_site=""}
             )
-            or ALERTS{alertname=~"RedisNoMaster",target_site!=""}
+            or ALERTS{alertname=~"RedisNoMaster",target_site!="",alertstate="firing"}
           )
 
       # A master whose nodes are all on a lost site has no successor to promote, and the site's own alert reports it. The
@@ -926,6 +928,15 @@ groups:
             )
           )
 
+      # The master has a node on a lost site. That explains nothing if the Sentinels could still fail over without it.
+      - record: redis:weakened_with_site
+        expr: >-
+          group by (namespace, env, environment, team, master_name) (ALERTS{alertname="SiteLost",master_name!=""})
+          unless on (namespace, env, environment, team, master_name) (
+            ALERTS{alertname="SiteLost"} offset 2m
+            and on (namespace, env, environment, team, master_name) redis_sentinel_failover_possible offset 2m == 1
+          )
+
       # This only adds the label of a machine with which several services have failed.
       - record: redis:failed_machine:redis_failover_not_possible
         expr: >-
@@ -978,11 +989,12 @@ groups:
           )
           unless on (namespace, env, environment, team, master_name) (
             (
-              ALERTS{alertname=~"RedisNoMaster|RedisWriteRouteDown|RedisBehindLink|RedisLostWithSite|RedisSplitBrain|RedisSentinelsDisagree|SiteLost",alertstate="firing"}
+              ALERTS{alertname=~"Redis(NoMaster|WriteRouteDown|BehindLink|LostWithSite|SplitBrain|SentinelsDisagree)",alertstate="firing"}
               or (
-                ALERTS{alertname=~"RedisSentinelsDisagree"}
-                unless ignoring (alertstate) changes(ALERTS_FOR_STATE{alertname=~"RedisSentinelsDisagree"}[8m]) > 0
+                ALERTS_FOR_STATE{alertname="RedisSentinelsDisagree"} > time() - 180
+                unless changes(ALERTS_FOR_STATE{alertname="RedisSentinelsDisagree"}[8m]) > 0
               )
+              or redis:weakened_with_site
             )
             unless on (namespace, env, environment, team, master_name)
               ALERTS{alertname="RedisFailoverNotPossible",alertstate="firing"}
@@ -1128,7 +1140,7 @@ groups:
           unless on (namespace, env, environment, team, node, error) (
             max by (namespace, env, environment, team, node, error) (irate(redis_sentinel_node_errors_total[3m])) == 0
             unless on (namespace, env, environment, team, node, error) (
-              changes(ALERTS_FOR_STATE{alertname="RedisWritesRefused"}[8m]) > 0
+              changes(ALERTS_FOR_STATE{alertname="RedisWritesRefused"}[1h]) > 0
               or ALERTS{alertname="RedisWritesRefused",alertstate="firing"}
             )
           )
@@ -1191,7 +1203,7 @@ groups:
           unless on (namespace, env, environment, team, node, error) (
             max by (namespace, env, environment, team, node, error) (irate(redis_sentinel_node_errors_total[3m])) == 0
             unless on (namespace, env, environment, team, node, error) (
-              changes(ALERTS_FOR_STATE{alertname="RedisReadOnlyErrors"}[8m]) > 0
+              changes(ALERTS_FOR_STATE{alertname="RedisReadOnlyErrors"}[1h]) > 0
               or ALERTS{alertname="RedisReadOnlyErrors",alertstate="firing"}
             )
           )
@@ -1284,7 +1296,7 @@ groups:
           unless on (namespace, env, environment, team, node, error) (
             max by (namespace, env, environment, team, node, error) (irate(redis_sentinel_node_errors_total[3m])) == 0
             unless on (namespace, env, environment, team, node, error) (
-              changes(ALERTS_FOR_STATE{alertname="RedisClientsRefused"}[8m]) > 0
+              changes(ALERTS_FOR_STATE{alertname="RedisClientsRefused"}[1h]) > 0
               or ALERTS{alertname="RedisClientsRefused",alertstate="firing"}
             )
           )
@@ -3031,7 +3043,7 @@ groups:
           )
           unless on (namespace, env, environment, team, scope) (
             label_join(
-              ALERTS{alertname=~"RedisFailoverNotPossible|RedisSentinelMissing|RedisReplicaMissing|SiteLost|RedisBehindLink",alertstate="firing"},
+              ALERTS{alertname=~"Redis(FailoverNotPossible|SentinelMissing|ReplicaMissing)|SiteLost|RedisBehindLink",alertstate="firing"},
               "scope", "", "master_name"
             )
             unless on (namespace, env, environment, team, scope) ALERTS{alertname="RedisWeakened",alertstate="firing"}

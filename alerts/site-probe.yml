@@ -31,9 +31,9 @@ groups:
       - record: site:active:fresh
         expr: >-
           max by (namespace, env, environment, team, target_site) (
-            label_replace(
+            label_join(
               (ha_active{service="site",scope="all",exported_service=""} and present_over_time(ha_active[89s])) == 1,
-              "target_site", "$1", "holder", "(.+)"
+              "target_site", "", "holder"
             )
           )
           or (
@@ -113,7 +113,7 @@ groups:
         expr: >-
           (
             min by (namespace, env, environment, team, target_site) (
-              label_replace(
+              label_join(
                 (
                   ha_open_outage_seconds{service="site",scope!="all",exported_service=""}
                   and present_over_time(ha_open_outage_seconds[89s])
@@ -125,7 +125,7 @@ groups:
                     and present_over_time(ha_open_outage_start_timestamp_seconds[89s])
                   )
                 ),
-                "target_site", "$1", "scope", "(.+)"
+                "target_site", "", "scope"
               )
             )
             <= on (namespace, env, environment, team) group_left () (
@@ -163,11 +163,12 @@ groups:
       # site. After a takeover it stays lost while its former leader must stay stopped, whichever other parts have been
       # started. The shortest outage that an exporter reports. Older exporters report only its start, by their own clock. All
       # sites are known to be down. A site whose state is unknown may be serving the users. One that lacks a dependency may
-      # only await its promotion, which must not change the pages on the lost site. A server that presents a bad certificate
-      # or any other error is not lost either. A refusal or a reset may come from a router in front of the site, and the
-      # provider's URL from a CDN. If servers on the site respond to other exporters, only the site's entry point is down. If
-      # this Prometheus has lost its own network, all other sites are lost to it. Anchors that have not responded for a day
-      # prove nothing. The value is -1. Thresholds: site:other_prometheus_servers = 0.
+      # only await its promotion, which must not change the pages on the lost site. SiteStandbyNotReady has begun to wait
+      # within three minutes. If it begins again and again, it may never fire, and does not count. A server that presents a
+      # bad certificate or any other error is not lost either. A refusal or a reset may come from a router in front of the
+      # site, and the provider's URL from a CDN. If servers on the site respond to other exporters, only the site's entry
+      # point is down. If this Prometheus has lost its own network, all other sites are lost to it. Anchors that have not
+      # responded for a day prove nothing. The value is -1. Thresholds: site:other_prometheus_servers = 0.
       - alert: SiteLost
         expr: >-
           (
@@ -180,7 +181,7 @@ groups:
           * on (namespace, env, environment, team, target_site) group_left () (
             (
               min by (namespace, env, environment, team, target_site) (
-                label_replace(
+                label_join(
                   (
                     ha_open_outage_seconds{service="site",scope!="all",exported_service=""}
                     and present_over_time(ha_open_outage_seconds[89s])
@@ -192,7 +193,7 @@ groups:
                       and present_over_time(ha_open_outage_start_timestamp_seconds[89s])
                     )
                   ),
-                  "target_site", "$1", "scope", "(.+)"
+                  "target_site", "", "scope"
                 )
               )
               and on (namespace, env, environment, team, target_site) (
@@ -212,7 +213,11 @@ groups:
                     )
                   )
                 )
-                or ALERTS{alertname="SiteStandbyNotReady"}
+                or ALERTS{alertname="SiteStandbyNotReady",alertstate="firing"}
+                or (
+                  ALERTS_FOR_STATE{alertname="SiteStandbyNotReady"} > time() - 180
+                  unless changes(ALERTS_FOR_STATE{alertname="SiteStandbyNotReady"}[8m]) > 0
+                )
               )
               unless (
                 (
@@ -313,7 +318,7 @@ groups:
           (
             (
               min by (namespace, env, environment, team, target_site) (
-                label_replace(
+                label_join(
                   (
                     ha_open_outage_seconds{service="site",scope!="all",exported_service=""}
                     and present_over_time(ha_open_outage_seconds[89s])
@@ -325,7 +330,7 @@ groups:
                       and present_over_time(ha_open_outage_start_timestamp_seconds[89s])
                     )
                   ),
-                  "target_site", "$1", "scope", "(.+)"
+                  "target_site", "", "scope"
                 )
               )
               < on (namespace, env, environment, team) group_left ()
@@ -342,7 +347,7 @@ groups:
           )
           or (
             min by (namespace, env, environment, team, target_site) (
-              label_replace(
+              label_join(
                 (
                   ha_open_outage_seconds{service="site",scope!="all",exported_service=""}
                   and present_over_time(ha_open_outage_seconds[89s])
@@ -354,7 +359,7 @@ groups:
                     and present_over_time(ha_open_outage_start_timestamp_seconds[89s])
                   )
                 ),
-                "target_site", "$1", "scope", "(.+)"
+                "target_site", "", "scope"
               )
             )
             > on (namespace, env, environment, team) group_left () (
@@ -370,8 +375,8 @@ groups:
       # How long all sites may be down. They get more time if one still responds, because the database may be failing over.
       # All sites are known to be down. A site whose state is unknown may be serving the users. One that lacks a dependency
       # may only await its promotion, which must not change the pages on the lost site. An outage that began while this
-      # Prometheus could not see it. The host has just returned, and its servers are starting. Thresholds:
-      # site:unready_patience_seconds = 75, site:return_seconds = 55, site:unseen_outage_seconds = 65.
+      # Prometheus could not see it. The host has just returned, and its servers get 55 s to start. Thresholds:
+      # site:unready_patience_seconds = 75, site:unseen_outage_seconds = 65.
       - record: site:all_down_patience_seconds
         expr: >-
           (
@@ -404,8 +409,8 @@ groups:
             )
           )
           unless on (namespace, env, environment, team) (
-            min_over_time(ha_open_outage_seconds{service="site",exported_service=""}[90s])
-            > clamp_min(ha_open_outage_seconds{service="site",exported_service=""} - 55, 65)
+            min_over_time(ha_open_outage_seconds{service="site",exported_service=""}[90s]) > 65
+            unless ha_open_outage_seconds{exported_service=""} offset 55s > 65
           )
 
       # No user is served. The alert lasts until all of these sites are up again. `answers` keeps its first value, because
@@ -422,7 +427,7 @@ groups:
           )
           or on (namespace, env, environment, team) (
             min by (namespace, env, environment, team) (
-              label_replace(
+              label_join(
                 (
                   ha_open_outage_seconds{service="site",scope!="all",exported_service=""}
                   and present_over_time(ha_open_outage_seconds[89s])
@@ -434,7 +439,7 @@ groups:
                     and present_over_time(ha_open_outage_start_timestamp_seconds[89s])
                   )
                 ),
-                "target_site", "$1", "scope", "(.+)"
+                "target_site", "", "scope"
               )
             )
             > on (namespace, env, environment, team) group_left (answers) topk by (namespace, env, environment, team) (
@@ -477,8 +482,8 @@ groups:
       # How long a site may be down. It gets more time if it still responds, because its database may be failing over. Once
       # SiteDown fires, `answers` keeps its value, so that a slow recovery does not page again. The site's outage began while
       # this Prometheus could not see it. A host has just returned, and its servers are starting. An outage that began while
-      # this Prometheus could not see it. The host has just returned, and its servers are starting. Thresholds:
-      # site:unready_patience_seconds = 75, site:return_seconds = 55, site:unseen_outage_seconds = 65.
+      # this Prometheus could not see it. The host has just returned, and its servers get 55 s to start. Thresholds:
+      # site:unready_patience_seconds = 75, site:unseen_outage_seconds = 65.
       - record: site:patience_seconds
         expr: >-
           0 * group by (namespace, env, environment, team, target_site, answers) (ALERTS{alertname="SiteDown"})
@@ -505,8 +510,8 @@ groups:
               )
             )
             unless on (namespace, env, environment, team, target_site) label_join(
-              min_over_time(ha_open_outage_seconds{service="site",exported_service=""}[90s])
-              > clamp_min(ha_open_outage_seconds{service="site",exported_service=""} - 55, 65),
+              min_over_time(ha_open_outage_seconds{service="site",exported_service=""}[90s]) > 65
+              unless ha_open_outage_seconds{exported_service=""} offset 55s > 65,
               "target_site", "", "scope"
             )
           )
@@ -520,7 +525,7 @@ groups:
         expr: >-
           (
             min by (namespace, env, environment, team, target_site) (
-              label_replace(
+              label_join(
                 (
                   ha_open_outage_seconds{service="site",scope!="all",exported_service=""}
                   and present_over_time(ha_open_outage_seconds[89s])
@@ -532,7 +537,7 @@ groups:
                     and present_over_time(ha_open_outage_start_timestamp_seconds[89s])
                   )
                 ),
-                "target_site", "$1", "scope", "(.+)"
+                "target_site", "", "scope"
               )
             )
             > on (namespace, env, environment, team, target_site) group_left (answers)
@@ -686,6 +691,10 @@ groups:
               and on (namespace, env, environment, team, scope) (
                 ha_open_outage_seconds{service="redis",exported_service=""}
                 > ha_rto_objective_seconds{exported_service=""} + 15
+                > on (namespace, env, environment, team) group_left () (
+                  max by (namespace, env, environment, team) (ha_open_outage_seconds{service="site",exported_service=""})
+                  - 60
+                )
               )
               unless on (namespace, env, environment, team, scope) (
                 ha_service_up{service="redis",exported_service=""} == 1 or ALERTS{alertname="RedisNoMaster",target_site=""}
@@ -809,7 +818,7 @@ groups:
           unless on (namespace, env, environment, team) (
             ALERTS{alertname="SitesDown"}
             or (
-              ALERTS{alertname=~"PostgresNoLeader|PostgresPromoteByHand|PostgresWriteRouteDown|PostgresWriteRouteReadOnly|RedisNoMaster|RedisWriteRouteDown",alertstate="firing"}
+              ALERTS{alertname=~"Postgres(NoLeader|PromoteByHand|WriteRouteDown|WriteRouteReadOnly)|Redis(NoMaster|WriteRouteDown)",alertstate="firing"}
               unless on (namespace, env, environment, team) ALERTS{alertname="SiteStandbyNotReady",alertstate="firing"}
             )
           )
@@ -884,7 +893,10 @@ groups:
               site:active_down:fresh and present_over_time(site:active_down:fresh[89s])
               unless on (namespace, env, environment, team) (
                 (
-                  ha_cause_info{cause="sent_to_standby",exported_service=""}
+                  (
+                    ha_cause_info{cause="sent_to_standby",exported_service=""}
+                    unless on (namespace, env, environment, team) ALERTS{alertname="PostgresPromoteByHand"}
+                  )
                   or (
                     ALERTS{alertname="SiteDown",answers="no"}
                     and on (namespace, env, environment, team, target_site) site_http_status_code{check="public"}
@@ -970,7 +982,7 @@ groups:
             )
           )
           unless on (namespace, env, environment, team) (
-            ALERTS{alertname=~"PostgresNoLeader|PostgresPromoteByHand|PostgresWriteRouteDown|PostgresWriteRouteReadOnly|RedisNoMaster|RedisWriteRouteDown",alertstate="firing"}
+            ALERTS{alertname=~"Postgres(NoLeader|PromoteByHand|WriteRouteDown|WriteRouteReadOnly)|Redis(NoMaster|WriteRouteDown)",alertstate="firing"}
             unless on (namespace, env, environment, team) ALERTS{alertname="SiteClientsNotServed",alertstate="firing"}
           )
         for: 2m
@@ -1023,10 +1035,10 @@ groups:
             min_over_time(max by (namespace, env, environment, team) (site:up:fresh)[5m:15s]) == 0
             or (
               (
-                ALERTS{alertname=~"PostgresNoLeader|PostgresPromoteByHand|PostgresWriteRouteDown|PostgresWriteRouteReadOnly|RedisNoMaster|RedisWriteRouteDown",alertstate="firing"}
+                ALERTS{alertname=~"Postgres(NoLeader|PromoteByHand|WriteRouteDown|WriteRouteReadOnly)|Redis(NoMaster|WriteRouteDown)",alertstate="firing"}
                 or (
-                  min_over_time(ha_open_outage_seconds{service="site",exported_service=""}[90s])
-                  > clamp_min(ha_open_outage_seconds{service="site",exported_service=""} - 55, 65)
+                  min_over_time(ha_open_outage_seconds{service="site",exported_service=""}[90s]) > 65
+                  unless ha_open_outage_seconds{exported_service=""} offset 55s > 65
                 )
               )
               unless on (namespace, env, environment, team) ALERTS{alertname="SiteFailoverOverdue",alertstate="firing"}
@@ -1069,10 +1081,8 @@ groups:
                 ha_downtime_ratio{service=~"site",exported_service=""} and present_over_time(ha_downtime_ratio[89s])
                 unless on (namespace, env, environment, team, job, instance, scope) label_replace(
                   site_observer_info
-                  and on (namespace, env, environment, team, job, instance, target_site) label_replace(
-                    ha_active{service="site",scope="all",exported_service=""} == 1,
-                    "target_site", "$1", "holder", "(.+)"
-                  ),
+                  and on (namespace, env, environment, team, job, instance, target_site)
+                    label_join(ha_active{service="site",scope="all",exported_service=""} == 1, "target_site", "", "holder"),
                   "scope", "all", "", ""
                 )
               )
@@ -1113,7 +1123,7 @@ groups:
             )
           )
           unless on (namespace, env, environment, team) (
-            ALERTS{alertname=~"SiteDown|SitesDown|SiteUnreachable|PostgresNoLeader|PostgresPromoteByHand|PostgresWriteRouteDown|PostgresWriteRouteReadOnly|RedisNoMaster|RedisWriteRouteDown|PostgresOftenDown|RedisOftenDown",alertstate="firing"}
+            ALERTS{alertname=~"SiteDown|SitesDown|SiteUnreachable|Postgres(NoLeader|PromoteByHand|WriteRouteDown|WriteRouteReadOnly)|Redis(NoMaster|WriteRouteDown)|PostgresOftenDown|RedisOftenDown",alertstate="firing"}
             unless on (namespace, env, environment, team) ALERTS{alertname="SiteOftenDown",alertstate="firing"}
           )
         keep_firing_for: 2m
@@ -1154,10 +1164,8 @@ groups:
                 or label_replace(site_observer_info, "scope", "$1/public", "target_site", "(.+)")
                 or label_replace(
                   site_observer_info
-                  and on (namespace, env, environment, team, job, instance, target_site) label_replace(
-                    ha_active{service="site",scope="all",exported_service=""} == 1,
-                    "target_site", "$1", "holder", "(.+)"
-                  ),
+                  and on (namespace, env, environment, team, job, instance, target_site)
+                    label_join(ha_active{service="site",scope="all",exported_service=""} == 1, "target_site", "", "holder"),
                   "scope", "all", "", ""
                 )
               )
@@ -1322,7 +1330,7 @@ groups:
           )
           unless on (namespace, env, environment, team, target_site) site:state == 0
           unless on (namespace, env, environment, team) (
-            ALERTS{alertname=~"PostgresNoLeader|PostgresPromoteByHand|PostgresWriteRouteDown|PostgresWriteRouteReadOnly|RedisNoMaster|RedisWriteRouteDown",alertstate="firing"}
+            ALERTS{alertname=~"Postgres(NoLeader|PromoteByHand|WriteRouteDown|WriteRouteReadOnly)|Redis(NoMaster|WriteRouteDown)",alertstate="firing"}
             unless on (namespace, env, environment, team) ALERTS{alertname="SiteAddressDown",alertstate="firing"}
           )
         for: 2m
@@ -1364,10 +1372,8 @@ groups:
                   or label_replace(site_observer_info, "scope", "$1/public", "target_site", "(.+)")
                   or label_replace(
                     site_observer_info
-                    and on (namespace, env, environment, team, job, instance, target_site) label_replace(
-                      ha_active{service="site",scope="all",exported_service=""} == 1,
-                      "target_site", "$1", "holder", "(.+)"
-                    ),
+                    and on (namespace, env, environment, team, job, instance, target_site)
+                      label_join(ha_active{service="site",scope="all",exported_service=""} == 1, "target_site", "", "holder"),
                     "scope", "all", "", ""
                   )
                 )
@@ -1467,7 +1473,7 @@ groups:
             or (site:often_down:ratio and present_over_time(site:often_down:ratio[89s]))
           )
           unless on (namespace, env, environment, team) (
-            ALERTS{alertname=~"SitesDown|SiteOftenDown|PostgresNoLeader|PostgresPromoteByHand|PostgresWriteRouteDown|PostgresWriteRouteReadOnly|RedisNoMaster|RedisWriteRouteDown|PostgresOftenDown|RedisOftenDown",alertstate="firing"}
+            ALERTS{alertname=~"SitesDown|SiteOftenDown|Postgres(NoLeader|PromoteByHand|WriteRouteDown|WriteRouteReadOnly)|Redis(NoMaster|WriteRouteDown)|PostgresOftenDown|RedisOftenDown",alertstate="firing"}
             unless on (namespace, env, environment, team) ALERTS{alertname="SiteRequestsFail",alertstate="firing"}
           )
           unless on (namespace, env, environment, team, target_site) (
@@ -1525,7 +1531,7 @@ groups:
             "target_site", "$1", "scope", "(.+)"
           )
           unless on (namespace, env, environment, team) (
-            ALERTS{alertname=~"SiteDown|SitesDown|SiteUnreachable|SiteOftenDown|SiteRequestsFail|PostgresNoLeader|PostgresPromoteByHand|PostgresWriteRouteDown|PostgresWriteRouteReadOnly|RedisNoMaster|RedisWriteRouteDown|PostgresOftenDown|RedisOftenDown",alertstate="firing"}
+            ALERTS{alertname=~"SiteDown|SitesDown|SiteUnreachable|SiteOftenDown|SiteRequestsFail|Postgres(NoLeader|PromoteByHand|WriteRouteDown|WriteRouteReadOnly)|Redis(NoMaster|WriteRouteDown)|PostgresOftenDown|RedisOftenDown",alertstate="firing"}
             unless on (namespace, env, environment, team) ALERTS{alertname="ServiceFailsOften",alertstate="firing"}
           )
           unless on (namespace, env, environment, team, scope) (
@@ -1580,7 +1586,7 @@ groups:
             )
           )
         for: 30s
-        keep_firing_for: 2m
+        keep_firing_for: 1m
         labels:
           severity: warning
           priority: P2
@@ -1665,7 +1671,7 @@ groups:
           )
           unless on (namespace, env, environment, team) (
             (
-              ALERTS{alertname=~"PostgresNoLeader|PostgresPromoteByHand|PostgresWriteRouteDown|PostgresWriteRouteReadOnly|RedisNoMaster|RedisWriteRouteDown",alertstate="firing"}
+              ALERTS{alertname=~"Postgres(NoLeader|PromoteByHand|WriteRouteDown|WriteRouteReadOnly)|Redis(NoMaster|WriteRouteDown)",alertstate="firing"}
               or (
                 (
                   ha_open_outage_seconds{service="postgres",exported_service=""}
@@ -1732,7 +1738,7 @@ groups:
           )
           unless on (namespace, env, environment, team) (
             (
-              ALERTS{alertname=~"PostgresNoLeader|PostgresPromoteByHand|PostgresWriteRouteDown|PostgresWriteRouteReadOnly|RedisNoMaster|RedisWriteRouteDown",alertstate="firing"}
+              ALERTS{alertname=~"Postgres(NoLeader|PromoteByHand|WriteRouteDown|WriteRouteReadOnly)|Redis(NoMaster|WriteRouteDown)",alertstate="firing"}
               or ALERTS{alertname="SiteLost",others="unknown"}
             )
             unless on (namespace, env, environment, team) ALERTS{alertname="SiteNobodyLooking",alertstate="firing"}
@@ -2162,7 +2168,7 @@ groups:
             )
           )
           unless on (namespace, env, environment, team) (
-            ALERTS{alertname=~"PostgresNoLeader|PostgresPromoteByHand|PostgresWriteRouteDown|PostgresWriteRouteReadOnly|RedisNoMaster|RedisWriteRouteDown",alertstate="firing"}
+            ALERTS{alertname=~"Postgres(NoLeader|PromoteByHand|WriteRouteDown|WriteRouteReadOnly)|Redis(NoMaster|WriteRouteDown)",alertstate="firing"}
             unless on (namespace, env, environment, team) ALERTS{alertname="SiteDependencyDown",alertstate="firing"}
           )
         for: 2m

@@ -141,7 +141,7 @@ groups:
             )
           )
           unless on (namespace, env, environment, team, site) (
-            ALERTS{alertname=~"SiteLost|SiteLinkDown|SiteDown",alertstate="firing"}
+            label_join(ALERTS{alertname=~"SiteLost|SiteLinkDown|SiteDown"}, "site", "", "target_site")
             unless on (namespace, env, environment, team, site) ALERTS{alertname="SiteMetricsStale",alertstate="firing"}
           )
         keep_firing_for: 1m

@@ -73,6 +73,10 @@ RULES: list[Rule] = [
               (timestamp(up{site!="",job=~"JOBS"}) or timestamp(sentinel_exporter_build_info{site!=""}))[1d:1m]))"""),
     record("global:newest_sample_timestamp_seconds", keyed("global:newest_sample", "site")),
     record("global:silence_seconds", "time() - global:newest_sample"),
+    define(
+        "global:reported_sites",
+        why="Another alert reports that the site is down or cut off. On its way to the store, its own label `site` may have been replaced.",
+        expr='label_join(ALERTS{alertname=~"SiteLost|SiteLinkDown|SiteDown"}, "site", "", "target_site")'),
     alert(
         "SiteMetricsStale", P1, keep="1m", site="",
         when="a site has sent no metrics to the central store for 3 minutes",
@@ -88,7 +92,7 @@ RULES: list[Rule] = [
         description="""
             Its Prometheus has stopped, or cannot reach this store. The site may be healthy and still send its own
             alerts. Rules that need the metrics of both sites cannot fire.""",
-        dashboard=OVERVIEW, covered_by={"SiteLost|SiteLinkDown|SiteDown": "site"}),
+        dashboard=OVERVIEW, covered_by={"global:reported_sites": "site"}),
 
     alert(
         "Watchdog", FOR_ALERTMANAGER, keep="",

@@ -140,13 +140,14 @@ def newly_seen(prefix: str, match: str) -> list[Rule]:
     return [
         threshold(f"{prefix}:unseen_outage_seconds", 65, """
             An outage that is older than this at its first scrape began while a host or its connection was down."""),
-        threshold(f"{prefix}:return_seconds", 55, "How long the servers may then need to start, before that outage pages.", most=55),
         define(
             f"{prefix}:newly_seen_outage",
-            why="An outage that began while this Prometheus could not see it. The host has just returned, and its servers are starting.",
+            why="""
+                An outage that began while this Prometheus could not see it. The host has just returned, and its servers get 55 s
+                to start.""",
             expr=f"""
-                min_over_time({seconds}[90s])
-                > clamp_min({seconds} - scalar({prefix}:return_seconds), scalar({prefix}:unseen_outage_seconds))""")]
+                min_over_time({seconds}[90s]) > scalar({prefix}:unseen_outage_seconds)
+                unless ha_open_outage_seconds offset 55s > scalar({prefix}:unseen_outage_seconds)""")]
 
 
 def page_awaited(service: str, label: str, sites: str, pages: str) -> list[Rule]:
@@ -171,10 +172,10 @@ def page_awaited(service: str, label: str, sites: str, pages: str) -> list[Rule]
                 unless on (target_site) (
                   {overdue}
                   or site_http_status_code{{check="public"}} unless on (target_site) ALERTS{{alertname="SiteLost"}})
-                or label_join(ALERTS{{alertname="SiteLost",others="fail",{label}!=""}}, "scope", "", "{label}")
+                or label_join(ALERTS{{alertname="SiteLost"}} and on () ALERTS{{alertname="SitesDown"}}, "scope", "", "{label}")
                 or {service}:newly_seen_outage
               ) unless on (scope) ALERTS{{alertname=~"{pages}",target_site=""}}
-              or ALERTS{{alertname=~"{pages}",target_site!=""}})""")]
+              or ALERTS{{alertname=~"{pages}",target_site!="",alertstate="firing"}})""")]
 
 
 def site_loss(service: str) -> list[Rule]:

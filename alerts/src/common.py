@@ -53,12 +53,12 @@ def declared(name: str, by: str = "scope") -> str:
     return f'group by ({by}) (fresh(ha_cause_level_info{{cause_alert="{name}"}}))'
 
 
-def about_to_fire(name: str, alerts: str) -> Named:
+def about_to_fire(name: str, cause: str) -> Named:
     """For `covered_by`, where the alert on a cause may wait longer than that on its consequence."""
-    matcher = f'alertname=~"{alerts}"'
+    began = f'ALERTS_FOR_STATE{{alertname="{cause}"}}'
     return define(
-        name, f"ALERTS{{{matcher}}} unless ignoring (alertstate) changes(ALERTS_FOR_STATE{{{matcher}}}[8m]) > 0",
-        why=f"{alerts.replace('|', ' or ')} is pending. If it begins to wait again and again, it may never fire, and does not count.")
+        name, f"{began} > time() - 180 unless changes({began}[8m]) > 0",
+        why=f"{cause} has begun to wait within three minutes. If it begins again and again, it may never fire, and does not count.")
 
 
 def with_failed_machine(rules: list[Rule], service: str, window: str, needs: dict[str, str]) -> list[Rule]:

@@ -30,9 +30,8 @@ class Group:
 
 
 def _firing(names: str) -> str:
-    for prefix in ("Postgres", "Redis"):
-        if re.fullmatch(rf"{prefix}\w+(\|{prefix}\w+)+", names):
-            names = f"{prefix}({names.replace(prefix, '')})"
+    """Names of one database that follow each other share their beginning: Redis(NoMaster|SplitBrain)."""
+    names = re.sub(r"\b(Postgres|Redis)\w+(\|\1\w+)+", lambda run: f"{run[1]}({run[0].replace(run[1], '')})", names)
     return f'ALERTS{{alertname{"=~" if "|" in names else "="}"{names}",alertstate="firing"}}'
 
 

@@ -40,11 +40,13 @@ FORMS = {
             and on (scope) ha_cause_info{{cause="only_by_hand"}}
             unless on (scope) ha_cause_info{{cause=~"about_to_take_over|not_taken_over"}}
             and on () ha_open_outage_seconds{{service="site"}} > scalar(postgres:promotion_margin_seconds)"""),
+    # A master that has failed over a minute after the site was on another one.
     "redis-sentinel": _with_site_down(
         redis_sentinel.RULES, "RedisNoMaster", "redis", "redis:failover_margin_seconds", """
             group by (scope, target_site) (ha_holder_info{service="redis"})
             and on (scope) count by (scope) (group by (scope, target_site) (ha_holder_info{service="redis"})) > 1
-            and on (scope) ha_open_outage_seconds{service="redis"} > ha_rto_objective_seconds + scalar(redis:failover_margin_seconds)""",
+            and on (scope) ha_open_outage_seconds{service="redis"} > ha_rto_objective_seconds + scalar(redis:failover_margin_seconds)
+              > on () group_left () max(ha_open_outage_seconds{service="site"}) - 60""",
         summary="{{ $labels.scope }}: no writable master, and the Sentinels have not replaced the one on the lost site")}
 
 

@@ -515,6 +515,14 @@ RULES: list[Rule] = [
     record("postgres:lagging_last_standby",
            f"""group by (pg_cluster, member) ({members_with('cause="data_old",cause_alert="PostgresNoFailoverCandidate"')})""",
            why="PostgresNoFailoverCandidate reports the last standby if it cannot catch up by itself."),
+    record(
+        "postgres:lag_explained",
+        why="Another page reports the standbys of this site, or is about to. After a lost site or link, they have to catch up.",
+        expr="""
+            group by (pg_cluster, target_site) (
+              ALERTS{alertname=~"PostgresSiteWithoutStandby|PostgresNoFailoverCandidate",alertstate="firing"}
+              or postgres:standby_page_pending
+              or postgres_ha_member_up and on (target_site) ALERTS{alertname=~"SiteLost|SiteLinkDown"})"""),
     alert(
         "PostgresReplicationLag", P1, for_="90s", keep="1m", site=TARGET_SITE,
         when="""
@@ -540,7 +548,7 @@ RULES: list[Rule] = [
             Reads from it are outdated, and a failover to it would lose writes or take long. Check whether it
             receives WAL (link, slot) or only replays it too slowly (a long query, I/O).""",
         dashboard=HEALTH, of="pg_cluster",
-        covered_by=DURING_OUTAGE | WITHOUT_STANDBY | {"PostgresNoFailoverCandidate|SiteLost": ON_ITS_SITE}),
+        covered_by=DURING_OUTAGE | {"postgres:lag_explained": ON_ITS_SITE}),
 
     record(
         "postgres:healthy_members:count",

@@ -76,10 +76,10 @@ def _measured(series: str, words: str) -> str:
 
 def _single_burst(name: str, alert_name: str) -> Rule:
     return define(
-        name, why="The errors have stopped. If they have already stopped and returned once, the pause no longer counts.",
+        name, why="The errors have stopped. If they have already stopped and returned within an hour, the pause no longer counts.",
         expr=f"""
             max by (node, error) (irate(redis_sentinel_node_errors_total[3m])) == 0
-            unless on (node, error) changes(ALERTS_FOR_STATE{{alertname="{alert_name}"}}[8m]) > 0""")
+            unless on (node, error) changes(ALERTS_FOR_STATE{{alertname="{alert_name}"}}[1h]) > 0""")
 
 
 RULES: list[Rule] = [
@@ -301,6 +301,13 @@ RULES: list[Rule] = [
             max by (master_name) (max_over_time(redis_sentinel_known_replicas[1d])) == 0
             unless on (master_name) redis_sentinel_expected_replicas
             unless on (master_name) redis:failover_blocked:fresh{reason=~"sentinels_rejected|sentinels_cut_off"}"""),
+    record(
+        "redis:weakened_with_site",
+        why="The master has a node on a lost site. That explains nothing if the Sentinels could still fail over without it.",
+        expr="""
+            group by (master_name) (ALERTS{alertname="SiteLost",master_name!=""})
+            unless on (master_name) (
+              ALERTS{alertname="SiteLost"} offset 2m and on (master_name) redis_sentinel_failover_possible offset 2m == 1)"""),
     alert(
         "RedisFailoverNotPossible", P1, for_="90s", keep="1m",
         when="the Sentinels could not fail over for 90 s",
@@ -319,8 +326,9 @@ RULES: list[Rule] = [
             If the master failed now, no replica with the data would be promoted, whatever SENTINEL CKQUORUM reports"""
         + _causes_of("RedisReplicaMissing", "no_room|certificate_expired") + ". Fix that before any work on the master.",
         dashboard=FAILOVER, of="master_name",
-        covered_by=dict.fromkeys((f"{OUTAGES}|RedisSplitBrain|RedisSentinelsDisagree|SiteLost", "redis:disagreement_page_pending"),
-                                 "master_name")),
+        covered_by=dict.fromkeys(
+            (f"{OUTAGES}|RedisSplitBrain|RedisSentinelsDisagree", "redis:disagreement_page_pending", "redis:weakened_with_site"),
+            "master_name")),
 
     *weakened("Redis", "redis", "redis", "master_name", {REDIS_PARTS: "master_name"} | OUT_OF_REACH),
 

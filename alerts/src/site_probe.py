@@ -2,9 +2,9 @@
 from collections.abc import Callable
 
 from between_sites import SERVERS_RESPOND, SILENT_SITES, SITE_UP, UNREACHED, cut_off, newly_seen
-from common import (cause_query, certificate_expiring, declared, event_window, exporter_down, exporter_faults, first_names,
-                    freshness, labels_renamed, name_conflict, no_exporter, nothing_shared, one_cause, reportable_outage,
-                    reported_outage)
+from common import (about_to_fire, cause_query, certificate_expiring, declared, event_window, exporter_down, exporter_faults,
+                    first_names, freshness, labels_renamed, name_conflict, no_exporter, nothing_shared, one_cause,
+                    reportable_outage, reported_outage)
 from floors import counted_downtime, failing_again, fails_often, needs_attention, often_down, repeated_outages, share_after_failure
 from inhibitions import DATABASE_FAILS, SERVICE_DOWN
 from rule import (FAILOVER, FOR_ALERTMANAGER, HEALTH, OVERVIEW, P0, P1, P2, TARGET_SITE,
@@ -99,7 +99,7 @@ def share_of_check(name: str, alert_name: str = "", begins: str = FOR_TICKET) ->
 INSIDE_ACTIVE_SITE = """
     label_replace(
       site_observer_info and on (job, instance, target_site)
-        label_replace(ha_active{service="site",scope="all"} == 1, "target_site", "$1", "holder", "(.+)"),
+        label_join(ha_active{service="site",scope="all"} == 1, "target_site", "", "holder"),
       "scope", "all", "", "")"""
 INSIDE = f'{site_scopes("site_observer_info")} or {INSIDE_ACTIVE_SITE}'
 # The alerts on a site or a check have other scopes than the causes that they cover.
@@ -165,13 +165,12 @@ RULES: list[Rule] = [
         expr="""
             fresh(site_dns_active{target_site="mixed"}) == 1
             and on (job, instance, resolver) site_resolver_info{role="clients"}"""),
+    define("site:holder", 'label_join(fresh(ha_active{service="site",scope="all"}) == 1, "target_site", "", "holder")'),
     record(
         "site:active:fresh",
         why="Where DNS names several sites at once, users are sent to each.",
         expr="""
-            max by (target_site) (
-              label_replace(fresh(ha_active{service="site",scope="all"}) == 1, "target_site", "$1", "holder", "(.+)")
-            )
+            max by (target_site) (site:holder)
             or
             max by (target_site) (site_info)
             and on () site:clients_led_to_several:fresh
@@ -180,11 +179,11 @@ RULES: list[Rule] = [
         "site:outage_seconds",
         why="The shortest outage that an exporter reports. Older exporters report only its start, by their own clock.",
         expr="""
-            min by (target_site) (label_replace(
+            min by (target_site) (label_join(
               fresh(ha_open_outage_seconds{service="site",scope!="all"})
               or timestamp(ha_open_outage_start_timestamp_seconds{service="site",scope!="all"})
                 - fresh(ha_open_outage_start_timestamp_seconds),
-              "target_site", "$1", "scope", "(.+)"))"""),
+              "target_site", "", "scope"))"""),
     define("site:down", "site:up:fresh == 0"),
     record(
         "site:up_timestamp_seconds",
@@ -251,6 +250,7 @@ RULES: list[Rule] = [
         "site:inhabited:fresh",
         why="If servers on the site respond to other exporters, only the site's entry point is down.",
         expr=SERVERS_RESPOND),
+    about_to_fire("site:standby_page_pending", "SiteStandbyNotReady"),
     define(
         "site:lost_seconds:fresh",
         why="""
@@ -258,7 +258,9 @@ RULES: list[Rule] = [
             leader must stay stopped, whichever other parts have been started.""",
         expr="""
             site:outage_seconds
-            and on (target_site) (site:active_down:fresh or site:down and on () site:all_down or ALERTS{alertname="SiteStandbyNotReady"})
+            and on (target_site) (
+              site:active_down:fresh or site:down and on () site:all_down
+              or ALERTS{alertname="SiteStandbyNotReady",alertstate="firing"} or site:standby_page_pending)
             unless on (target_site) (
               (site:responding:fresh or site:inhabited:fresh)
               unless on (target_site) (
@@ -481,7 +483,7 @@ RULES: list[Rule] = [
               or ha_cause_info{cause="dns_return_awaited"}
               or site:active_down:fresh unless on () (
                 (
-                  ha_cause_info{cause="sent_to_standby"}
+                  ha_cause_info{cause="sent_to_standby"} unless on () ALERTS{alertname="PostgresPromoteByHand"}
                   or ALERTS{alertname="SiteDown",answers="no"}
                     and on (target_site) site_http_status_code{check="public"}
                     and on (target_site) site_check_up{check="provider"} == 1
@@ -619,10 +621,9 @@ RULES: list[Rule] = [
             phase takes the time.""",
         dashboard=FAILOVER),
 
-    define("site:holder", 'label_join(fresh(ha_active{service="site",scope="all"}) == 1, "target_site", "", "holder")'),
     define("site:standby_with_users", f'site:holder and on (holder) label_join({AWAITS_PROMOTION}, "holder", "", "who")'),
     alert(
-        "SiteProviderCheckMisleads", P2, for_="30s", site=TARGET_SITE,
+        "SiteProviderCheckMisleads", P2, for_="30s", keep="1m", site=TARGET_SITE,
         why="""
             The provider checks another URL than the one that users need. That matters if another site could serve them, once a
             failover of the database would be over. It also matters if DNS has moved them to a standby that cannot serve them.""",

@@ -40,6 +40,17 @@ tests:
         expr: 'count by (scope) (ALERTS{alertname="SitesDisagreeOnLeader",alertstate="firing"})'
         exp_samples: [{labels: '{scope="a"}', value: 1}]
 
+  - name: "SiteMetricsStale: quiet for s1, which is lost, although that alert has the label of the site that sent it"
+    interval: 15s
+    input_series:
+      - {series: 'up{job="postgres-ha",site="s1"}', values: 1x4}
+      - {series: 'up{job="postgres-ha",site="s2"}', values: 1x4}
+      - {series: 'ALERTS{alertname="SiteLost",alertstate="firing",target_site="s1",site="s2"}', values: _x6 1x40}
+    promql_expr_test:
+      - eval_time: 8m
+        expr: 'count by (site) (ALERTS{alertname="SiteMetricsStale",alertstate="firing"})'
+        exp_samples: [{labels: '{site="s2"}', value: 1}]
+
   - name: "SiteMetricsStale: s1 fires after three minutes; s2, of which another observer still tells, and a job
       that is not ours are quiet, as is a missing label; resolves"
     interval: 15s

@@ -61,8 +61,10 @@ tests:
         exp_samples:
           - {labels: '{env="a",alertname="SiteDown",target_site="home"}', value: 1}
           - {labels: '{env="a",alertname="PostgresPromoteByHand",target_site="home"}', value: 1}
-      - eval_time: 405s
+      - eval_time: 8m
         expr: 'count by (env, alertname, target_site) (ALERTS{alertname=~"SiteDown|PostgresPromoteByHand|PostgresNoLeader",alertstate="firing"})'
+      - eval_time: 8m
+        expr: 'sum(count_over_time(ALERTS{alertname="PostgresPromoteByHand"}[8m])) != sum(count_over_time(ALERTS{alertname="SiteDown"}[8m]))'
 
   - name: "PostgresPromoteByHand: a clean shutdown is no reason to wait beyond SiteDown, and a promotion ends it while the site stays
       down"
@@ -183,6 +185,78 @@ tests:
         exp_samples:
           - {labels: '{env="a"}', value: 1}
 
+  - name: "PostgresNoLeader: pages while the standby is lost, and the state of the active site is unknown"
+    interval: 15s
+    input_series:
+      - {series: 'ha_service_up{service="postgres",scope="db",env="a"}', values: 0x60}
+      - {series: 'ha_open_outage_seconds{service="postgres",scope="db",env="a"}', values: 0+15x60}
+      - {series: 'ha_rto_objective_seconds{service="postgres",scope="db",env="a"}', values: 120x60}
+      - {series: 'ALERTS{alertname="SiteLost",alertstate="firing",others="fail",target_site="cloud",pg_cluster="db",env="a"}', values: 1x60}
+    promql_expr_test:
+      - eval_time: 30s
+        expr: 'count by (env) (ALERTS{alertname="PostgresNoLeader",alertstate="firing"})'
+        exp_samples:
+          - {labels: '{env="a"}', value: 1}
+
+  - name: "RedisNoMaster: a master that fails long after the site has its own page"
+    interval: 15s
+    input_series:
+      - {series: 'site_down_objective_seconds{env="a"}', values: 90x60}
+      - {series: 'ha_active{service="site",scope="all",holder="home",env="a"}', values: 1x60}
+      - {series: 'ha_service_up{service="site",scope="cloud",env="a"}', values: 1x60}
+      - {series: 'ha_service_up{service="site",scope="home",env="a"}', values: 0x60}
+      - {series: 'ha_open_outage_seconds{service="site",scope="home",env="a"}', values: 0+15x60}
+      - {series: 'ha_rto_objective_seconds{service="redis",scope="m",env="a"}', values: 10x60}
+      - {series: 'ha_active{service="redis",scope="m",holder="1",env="a"}', values: 1x60}
+      - {series: 'ha_holder_info{service="redis",scope="m",holder="1",target_site="home",env="a"}', values: 1x60}
+      - {series: 'ha_holder_info{service="redis",scope="m",holder="2",target_site="cloud",env="a"}', values: 1x60}
+      - {series: 'ha_service_up{service="redis",scope="m",env="a"}', values: 1x19 0x40}
+      - {series: 'ha_open_outage_seconds{service="redis",scope="m",env="a"}', values: _x20 0+15x40}
+    promql_expr_test:
+      - eval_time: 330s
+        expr: 'count by (env, alertname, target_site) (ALERTS{alertname=~"SiteDown|RedisNoMaster",alertstate="firing"})'
+        exp_samples:
+          - {labels: '{env="a",alertname="SiteDown",target_site="home"}', value: 1}
+          - {labels: '{env="a",alertname="RedisNoMaster"}', value: 1}
+
+  - name: "RedisFailoverNotPossible: a has lost its failover with the site, and b only later"
+    interval: 15s
+    input_series:
+      - {series: 'ALERTS{alertname="SiteLost",alertstate="firing",target_site="cloud",master_name="m",env="a"}', values: _ 1x60}
+      - {series: 'ALERTS{alertname="SiteLost",alertstate="firing",target_site="cloud",master_name="m",env="b"}', values: _ 1x60}
+      - {series: 'redis_sentinel_failover_possible{master_name="m",env="a"}', values: 1x2 0x60}
+      - {series: 'redis_sentinel_failover_possible{master_name="m",env="b"}', values: 1x19 0x40}
+    promql_expr_test:
+      - eval_time: 4m
+        expr: 'count by (env) (ALERTS{alertname="RedisFailoverNotPossible",alertstate="firing"})'
+      - eval_time: 7m
+        expr: 'count by (env) (ALERTS{alertname="RedisFailoverNotPossible",alertstate="firing"})'
+        exp_samples:
+          - {labels: '{env="b"}', value: 1}
+      - eval_time: 14m
+        expr: 'count by (env) (ALERTS{alertname="RedisFailoverNotPossible",alertstate="firing"})'
+        exp_samples:
+          - {labels: '{env="b"}', value: 1}
+
+  - name: "PostgresReplicationLag: the standby of a catches up after a broken link, and that of b does not"
+    interval: 15s
+    input_series:
+      - {series: 'ALERTS{alertname="SiteLinkDown",alertstate="firing",target_site="cloud",env="a"}', values: 1x11 stale}
+      - {series: 'ALERTS{alertname="SiteLinkDown",alertstate="firing",target_site="cloud",env="b"}', values: 1x11 stale}
+      - {series: 'postgres_ha_replication_lag_objective_seconds{pg_cluster="db",env="a"}', values: 10x60}
+      - {series: 'postgres_ha_replication_lag_objective_seconds{pg_cluster="db",env="b"}', values: 10x60}
+      - {series: 'postgres_ha_member_up{pg_cluster="db",target_site="cloud",member="c",env="a"}', values: 1x60}
+      - {series: 'postgres_ha_member_up{pg_cluster="db",target_site="cloud",member="c",env="b"}', values: 1x60}
+      - {series: 'postgres_ha_replication_lag_seconds{pg_cluster="db",target_site="cloud",member="c",env="a"}', values: 300x8 0x50}
+      - {series: 'postgres_ha_replication_lag_seconds{pg_cluster="db",target_site="cloud",member="c",env="b"}', values: 300x60}
+    promql_expr_test:
+      - eval_time: 2m
+        expr: 'count by (env) (ALERTS{alertname="PostgresReplicationLag",alertstate="firing"})'
+      - eval_time: 5m
+        expr: 'count by (env) (ALERTS{alertname="PostgresReplicationLag",alertstate="firing"})'
+        exp_samples:
+          - {labels: '{env="b"}', value: 1}
+
   - name: "PostgresNoLeader: SitesDown is the only page if no site is left"
     interval: 15s
     input_series:
@@ -193,13 +267,13 @@ tests:
       - {series: 'ha_open_outage_seconds{service="postgres",scope="db",env="a"}', values: 0+15x60}
       - {series: 'ha_rto_objective_seconds{service="postgres",scope="db",env="a"}', values: 120x60}
       - {series: 'postgres_ha_member_state{pg_cluster="db",target_site="home",state="timeout",env="a"}', values: 1x60}
+      - {series: 'postgres_ha_member_up{pg_cluster="db",target_site="home",env="a"}', values: 0x60}
     promql_expr_test:
       - eval_time: 4m
-        expr: 'count by (env, alertname, pg_cluster) (ALERTS{alertname=~"SitesDown|SiteLost|PostgresNoLeader",alertstate="firing"})'
+        expr: 'count by (env, alertname) (ALERTS{alertname=~"SitesDown|PostgresNoLeader",alertstate="firing"})'
         exp_samples:
           - {labels: '{env="a",alertname="SitesDown"}', value: 1}
-          - {labels: '{env="a",alertname="SiteLost"}', value: 1}
-          - {labels: '{env="a",alertname="SiteLost",pg_cluster="db"}', value: 1}
+      - {eval_time: 4m, expr: 'ALERTS{alertname="SiteLost",others="work"}'}
 
   - name: "RedisNoMaster: begins and ends with SiteDown if a replica on the other site is not promoted"
     interval: 15s
@@ -228,5 +302,7 @@ tests:
         exp_samples:
           - {labels: '{env="a",alertname="SiteDown",target_site="home"}', value: 1}
           - {labels: '{env="a",alertname="RedisNoMaster",target_site="home"}', value: 1}
-      - eval_time: 405s
+      - eval_time: 8m
         expr: 'count by (env, alertname, target_site) (ALERTS{alertname=~"SiteDown|RedisNoMaster",alertstate="firing"})'
+      - eval_time: 8m
+        expr: 'sum(count_over_time(ALERTS{alertname="RedisNoMaster"}[8m])) != sum(count_over_time(ALERTS{alertname="SiteDown"}[8m]))'

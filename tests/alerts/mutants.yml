@@ -903,7 +903,7 @@
    old: "unless on () max(site:clients_up:fresh) == 0", new: ""}
 - {rule: "site:active:fresh", alert: SiteDown, name: one of several in DNS is a standby, old: "and on () site:clients_led_to_several:fresh", new: "and vector(0) < 0"}
 - {rule: "site:active:fresh", alert: SiteDown, name: each of several although most lead to one, old: 'unless on () ha_active{service="site",scope="all"} == 1', new: ""}
-- {rule: "site:active:fresh", alert: SiteDown, name: where they once were sent,
+- {rule: "site:holder", alert: SiteDown, name: where they once were sent,
    old: "fresh(", new: "("}
 - {rule: "site:resolver_fails:fresh", alert: SiteResolverDown, name: also where nobody serves, old: "and on () site:clients_up:fresh == 1", new: ""}
 - {rule: "site:resolver_fails:fresh", alert: SiteResolverDown, name: one observer is enough, old: "and on (scope) site:clients_up:fresh == 0", new: ""}
@@ -935,6 +935,7 @@
 - {rule: "postgres:page_awaited", alert: PostgresPromoteByHand, name: waits for a site that responds, old: 'check="public"', new: 'check="none"'}
 - {rule: "postgres:page_awaited", alert: PostgresNoLeader, name: during a boot, old: "or postgres:newly_seen_outage", new: ""}
 - {rule: "postgres:standby_page_pending", alert: PostgresDcsWithoutQuorum, name: held back for good, old: "> 0", new: "< 0"}
+- {rule: "redis:weakened_with_site", alert: RedisFailoverNotPossible, name: held back for good, old: "== 1", new: "< 0"}
 - {rule: "redis:rejections_have_ended", alert: RedisClientsRefused, name: after the end, old: "== 0", new: "< 0"}
 - {rule: "redis:rejections_have_ended", alert: RedisClientsRefused, name: every pause counts, old: "> 0", new: "< 0"}
 - {rule: SiteProviderCheckMisleads, name: any check, old: '{check="provider"}) == 1', new: ") >= 0"}

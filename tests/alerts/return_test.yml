@@ -31,6 +31,20 @@ tests:
         exp_samples:
           - {labels: '{env="a"}', value: 1}
 
+  - name: "PostgresNoLeader: two exporters that are scraped in turn, each once a minute, do not hold it back"
+    interval: 15s
+    input_series:
+      - {series: 'ha_rto_objective_seconds{service="postgres",scope="db",env="a"}', values: 120x60}
+      - {series: 'ha_service_up{service="postgres",scope="db",env="a"}', values: 0x60}
+      - {series: 'ha_cause_info{service="postgres",scope="db",cause="shut_down",env="a"}', values: 1x60}
+      - {series: 'ha_open_outage_seconds{service="postgres",scope="db",instance="x",env="a"}', values: 0 _x3 60 _x3 120 _x3 180 _x3 240 _x3 300 _x3 360}
+      - {series: 'ha_open_outage_seconds{service="postgres",scope="db",instance="y",env="a"}', values: _x2 30 _x3 90 _x3 150 _x3 210 _x3 270 _x3 330 _x3 390}
+    promql_expr_test:
+      - eval_time: 4m
+        expr: 'count by (env) (ALERTS{alertname="PostgresNoLeader",alertstate="firing"})'
+        exp_samples:
+          - {labels: '{env="a"}', value: 1}
+
   - name: "RedisNoMaster: after a boot the master of a starts in time, and that of b does not"
     interval: 15s
     input_series:

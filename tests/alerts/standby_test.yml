@@ -104,6 +104,47 @@ tests:
         exp_samples:
           - {labels: '{env="a",alertname="PostgresDcsWithoutQuorum"}', value: 1}
 
+  - name: "PostgresSiteWithoutStandby: a standby host that drops out again and again does not hold it back for good"
+    interval: 15s
+    input_series:
+      - {series: 'ha_active{service="site",scope="all",holder="home",env="a"}', values: 1x60}
+      - {series: 'ha_service_up{service="site",scope="home",env="a"}', values: 1x60}
+      - {series: 'ha_service_up{service="postgres",scope="db",env="a"}', values: 1x60}
+      - {series: 'postgres_ha_expected_members{pg_cluster="db",target_site="cloud",env="a"}', values: 1x60}
+      - {series: 'postgres_ha_member_up{pg_cluster="db",target_site="cloud",member="c",env="a"}', values: 0x60}
+      - {series: 'ha_service_up{service="site",scope="cloud",env="a"}', values: 0x2 1x10 0x2 1x10 0x2 1x10 0x2 1x20}
+      - {series: 'site_check_up{target_site="cloud",check="public",env="a"}', values: 0x2 1x10 0x2 1x10 0x2 1x10 0x2 1x20}
+      - {series: 'ha_open_outage_seconds{service="site",scope="cloud",env="a"}', values: 10+15x2 stale _x10 10+15x2 stale _x10 10+15x2 stale _x10 10+15x2 stale}
+      - {series: 'site_check_failure_info{target_site="cloud",check="public",reason="connect_timeout",env="a"}', values: 1x2 stale _x10 1x2 stale _x10 1x2 stale _x10 1x2 stale}
+    promql_expr_test:
+      - eval_time: 7m
+        expr: 'count by (env, alertname) (ALERTS{alertname=~"SiteStandbyNotReady|PostgresSiteWithoutStandby|PostgresDcsWithoutQuorum",alertstate="firing"})'
+        exp_samples:
+          - {labels: '{env="a",alertname="PostgresSiteWithoutStandby"}', value: 1}
+      - {eval_time: 1m, expr: 'ALERTS{alertname="SiteLost",target_site="home"}'}
+
+  - name: "SiteUnreachable: stays quiet if the lost site's database returns a minute before its application"
+    interval: 15s
+    input_series:
+      - {series: 'site_down_objective_seconds{env="a"}', values: 90x60}
+      - {series: 'ha_active{service="site",scope="all",holder="home",env="a"}', values: 1x60}
+      - {series: 'ha_service_up{service="site",scope="cloud",env="a"}', values: 1x60}
+      - {series: 'ha_service_up{service="site",scope="home",env="a"}', values: 0x20 1x40}
+      - {series: 'ha_open_outage_seconds{service="site",scope="home",env="a"}', values: 0+15x20 stale}
+      - {series: 'ha_service_up{service="postgres",scope="db",env="a"}', values: 0x15 1x45}
+      - {series: 'ha_open_outage_seconds{service="postgres",scope="db",env="a"}', values: 0+15x15 stale}
+      - {series: 'ha_rto_objective_seconds{service="postgres",scope="db",env="a"}', values: 120x60}
+      - {series: 'postgres_ha_member_up{pg_cluster="db",target_site="home",env="a"}', values: 0x15 1x45}
+      - {series: 'ha_cause_info{service="postgres",scope="db",who="pgc1",cause="only_by_hand",env="a"}', values: 1x15 stale}
+      - {series: 'ha_service_up{service="site_path",scope="r",env="a"}', values: 0x20 1x40}
+      - {series: 'ha_cause_info{service="site",scope="all",who="r",cause="sent_to_standby",is="sends clients to cloud, which reports that its database is down",env="a"}', values: _x8 1x12 stale}
+    promql_expr_test:
+      - eval_time: 315s
+        expr: 'count by (env, alertname) (ALERTS{alertname=~"SiteDown|PostgresPromoteByHand|SiteUnreachable",alertstate="firing"})'
+        exp_samples:
+          - {labels: '{env="a",alertname="SiteDown"}', value: 1}
+          - {labels: '{env="a",alertname="PostgresPromoteByHand"}', value: 1}
+
   - name: "SiteStandbyNotReady: the standby of a fails the provider's check only until its promotion, and that of b for another reason"
     interval: 15s
     input_series:
