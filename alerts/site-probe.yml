@@ -1581,8 +1581,10 @@ groups:
                 (ha_active{service="site",scope="all",exported_service=""} and present_over_time(ha_active[89s])) == 1,
                 "target_site", "", "holder"
               )
-              and on (namespace, env, environment, team, holder)
-                label_join(ha_cause_info{cause="awaits_promotion",exported_service=""}, "holder", "", "who")
+              and on (namespace, env, environment, team, target_site) label_join(
+                ha_cause_info{cause="awaits_promotion",exported_service=""} and present_over_time(ha_cause_info[89s]),
+                "target_site", "", "who"
+              )
             )
           )
         for: 30s
@@ -1967,13 +1969,9 @@ groups:
                   )
                 ) < 3600
               )
-              unless on (namespace, env, environment, team, target_site) (
-                label_join(
-                  (ha_active{service="site",scope="all",exported_service=""} and present_over_time(ha_active[89s])) == 1,
-                  "target_site", "", "holder"
-                )
-                and on (namespace, env, environment, team, holder)
-                  label_join(ha_cause_info{cause="awaits_promotion",exported_service=""}, "holder", "", "who")
+              unless on (namespace, env, environment, team, target_site) label_join(
+                ha_cause_info{cause="awaits_promotion",exported_service=""} and present_over_time(ha_cause_info[89s]),
+                "target_site", "", "who"
               )
             )
           )

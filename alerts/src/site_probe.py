@@ -621,7 +621,7 @@ RULES: list[Rule] = [
             phase takes the time.""",
         dashboard=FAILOVER),
 
-    define("site:standby_with_users", f'site:holder and on (holder) label_join({AWAITS_PROMOTION}, "holder", "", "who")'),
+    define("site:unpromoted", f'label_join(fresh({AWAITS_PROMOTION}), "target_site", "", "who")'),
     alert(
         "SiteProviderCheckMisleads", P2, for_="30s", keep="1m", site=TARGET_SITE,
         why="""
@@ -631,7 +631,7 @@ RULES: list[Rule] = [
             max by (target_site) (site_check_up{check="provider"}) == 1
             and on (target_site) (
               site:not_serving and site:state offset 90s == 0 and on () site:serving
-              or site:standby_with_users)""",
+              or site:holder and on (target_site) site:unpromoted)""",
         summary="""
             {{ $labels.target_site }}: {{ with printf "ha_cause_info{cause='awaits_promotion',who=%q}" $labels.target_site | query
             }}DNS has moved the users to this standby, which {{ first . | label "is" }}{{ else }}does not serve users{{ end
@@ -884,7 +884,7 @@ RULES: list[Rule] = [
               and on () ALERTS{alertname=~"SiteDown|SiteFailoverAwaited|SiteFailoverUnexpected"}
               and on (job, instance)
                 time() - true_time(ha_last_failover_timestamp_seconds{service="site"}) < scalar(site:event_window_seconds)
-              unless on (target_site) site:standby_with_users)""",
+              unless on (target_site) site:unpromoted)""",
         summary="""
             {{ $labels.target_site }}: {{ if gt $value 0.0 }}became the active site without a visible reason{{ else }}DNS has moved the
             users to this site, because the previous one failed{{ end }}""",

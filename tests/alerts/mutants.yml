@@ -925,7 +925,8 @@
 - {rule: SiteProviderCheckMisleads, name: whatever users see,
    old: "site:not_serving and site:state offset 90s == 0", new: "site:state"}
 - {rule: SiteProviderCheckMisleads, name: during a failover of the database, old: "and site:state offset 90s == 0", new: ""}
-- {rule: "site:standby_with_users", alert: SiteProviderCheckMisleads, name: without users, old: "site:holder and", new: "ha_active and"}
+- {rule: SiteProviderCheckMisleads, name: without users, old: "site:holder and", new: "site_check_up and"}
+- {rule: "site:unpromoted", alert: SiteProviderCheckMisleads, name: from before a power failure, old: "fresh(", new: "("}
 - {rule: SiteFailoverUnexpected, name: after a planned move,
    old: 'and on () ALERTS{alertname=~"SiteDown|SiteFailoverAwaited|SiteFailoverUnexpected"}', new: ""}
 - {rule: SiteUnreachable, name: before DNS can return, old: 'or ha_cause_info{cause="dns_return_awaited"}', new: ""}

@@ -190,6 +190,19 @@ tests:
       - eval_time: 3m
         expr: 'count by (env) (ALERTS{alertname="SiteFailoverUnexpected",alertstate="firing"})'
 
+  - name: "SiteProviderCheckMisleads: ignores a sample from before a power failure, during which the standby was promoted"
+    interval: 15s
+    input_series:
+      - {series: 'site_info{target_site="cloud",role="standby",env="a"}', values: 1x60}
+      - {series: 'ha_service_up{service="site",scope="cloud",env="a"}', values: 1x60}
+      - {series: 'ha_active{service="site",scope="all",holder="cloud",env="a"}', values: 0x7 1x15 0x36}
+      - {series: 'ha_last_failover_timestamp_seconds{service="site",scope="all",env="a"}', values: _x8 115x15 350x36}
+      - {series: 'site_check_up{target_site="cloud",check="provider",env="a"}', values: 1x60}
+      - {series: 'ha_cause_info{service="site",scope="cloud",who="cloud",cause="awaits_promotion",is="reports that its database is down",env="a"}', values: 1}
+    promql_expr_test:
+      - eval_time: 3m
+        expr: 'count by (env) (ALERTS{alertname="SiteProviderCheckMisleads",alertstate="firing"})'
+
   - name: "SiteFailoverUnexpected: reports that DNS has moved the users of a, until they return; b has moved them as planned"
     interval: 15s
     input_series:
