@@ -302,7 +302,7 @@ def ordinary_month(world, scenarios=SCENARIOS):
         episodes.append(Episode(world, user, scenario))
         episodes[-1].live()
     user.stop()
-    pages = sum(len(episode.pages()) for episode in episodes)
+    pages = len(episodes[0].pages())  # An episode has all messages since its beginning.
     print(f"  {pages} pages; {len(user.missing_writes())} of {len(user.taken())} confirmed writes are lost")
     failures = [f"{episode.scenario.name}: {failure}" for episode in episodes for failure in episode.failures]
     assert not failures, "\n".join(["", *failures])
