@@ -2966,11 +2966,12 @@ groups:
     interval: 1m
     rules:
       # When an exporter last reported that the service would survive the loss of this part, machine or site. Each active
-      # server has its own history, because a weakness that only moves with the active role is not new.
+      # server has its own history, because a weakness that only moves with the active role is not new. Thresholds:
+      # redis:freshness_seconds = 90.
       - record: redis:survivable_timestamp_seconds
         expr: >-
           max by (namespace, env, environment, team, service, scope, by, gone, holder) (
-            timestamp(ha_without{service="redis",after=~"works|takes_over",exported_service=""})
+            (timestamp(ha_without{service="redis",after=~"works|takes_over",exported_service=""}) > time() - 90)
             * on (namespace, env, environment, team, job, instance, service, scope) group_left (holder)
               topk by (namespace, env, environment, team, job, instance, service, scope) (
                 1,

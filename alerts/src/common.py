@@ -385,7 +385,9 @@ def weakened(begin: str, prefix: str, service: str, scope: str, covered_by: dict
               ha_active{{service="{service}"}} == 1
               or on (job, instance, service, scope) group by (job, instance, service, scope) (ha_without{{service="{service}"}})))"""
 
-    survivable = with_holder(f'timestamp(ha_without{{service="{service}",after=~"works|takes_over"}})')
+    # After a power failure, Prometheus still shows the forecasts for the former holder.
+    survivable = with_holder(
+        f'(timestamp(ha_without{{service="{service}",after=~"works|takes_over"}}) > time() - scalar({prefix}:freshness_seconds))')
     fatal = with_holder(f'(fresh(ha_without{{service="{service}",after=~"by_hand|down"}}))')
     return [
         threshold(f"{prefix}:weakened_window_seconds", 86400,

@@ -44,6 +44,10 @@ TICKETS = 'priority="P2", component=~"postgres|redis|dns|backup|site"'
 INHIBITIONS = [
     Inhibition('alertname="SiteLost"', 'alertname=~"(Postgres|Redis|Backup|SiteCheck).+", ' + TICKETS,
                ("site",), "A lost site takes all its servers with it."),
+    Inhibition('alertname="SiteLost", pg_cluster!=""', 'alertname="PostgresWeakened"', ("pg_cluster",),
+               "The Prometheus on a site that returns in parts does not know that the site was lost."),
+    Inhibition('alertname="SiteLost", master_name!=""', 'alertname=~"RedisWeakened|RedisSentinelMissing|RedisReplicaMissing"',
+               ("master_name",)),
     Inhibition('alertname=~"SiteLost|SiteLinkDown"', 'alertname=~"NodeMetricsMissing|ConfigurationUnmatched"', (),
                "These do not know the site of what they miss."),
     Inhibition('alertname="SiteLost", others="fail", pg_cluster!=""', 'alertname=~"Postgres.+", priority="P2", component="postgres"',

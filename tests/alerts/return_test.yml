@@ -158,6 +158,18 @@ tests:
         exp_samples:
           - {labels: '{env="a",alertname="SiteLinkDown"}', value: 1}
 
+  - name: "PostgresWeakened: a forecast from before a power failure does not count for the leader that has taken over meanwhile"
+    interval: 15s
+    input_series:
+      - {series: 'ha_service_up{service="postgres",scope="db",env="a"}', values: 1 _x12 1x40}
+      - {series: 'ha_active{service="postgres",scope="db",holder="pg1",env="a"}', values: 1 _x12 0x40}
+      - {series: 'ha_active{service="postgres",scope="db",holder="pgc1",env="a"}', values: 0 _x12 1x40}
+      - {series: 'ha_without{service="postgres",scope="db",by="site",gone="cloud",after="works",env="a"}', values: 1}
+      - {series: 'ha_without{service="postgres",scope="db",by="site",gone="cloud",after="by_hand",env="a"}', values: _x13 1x40}
+    promql_expr_test:
+      - eval_time: 10m
+        expr: 'count by (env) (ALERTS{alertname="PostgresWeakened",alertstate="firing"})'
+
   - name: "Pages on what the Internet carries: quiet in a, which has lost its own network, but not in b, which has lost another site"
     interval: 15s
     input_series:

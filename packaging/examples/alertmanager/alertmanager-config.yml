@@ -13,6 +13,19 @@ spec:
         - {name: priority, matchType: "=", value: "P2"}
         - {name: component, matchType: "=~", value: "postgres|redis|dns|backup|site"}
       equal: ["namespace", "env", "environment", "team", "site"]
+    # The Prometheus on a site that returns in parts does not know that the site was lost.
+    - sourceMatch:
+        - {name: alertname, matchType: "=", value: "SiteLost"}
+        - {name: pg_cluster, matchType: "!=", value: ""}
+      targetMatch:
+        - {name: alertname, matchType: "=", value: "PostgresWeakened"}
+      equal: ["namespace", "env", "environment", "team", "pg_cluster"]
+    - sourceMatch:
+        - {name: alertname, matchType: "=", value: "SiteLost"}
+        - {name: master_name, matchType: "!=", value: ""}
+      targetMatch:
+        - {name: alertname, matchType: "=~", value: "RedisWeakened|RedisSentinelMissing|RedisReplicaMissing"}
+      equal: ["namespace", "env", "environment", "team", "master_name"]
     # These do not know the site of what they miss.
     - sourceMatch:
         - {name: alertname, matchType: "=~", value: "SiteLost|SiteLinkDown"}

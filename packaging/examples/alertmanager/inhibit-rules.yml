@@ -5,6 +5,13 @@ inhibit_rules:
   - source_matchers: ['alertname="SiteLost"']
     target_matchers: ['alertname=~"(Postgres|Redis|Backup|SiteCheck).+"', 'priority="P2"', 'component=~"postgres|redis|dns|backup|site"']
     equal: ["namespace", "env", "environment", "team", "site"]
+  # The Prometheus on a site that returns in parts does not know that the site was lost.
+  - source_matchers: ['alertname="SiteLost"', 'pg_cluster!=""']
+    target_matchers: ['alertname="PostgresWeakened"']
+    equal: ["namespace", "env", "environment", "team", "pg_cluster"]
+  - source_matchers: ['alertname="SiteLost"', 'master_name!=""']
+    target_matchers: ['alertname=~"RedisWeakened|RedisSentinelMissing|RedisReplicaMissing"']
+    equal: ["namespace", "env", "environment", "team", "master_name"]
   # These do not know the site of what they miss.
   - source_matchers: ['alertname=~"SiteLost|SiteLinkDown"']
     target_matchers: ['alertname=~"NodeMetricsMissing|ConfigurationUnmatched"']
