@@ -79,6 +79,7 @@ set_tests_properties(incidents incidents_sequences PROPERTIES RUN_SERIAL ON)
 checks(messages ${notifications} COMMAND ${tests}/incidents/messages)
 checks(incidents_installed ${notifications} tests/alerts
   COMMAND ${idle} ${tests}/incidents/evaluate --quick --installation service-monitor --installation twin)
+checks(incidents_returns ${notifications} tests/alerts COMMAND ${idle} ${tests}/incidents/returns)
 checks(scrape_phases ${notifications} tests/alerts tests/scrape-phases COMMAND ${idle} ${tests}/scrape-phases/run)
 checks(scrape_phases_judge tests/incidents tests/scrape-phases COMMAND ${idle} ${tests}/scrape-phases/run_test)
 checks(alerts alerts packaging/examples tests/alerts tests/golden tests/released COMMAND ${idle} ${tests}/alerts/run)
@@ -113,6 +114,7 @@ checks(alerts_oldest_python release COMMAND ${tests}/alerts/oldest_python_test)
 checks(alerts_all all_rules COMMAND ${idle} ${tests}/alerts/run --release)
 checks(incidents_everywhere all_rules COMMAND ${idle} ${tests}/incidents/evaluate)
 checks(incidents_aftermath all_rules COMMAND ${idle} ${tests}/incidents/aftermath)
+checks(incidents_restarts all_rules COMMAND ${idle} ${tests}/incidents/returns --restarts --lasting)
 checks(incidents_plain_route all_rules COMMAND ${idle} ${tests}/incidents/evaluate --plain-route)
 checks(sentinelctl_victoria_metrics release COMMAND ${tests}/exporters/sentinelctl/victoria_metrics_test ${PROJECT_BINARY_DIR})
 checks(month_links all_rules COMMAND ${idle} ${tests}/month/links)
@@ -184,8 +186,9 @@ checks(sites_faults servers tests/two-sites COMMAND ${tests}/two-sites/faults)
 checks(sites_ended_pages servers packaging/compose alerts/src/wiring.py tests/two-sites COMMAND ${tests}/two-sites/ended-pages)
 checks(compose_example programs COMMAND ${tests}/reference-design/example_test ${PROJECT_BINARY_DIR})
 
-# The release gate leaves these out, because lint_all, alerts_all, incidents_everywhere and dashboards_all_versions contain them.
-set_property(TEST lint alerts alerts_behaviour incidents_installed dashboards dashboards_queries APPEND PROPERTY LABELS subset)
+# The release gate leaves these out, because lint_all, alerts_all, incidents_everywhere, incidents_restarts and dashboards_all_versions
+# contain them.
+set_property(TEST lint alerts alerts_behaviour incidents_installed incidents_returns dashboards dashboards_queries APPEND PROPERTY LABELS subset)
 
 add_executable(core_bench bench/core_bench.cc)
 target_link_libraries(core_bench PRIVATE flags common prometheus-cpp::core)

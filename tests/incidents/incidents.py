@@ -87,6 +87,8 @@ PARTS = {
     "lost-site-and-more": [LOST, Part("backup-failed", 100), Part("piholes-down", 100)],
     "site-and-standby": [Part("site-back-unready", until=110), Part("leader-killed", 100)],
     "site-back-unready": [Part("site-back-unready", until=540)],
+    # The exporter has survived, so it is not on the lost site, which its configuration names.
+    "standby-site-lost": [Part("standby-site-lost", without="site_observer_info")],
     "site-and-redis": [Part("site-back"), Part("redis-master-killed")],
 }
 SEQUENCES = {"lost-site-for-good", "lost-site-and-more", "site-and-standby", "site-and-redis", "site-back",
@@ -121,12 +123,13 @@ class Recording:
             for page in self.pages:
                 page[part.more] = 1
 
-    def at(self, since_fault: float, fault: float, pace: float = 1) -> dict[str, float]:
+    def at(self, since_fault: float, fault: float, pace: float = 1, until: float = float("inf")) -> dict[str, float]:
         """Returns the series at `since_fault`, on a clock that reads `fault` at the fault and runs `pace` times slower
-        than the incident. Series that only track the passage of time are not recorded, and are added here."""
+        than the incident. Series that only track the passage of time are not recorded, and are added here. All others stay as they
+        were at `until`."""
         fault, since_fault = fault + self.later / pace, since_fault - self.later
         now, shown = fault + since_fault / pace, {}
-        for series, value in self.pages[max(0, bisect.bisect(self.times, since_fault) - 1)].items():
+        for series, value in self.pages[max(0, bisect.bisect(self.times, min(since_fault, until)) - 1)].items():
             name = series.partition("{")[0]
             if name.endswith(("_timestamp_seconds", "_start_time_seconds")):
                 value = fault + value / pace
