@@ -721,7 +721,12 @@ groups:
           master_name: "{{ $labels.scope }}"
           service: redis
         annotations:
-          summary: "{{ $labels.scope }}: no writable master, and the Sentinels have not replaced the one on the lost site"
+          summary: >-
+            {{ $labels.scope }}: no writable master since its site was lost{{ with printf "group by (cause, who, is)
+            (ha_cause_info{service='redis',scope=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" |
+            sortByLabel "cause" }}{{ with first . }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}{{ end
+            }}
           description: >-
             {{ range printf "group by (who, is)
             (ha_cause_info{service='redis',scope=%q,who!='',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"

@@ -10,6 +10,7 @@ from dataclasses import replace
 import postgres_ha
 import redis_sentinel
 from between_sites import SITES_WITHOUT_MEMBER
+from common import causes, one_cause
 from rule import Alert, Rule
 
 
@@ -47,7 +48,7 @@ FORMS = {
             and on (scope) count by (scope) (group by (scope, target_site) (ha_holder_info{service="redis"})) > 1
             and on (scope) ha_open_outage_seconds{service="redis"} > ha_rto_objective_seconds + scalar(redis:failover_margin_seconds)
               > on () group_left () max(ha_open_outage_seconds{service="site"}) - 60""",
-        summary="{{ $labels.scope }}: no writable master, and the Sentinels have not replaced the one on the lost site")}
+        summary="{{ $labels.scope }}: no writable master since its site was lost" + one_cause(causes("redis")))}
 
 
 def after_site_down(rules: Sequence[Rule], exporters: Collection[str]) -> list[Rule]:

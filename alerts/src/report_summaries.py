@@ -61,6 +61,7 @@ INSTEAD_OF_CONDITIONS = (
     Row("ServerCertificateExpiring", "{{$labels.tls_server}}: its TLS certificate expires soon, or has expired", "kUnknown"),
     Row("SiteCertificateExpiring", "a certificate expires soon, or has expired", "kUnknown"),
     Row("SiteFailoverUnexpected", "became the active site without a planned switchover", "kUnknown"),
+    Row("SiteLost", "nothing there responds"),
     Row("SiteSlow", "{{$labels.check}} is slow", "kZero"),
     Row("SiteSlow", "responses are slow", "kUnknown"),
     Row("Weakened", "would no longer survive a single failure"))

@@ -49,6 +49,7 @@ constexpr PlainSummary kPlainSummaries[] = {
     {"ServerCertificateExpiring", "{{$labels.tls_server}}: its TLS certificate expires soon, or has expired", AlertValue::kUnknown, ""},
     {"SiteCertificateExpiring", "a certificate expires soon, or has expired", AlertValue::kUnknown, ""},
     {"SiteFailoverUnexpected", "became the active site without a planned switchover", AlertValue::kUnknown, ""},
+    {"SiteLost", "nothing there responds", AlertValue::kAny, ""},
     {"SiteSlow", "{{$labels.check}} is slow", AlertValue::kZero, ""},
     {"SiteSlow", "responses are slow", AlertValue::kUnknown, ""},
     {"Weakened", "would no longer survive a single failure", AlertValue::kAny, ""},
