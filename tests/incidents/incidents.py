@@ -12,11 +12,13 @@ class Page(NamedTuple):
     """An expected page: its alert, which is empty if it has several, and a pattern that its text contains.
 
     For a P0, `patience` is the seconds that the rule waits before it fires, and `fault` is the time of the failure.
+    `may_follow` is one of its alerts that may have been sent alone just before. The patience then applies to that page.
     """
     alert: str
     words: str
     patience: Optional[float] = None
     fault: float = 0
+    may_follow: Optional[str] = None
 
 
 class Part(NamedTuple):
@@ -36,7 +38,8 @@ class Part(NamedTuple):
 LOST = Part("lost-site", without="postgres_ha_etcd_", more=(
     'redis_sentinel_node_site_info{master_name="mymaster",node="127.0.0.1:29905",target_site="on-premise"}'))
 SITE_DOWN = Page("SiteDown", "on-premise: down", 15)
-LOSS_AND_PROMOTION = Page("", "(?=.*on-premise: down)(?=.*no automatic failover; promote pgc1)", 15)
+# With the default objective of 15 s, SiteDown can be due before a scrape has brought the database's verdict, and does not wait for it.
+LOSS_AND_PROMOTION = Page("", "(?=.*on-premise: down)(?=.*no automatic failover; promote pgc1)", 15, may_follow="SiteDown")
 WRITES_LOST = Page("PostgresDataLost", "of WAL was lost")
 NO_MASTER = Page("RedisNoMaster", "no writable master")
 BACKUP_FAILED = Page("BackupFailed", "orders: the last backup failed")

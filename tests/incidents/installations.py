@@ -57,7 +57,9 @@ def wrong_pages(incident: str, installation: Installation, pages: list[tuple[str
     for page in EXPECTED[incident]:
         found = next((one for one in left if one[0] == page.alert and re.search(page.words, one[1])), None)
         if found:
-            left.remove(found)
+            alone = [one for one in left[:left.index(found)] if one[0] == page.may_follow]
+            for one in [found, *alone[:1]]:
+                left.remove(one)
         else:
             wrong.append(f"no page {page.alert}: {page.words}")
     wrong += [f"unexpected page {alert}: {text}" for alert, text in left]

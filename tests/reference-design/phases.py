@@ -43,7 +43,8 @@ def arrived_once(world, name, priority, text):
 def check_page_on_lost_site(world, began, ended=None):
     """The loss and the promotion are one message, which waits for three failed checks. The site went down between those times."""
     lost_site = {"SiteDown", "PostgresPromoteByHand"}
-    found = [message for message in world.messages if message.at > began and lost_site & {one["alertname"] for one in message.firing}]
+    found = [message for message in world.messages
+             if message.at > began and not message.only_reports_an_end and lost_site & {one["alertname"] for one in message.firing}]
     assert [sorted(one["alertname"] for one in message.firing) for message in found] == [sorted(lost_site)], "\n".join(map(str, found))
     at = found[0].at
     assert began + DOWN_SECONDS <= at <= (ended or began) + LATEST_PAGE_SECONDS, f"the lost site paged after {at - began:.0f} s"

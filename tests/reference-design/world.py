@@ -61,6 +61,7 @@ class Message:
     sender: str
     alerts: list[dict[str, str]]
     were_users_moved: bool  # Whether DNS led to the cloud at that time.
+    only_reports_an_end: bool = False  # One alert of an open page has ended. Alertmanager then lists the others again.
 
     @property
     def firing(self):
@@ -173,10 +174,12 @@ class World:
         origin = {"receiver": path[1:], "sender": urllib.parse.urlsplit(content["externalURL"]).hostname}
         alerts = [alert["labels"] | alert["annotations"] | origin | {key: alert[key] for key in ("status", "fingerprint")}
                   for alert in content["alerts"]]
-        message = Message(at=time.time(), **origin, alerts=alerts, were_users_moved=self.sends_users_to(self.cloud))
+        is_end = all(alert["fingerprint"] in self.open_pages for alert in alerts) and any(alert["status"] == "resolved" for alert in alerts)
+        message = Message(at=time.time(), **origin, alerts=alerts, were_users_moved=self.sends_users_to(self.cloud),
+                          only_reports_an_end=is_end)
         print(f"{message}\n", end="")  # One write, because two messages may arrive at once.
         self.messages.append(message)
-        self.notifications += message.firing
+        self.notifications += [] if is_end else message.firing
         for alert in alerts:
             if alert["status"] == "firing" and message.receiver == "page":
                 self.open_pages[alert["fingerprint"]] = alert
