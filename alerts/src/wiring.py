@@ -105,7 +105,7 @@ def route(settings: Settings, alerts: Sequence[dict[str, str]]) -> str:
           group_wait: 1m
         - matchers: ['alertname=~".+NoExporter"']
           {group_by("priority")}
-          group_wait: 30s
+          group_wait: 1m
           repeat_interval: 1d
 {outages}\
     - matchers: ['{failed_machine}!=""']

@@ -49,7 +49,6 @@ route:
     - matchers: ['alertname=~".+NoExporter"', 'priority="P1"']
       receiver: page
       group_by: [priority, namespace, env, environment, team]
-      group_wait: 30s
       group_interval: 1m
     - matchers: ['priority="P1"']
       receiver: page
