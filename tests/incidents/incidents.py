@@ -40,6 +40,7 @@ LOST = Part("lost-site", without="postgres_ha_etcd_", more=(
 SITE_DOWN = Page("SiteDown", "on-premise: down", 15)
 # With the default objective of 15 s, SiteDown can be due before a scrape has brought the database's verdict, and does not wait for it.
 LOSS_AND_PROMOTION = Page("", "(?=.*on-premise: down)(?=.*no automatic failover; promote pgc1)", 15, may_follow="SiteDown")
+PROMOTION = Page("PostgresPromoteByHand", "no automatic failover; promote pgc1")
 WRITES_LOST = Page("PostgresDataLost", "of WAL was lost")
 NO_MASTER = Page("RedisNoMaster", "no writable master")
 BACKUP_FAILED = Page("BackupFailed", "orders: the last backup failed")

@@ -3,7 +3,7 @@ pages in all of them."""
 import re
 from typing import Iterator, NamedTuple
 
-from incidents import EXPECTED, Page
+from incidents import EXPECTED, LOSS_AND_PROMOTION, PROMOTION, SITE_DOWN, Page
 
 FOREIGN_TARGETS = 1000  # Each has five series.
 
@@ -24,13 +24,16 @@ class Installation(NamedTuple):
     targets: list[Target]
     has_foreign_series: bool = False
     more_pages: tuple[Page, ...] = ()
+    # Renamed labels delay SiteDown, and a database's page waits only 10 s for it, so that a fault in that rule cannot hide the page.
+    may_page_promotion_alone: bool = False
 
 
 SERVICE_MONITOR = {"job": "{}-exporter", "namespace": "production", "service": "{short}", "endpoint": "metrics",
                    "pod": "{}-5d8f7", "container": "exporter"}
 INSTALLATIONS = {
     "manual": Installation([Target({})]),
-    "service-monitor": Installation([Target(SERVICE_MONITOR)], more_pages=(Page("ExporterLabelsRenamed", "honor_labels"),)),
+    "service-monitor": Installation([Target(SERVICE_MONITOR)], more_pages=(Page("ExporterLabelsRenamed", "honor_labels"),),
+                                    may_page_promotion_alone=True),
     "honor-labels": Installation([Target(SERVICE_MONITOR, honor_labels=True)]),
     "other-jobs": Installation([Target({"job": "monitoring/{}"})]),
     "twin": Installation([Target({"namespace": "production"}), Target({"namespace": "staging"}, healthy=True)]),
@@ -53,8 +56,10 @@ def wrong_pages(incident: str, installation: Installation, pages: list[tuple[str
     """Returns how `pages`, given as (alert, text), differ from the pages that the incident must send."""
     # An alert about the installation itself is sent at most once for each exporter.
     left = [(alert, text) for alert, text in pages if not any(alert == page.alert for page in installation.more_pages)]
-    wrong = []
-    for page in EXPECTED[incident]:
+    expected, wrong = EXPECTED[incident], []
+    if installation.may_page_promotion_alone and any(alert == PROMOTION.alert for alert, _ in left):
+        expected = [part for page in expected for part in ((SITE_DOWN, PROMOTION) if page == LOSS_AND_PROMOTION else (page,))]
+    for page in expected:
         found = next((one for one in left if one[0] == page.alert and re.search(page.words, one[1])), None)
         if found:
             alone = [one for one in left[:left.index(found)] if one[0] == page.may_follow]
