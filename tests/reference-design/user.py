@@ -1,4 +1,4 @@
-"""A user of the application in varied-project, who is independent of the suite."""
+"""Writes to the application of varied-project as a user would, and measures its outages without the suite."""
 import itertools
 
 from rig.client import Client
