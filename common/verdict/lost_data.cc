@@ -1,15 +1,25 @@
 #include "common/verdict/lost_data.h"
 
+#include <fnmatch.h>
+
 #include <algorithm>
 #include <ctime>
 
+#include "absl/strings/str_replace.h"
 #include "common/text/key_variable.h"
+#include "common/text/strings.h"
 
 namespace {
 
 constexpr double kAcceptanceMarginSeconds = 60;
 
 }  // namespace
+
+bool IsTransient(const std::vector<std::string>& patterns, const std::string& database) {
+  return std::ranges::any_of(patterns, [&](const std::string& pattern) {
+    return pattern == database || fnmatch(pattern.c_str(), database.c_str(), 0) == 0;
+  });
+}
 
 void Acceptance::Observe(double now) {
   if (until_ == read_until_) return;
@@ -47,4 +57,12 @@ std::string AcceptanceAdvice(std::string_view key, double noticed) {
   const std::string time = AcceptanceTime(noticed);
   return "if that is intended, set " + std::string(key) + ": " + time + ", or " + VariableOfKey(key) + "=" + time +
          " without a file";
+}
+
+std::string TransientAdvice(std::vector<std::string> patterns, const std::vector<std::string>& databases) {
+  // A comma would separate two patterns.
+  for (const std::string& database : databases) patterns.push_back(absl::StrReplaceAll(database, {{",", "?"}}));
+  const std::string list = Join(patterns, ",");
+  return "if it may be emptied or dropped at any time, set transient: " + JsonQuote(list) + ", or " +
+         VariableOfKey("transient") + "=" + list + " without a file";
 }

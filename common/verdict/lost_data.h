@@ -1,6 +1,7 @@
 #pragma once
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "common/json.h"
 #include "common/text/json_writer.h"
@@ -11,6 +12,13 @@
 // An event, such as a failover that lost writes, is a cause for so long. A state lasts until it is repaired or
 // accepted.
 inline constexpr double kEventSeconds = 3600;
+
+// Data that is back within this time was only reloaded. A longer wait would delay the notification beyond two minutes.
+inline constexpr double kReloadSeconds = 45;
+
+// Whether the user has said that this database may be emptied or dropped at any time. The patterns of the key
+// `transient` are those of the shell.
+bool IsTransient(const std::vector<std::string>& patterns, const std::string& database);
 
 // Whether a loss is repaired. A dump leaves the bloat behind, and keys expire, so half counts as all.
 constexpr bool IsBack(double amount, double earlier_amount) { return amount >= earlier_amount / 2; }
@@ -43,3 +51,6 @@ class Acceptance {
 std::string AcceptanceTime(double noticed);
 // "if that is intended, set accept_data_loss: TIME, or SENTINEL_ACCEPT_DATA_LOSS=TIME without a file"
 std::string AcceptanceAdvice(std::string_view key, double noticed);
+// "if it may be emptied or dropped at any time, set transient: "jobs", or SENTINEL_TRANSIENT=jobs without a file".
+// The value keeps the patterns that are already configured.
+std::string TransientAdvice(std::vector<std::string> patterns, const std::vector<std::string>& databases);

@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "common/config/transient.h"
+
 namespace lost_data_test {
 
 Acceptance ReadAt(double now, double until) {
@@ -41,6 +43,27 @@ TEST(Acceptance, GivenInAdvanceCoversNoLaterLossEvenAfterARestart) {
   EXPECT_FALSE(restarted.Covers(1500, 6000));
   restarted.Configure(1560);
   EXPECT_TRUE(restarted.Covers(1500, 6000));
+}
+
+TEST(Transient, MatchesWholeNamesAndPatterns) {
+  const std::vector<std::string> patterns = {"jobs", "preview*", "[1-3]", "a[b]"};
+  for (const char* name : {"jobs", "preview", "preview_17", "2", "a[b]"})
+    EXPECT_TRUE(IsTransient(patterns, name)) << name;
+  for (const char* name : {"jobs2", "Jobs", "old_preview", "12", ""}) EXPECT_FALSE(IsTransient(patterns, name)) << name;
+}
+
+TEST(Transient, IsReadFromAListOrFromTheTextOfAVariable) {
+  for (const char* yaml : {"transient: [jobs, 'preview*', 2]", "transient: 'jobs, preview*,2,'"}) {
+    Fields fields = Fields::FromText("a.yml", yaml);
+    EXPECT_EQ(ReadTransient(fields), (std::vector<std::string>{"jobs", "preview*", "2"}));
+    EXPECT_TRUE(fields.Finish().ok());
+  }
+}
+
+TEST(Transient, AdviceKeepsWhatIsConfigured) {
+  EXPECT_EQ(TransientAdvice({"preview*"}, {"jobs", "a,b"}),
+            R"(if it may be emptied or dropped at any time, set transient: "preview*,jobs,a?b", or )"
+            "SENTINEL_TRANSIENT=preview*,jobs,a?b without a file");
 }
 
 }  // namespace lost_data_test
