@@ -1,7 +1,7 @@
 """Alertmanager's inhibit rules: the alert that names the cause holds back the tickets on its consequences.
 
 They never hold back a page, because an Alertmanager that has just started may receive the consequence first. A page names its causes in
-`covered_by` instead.
+`covered_by` instead. Nor do they hold back a ticket on lost data, which no other alert reports.
 
 Alertmanager sends a consequence as soon as the alert on its cause has ended, even if only keep_firing_for still holds it. So each
 ticket either ends first, or does not begin meanwhile (`covered_by`). tests/alerts/inhibitions_test checks that for every pair.
@@ -41,8 +41,9 @@ CONSEQUENCE_KEEP = "1m"
 # A target always names the suite's alerts, because an installation may use the labels `priority` and `component`, too.
 # A pattern for the name is narrowed by the component, because the installation may have similar names.
 TICKETS = 'priority="P2", component=~"postgres|redis|dns|backup|site"'
+NO_LOSS = 'alertname!~".+DataMayBeLost", '
 INHIBITIONS = [
-    Inhibition('alertname="SiteLost"', 'alertname=~"(Postgres|Redis|Backup|SiteCheck).+", ' + TICKETS,
+    Inhibition('alertname="SiteLost"', 'alertname=~"(Postgres|Redis|Backup|SiteCheck).+", ' + NO_LOSS + TICKETS,
                ("site",), "A lost site takes all its servers with it."),
     Inhibition('alertname="SiteLost", pg_cluster!=""', 'alertname="PostgresWeakened"', ("pg_cluster",),
                "The Prometheus on a site that returns in parts does not know that the site was lost."),
@@ -50,14 +51,14 @@ INHIBITIONS = [
                ("master_name",)),
     Inhibition('alertname=~"SiteLost|SiteLinkDown"', 'alertname=~"NodeMetricsMissing|ConfigurationUnmatched"', (),
                "These do not know the site of what they miss."),
-    Inhibition('alertname="SiteLost", others="fail", pg_cluster!=""', 'alertname=~"Postgres.+", priority="P2", component="postgres"',
-               ("pg_cluster",)),
-    Inhibition('alertname="SiteLost", others="fail", master_name!=""', 'alertname=~"Redis.+", priority="P2", component="redis"',
-               ("master_name",)),
-    Inhibition('alertname="RedisLostWithSite"', 'alertname=~"Redis.+", priority="P2", component="redis"', ("master_name",),
+    Inhibition('alertname="SiteLost", others="fail", pg_cluster!=""',
+               f'alertname=~"Postgres.+", {NO_LOSS}priority="P2", component="postgres"', ("pg_cluster",)),
+    Inhibition('alertname="SiteLost", others="fail", master_name!=""',
+               f'alertname=~"Redis.+", {NO_LOSS}priority="P2", component="redis"', ("master_name",)),
+    Inhibition('alertname="RedisLostWithSite"', f'alertname=~"Redis.+", {NO_LOSS}priority="P2", component="redis"', ("master_name",),
                "A Redis that was lost with its whole site has nothing left to repair."),
     Inhibition('alertname="RedisLostWithSite"', 'alertname="MonthBudgetBurning", service="redis"'),
-    Inhibition('alertname="SiteLinkDown"', 'alertname=~"(Postgres|Backup|SiteCheck|SiteDependency).+", ' + TICKETS, ("site",),
+    Inhibition('alertname="SiteLinkDown"', 'alertname=~"(Postgres|Backup|SiteCheck|SiteDependency).+", ' + NO_LOSS + TICKETS, ("site",),
                "A broken link hides all servers of the other site. What is measured at its public address still counts."),
     Inhibition('alertname="SiteLinkDown"', 'alertname="SiteVpnDown"'),
     Inhibition('alertname="RedisBehindLink"', 'alertname=~"RedisRtoMissed|RedisReplicationLag"', ("master_name",)),
@@ -66,7 +67,7 @@ INHIBITIONS = [
                "A site fails whenever its database does."),
     Inhibition('alertname="PiholesOftenDown"', 'alertname=~"PiholeNeedsAttention|PiholeDegraded"'),
     Inhibition(f'alertname=~"{SERVICE_DOWN}|PostgresSplitBrain|RedisSplitBrain|PiholesDown"',
-               'alertname=~"(Postgres|Redis|Pihole).+", priority="P2"', ("component", "pg_cluster", "master_name"),
+               f'alertname=~"(Postgres|Redis|Pihole).+", {NO_LOSS}priority="P2"', ("component", "pg_cluster", "master_name"),
                "An outage or a split brain covers the tickets of the same service."),
     Inhibition('alertname="PostgresClientsBlocked"',
                'alertname=~"PostgresOldTransaction|PostgresConnectionsNearLimit|PostgresPoolNearLimit|PostgresSequenceRunningOut"',

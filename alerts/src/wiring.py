@@ -111,7 +111,8 @@ def route(settings: Settings, alerts: Sequence[dict[str, str]]) -> str:
     - matchers: ['{failed_machine}!=""']
       {by_machine}
 {moves}\
-    # A second ticket on lost data must not wait five minutes behind the first.
+    # The next snapshot or rotation may replace the last copy, and the exporter has already waited for a reload.
     - matchers: ['alertname=~".+DataMayBeLost"']
+      group_wait: 5s
       group_interval: 1m
 """

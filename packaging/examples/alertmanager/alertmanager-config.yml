@@ -10,6 +10,7 @@ spec:
         - {name: alertname, matchType: "=", value: "SiteLost"}
       targetMatch:
         - {name: alertname, matchType: "=~", value: "(Postgres|Redis|Backup|SiteCheck).+"}
+        - {name: alertname, matchType: "!~", value: ".+DataMayBeLost"}
         - {name: priority, matchType: "=", value: "P2"}
         - {name: component, matchType: "=~", value: "postgres|redis|dns|backup|site"}
       equal: ["namespace", "env", "environment", "team", "site"]
@@ -38,6 +39,7 @@ spec:
         - {name: pg_cluster, matchType: "!=", value: ""}
       targetMatch:
         - {name: alertname, matchType: "=~", value: "Postgres.+"}
+        - {name: alertname, matchType: "!~", value: ".+DataMayBeLost"}
         - {name: priority, matchType: "=", value: "P2"}
         - {name: component, matchType: "=", value: "postgres"}
       equal: ["namespace", "env", "environment", "team", "pg_cluster"]
@@ -47,6 +49,7 @@ spec:
         - {name: master_name, matchType: "!=", value: ""}
       targetMatch:
         - {name: alertname, matchType: "=~", value: "Redis.+"}
+        - {name: alertname, matchType: "!~", value: ".+DataMayBeLost"}
         - {name: priority, matchType: "=", value: "P2"}
         - {name: component, matchType: "=", value: "redis"}
       equal: ["namespace", "env", "environment", "team", "master_name"]
@@ -55,6 +58,7 @@ spec:
         - {name: alertname, matchType: "=", value: "RedisLostWithSite"}
       targetMatch:
         - {name: alertname, matchType: "=~", value: "Redis.+"}
+        - {name: alertname, matchType: "!~", value: ".+DataMayBeLost"}
         - {name: priority, matchType: "=", value: "P2"}
         - {name: component, matchType: "=", value: "redis"}
       equal: ["namespace", "env", "environment", "team", "master_name"]
@@ -69,6 +73,7 @@ spec:
         - {name: alertname, matchType: "=", value: "SiteLinkDown"}
       targetMatch:
         - {name: alertname, matchType: "=~", value: "(Postgres|Backup|SiteCheck|SiteDependency).+"}
+        - {name: alertname, matchType: "!~", value: ".+DataMayBeLost"}
         - {name: priority, matchType: "=", value: "P2"}
         - {name: component, matchType: "=~", value: "postgres|redis|dns|backup|site"}
       equal: ["namespace", "env", "environment", "team", "site"]
@@ -109,6 +114,7 @@ spec:
         - {name: alertname, matchType: "=~", value: "PostgresNoLeader|PostgresPromoteByHand|PostgresWriteRouteDown|PostgresWriteRouteReadOnly|RedisNoMaster|RedisWriteRouteDown|PostgresSplitBrain|RedisSplitBrain|PiholesDown"}
       targetMatch:
         - {name: alertname, matchType: "=~", value: "(Postgres|Redis|Pihole).+"}
+        - {name: alertname, matchType: "!~", value: ".+DataMayBeLost"}
         - {name: priority, matchType: "=", value: "P2"}
       equal: ["namespace", "env", "environment", "team", "component", "pg_cluster", "master_name"]
     - sourceMatch:

@@ -3,7 +3,7 @@
 inhibit_rules:
   # A lost site takes all its servers with it.
   - source_matchers: ['alertname="SiteLost"']
-    target_matchers: ['alertname=~"(Postgres|Redis|Backup|SiteCheck).+"', 'priority="P2"', 'component=~"postgres|redis|dns|backup|site"']
+    target_matchers: ['alertname=~"(Postgres|Redis|Backup|SiteCheck).+"', 'alertname!~".+DataMayBeLost"', 'priority="P2"', 'component=~"postgres|redis|dns|backup|site"']
     equal: ["namespace", "env", "environment", "team", "site"]
   # The Prometheus on a site that returns in parts does not know that the site was lost.
   - source_matchers: ['alertname="SiteLost"', 'pg_cluster!=""']
@@ -17,21 +17,21 @@ inhibit_rules:
     target_matchers: ['alertname=~"NodeMetricsMissing|ConfigurationUnmatched"']
     equal: ["namespace", "env", "environment", "team"]
   - source_matchers: ['alertname="SiteLost"', 'others="fail"', 'pg_cluster!=""']
-    target_matchers: ['alertname=~"Postgres.+"', 'priority="P2"', 'component="postgres"']
+    target_matchers: ['alertname=~"Postgres.+"', 'alertname!~".+DataMayBeLost"', 'priority="P2"', 'component="postgres"']
     equal: ["namespace", "env", "environment", "team", "pg_cluster"]
   - source_matchers: ['alertname="SiteLost"', 'others="fail"', 'master_name!=""']
-    target_matchers: ['alertname=~"Redis.+"', 'priority="P2"', 'component="redis"']
+    target_matchers: ['alertname=~"Redis.+"', 'alertname!~".+DataMayBeLost"', 'priority="P2"', 'component="redis"']
     equal: ["namespace", "env", "environment", "team", "master_name"]
   # A Redis that was lost with its whole site has nothing left to repair.
   - source_matchers: ['alertname="RedisLostWithSite"']
-    target_matchers: ['alertname=~"Redis.+"', 'priority="P2"', 'component="redis"']
+    target_matchers: ['alertname=~"Redis.+"', 'alertname!~".+DataMayBeLost"', 'priority="P2"', 'component="redis"']
     equal: ["namespace", "env", "environment", "team", "master_name"]
   - source_matchers: ['alertname="RedisLostWithSite"']
     target_matchers: ['alertname="MonthBudgetBurning"', 'service="redis"']
     equal: ["namespace", "env", "environment", "team"]
   # A broken link hides all servers of the other site. What is measured at its public address still counts.
   - source_matchers: ['alertname="SiteLinkDown"']
-    target_matchers: ['alertname=~"(Postgres|Backup|SiteCheck|SiteDependency).+"', 'priority="P2"', 'component=~"postgres|redis|dns|backup|site"']
+    target_matchers: ['alertname=~"(Postgres|Backup|SiteCheck|SiteDependency).+"', 'alertname!~".+DataMayBeLost"', 'priority="P2"', 'component=~"postgres|redis|dns|backup|site"']
     equal: ["namespace", "env", "environment", "team", "site"]
   - source_matchers: ['alertname="SiteLinkDown"']
     target_matchers: ['alertname="SiteVpnDown"']
@@ -51,7 +51,7 @@ inhibit_rules:
     equal: ["namespace", "env", "environment", "team"]
   # An outage or a split brain covers the tickets of the same service.
   - source_matchers: ['alertname=~"PostgresNoLeader|PostgresPromoteByHand|PostgresWriteRouteDown|PostgresWriteRouteReadOnly|RedisNoMaster|RedisWriteRouteDown|PostgresSplitBrain|RedisSplitBrain|PiholesDown"']
-    target_matchers: ['alertname=~"(Postgres|Redis|Pihole).+"', 'priority="P2"']
+    target_matchers: ['alertname=~"(Postgres|Redis|Pihole).+"', 'alertname!~".+DataMayBeLost"', 'priority="P2"']
     equal: ["namespace", "env", "environment", "team", "component", "pg_cluster", "master_name"]
   - source_matchers: ['alertname="PostgresClientsBlocked"']
     target_matchers: ['alertname=~"PostgresOldTransaction|PostgresConnectionsNearLimit|PostgresPoolNearLimit|PostgresSequenceRunningOut"']
