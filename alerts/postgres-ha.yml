@@ -2951,7 +2951,10 @@ groups:
                 )
                 or postgres_ha_last_incident_timestamp_seconds
               )
-              and (postgres_ha_last_incident_lost_low_bytes > 0 or postgres_ha_last_incident_lost_low_seconds > 0)
+              and (
+                postgres_ha_last_incident_lost_low_bytes > 0 or postgres_ha_last_incident_lost_low_seconds > 0
+                or postgres_ha_incidents_total{kind="timeline_regression"}
+              )
             )
           )
 
@@ -2976,16 +2979,21 @@ groups:
               )
             )
 
-      # The next backup or rewind may replace the last copy. PostgresTimelineWentBack reports a timeline regression. The
-      # alert on an older copy ends when the exporter stops reporting it. Exporters before version 0.5 have neither that
-      # cause nor ha_downtime_ratio. Data that is gone, and neither restored nor accepted. Its amount is unknown, so the
-      # value is 0.
+      # The next backup or rewind may replace the last copy. A failover to an older timeline is reported once, as a timeline
+      # regression. The alert on an older copy ends when the exporter stops reporting it. Exporters before version 0.5 have
+      # neither that cause nor ha_downtime_ratio. Data that is gone, and neither restored nor accepted. Its amount is
+      # unknown, so the value is 0. An older timeline became the leader again. That proves a loss even if its amount is
+      # unknown. Thresholds: postgres:event_window_seconds = 3600.
       - alert: PostgresDataLost
         expr: >-
           (
-            (
-              (postgres:lost_bytes:max1h{kind!="timeline_regression"} and present_over_time(postgres:lost_bytes:max1h[89s]))
-              > 0
+            (postgres:lost_bytes:max1h and present_over_time(postgres:lost_bytes:max1h[89s])) > 0
+            unless (
+              max_over_time(postgres:loss_timestamp_seconds{kind="failover"}[1h])
+              <= on (namespace, env, environment, team, pg_cluster) group_left ()
+                max by (namespace, env, environment, team, pg_cluster) (
+                  max_over_time(postgres:loss_timestamp_seconds{kind="timeline_regression"}[1h])
+                )
             )
             unless on (namespace, env, environment, team, pg_cluster, kind) label_replace(
               label_replace(
@@ -3010,6 +3018,18 @@ groups:
               )
             )
           )
+          or (
+            0
+            * (
+              (
+                time()
+                - (
+                  postgres:loss_timestamp_seconds{kind="timeline_regression"}
+                  and present_over_time(postgres:loss_timestamp_seconds[89s])
+                )
+              ) < 3600
+            )
+          )
         keep_firing_for: 1m
         labels:
           severity: critical
@@ -3022,7 +3042,8 @@ groups:
             $labels.kind "failover" }} (failover){{ end }}{{ if eq $labels.kind "in_place_recovery" }} (crash){{ end }}{{ if
             eq $labels.kind "restart" }} (restart){{ end }}{{ if eq $labels.kind "demotion" }} (demotion){{ end }}{{ if eq
             $labels.kind "split_brain" }} (split brain){{ end }}{{ if eq $labels.kind "older_data" }} (older data came
-            back){{ end }}{{ range printf
+            back){{ end }}{{ if eq $labels.kind "timeline_regression" }} (an older timeline became the leader again){{ end
+            }}{{ range printf
             "postgres:lost_seconds:missed{pg_cluster=%q,kind=%q,namespace=%q,env=%q,environment=%q,team=%q}"
             $labels.pg_cluster $labels.kind $labels.namespace $labels.env $labels.environment $labels.team | query }}, {{
             .Value | humanizeDuration }} of writes and more than the objective allows{{ end }}{{ else }}data is missing{{
@@ -3030,10 +3051,12 @@ groups:
             (ha_cause_level_info{service='postgres',scope=%q,cause_alert=~'PostgresDataLost',cause=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
             $labels.pg_cluster $labels.kind $labels.namespace $labels.env $labels.environment $labels.team | query |
             sortByLabel "who" | sortByLabel "cause" }}{{ with first . }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{
-            .Labels.is }}{{ end }}{{ end }}{{ end }}
+            .Labels.is }}{{ end }}{{ end }}{{ if eq $labels.kind "timeline_regression" }}: an older timeline became the
+            leader again{{ end }}{{ end }}
           description: >-
             A former leader, a standby, the previous volume or a backup may have the only copy. Do not start, rewind, clone
-            or replace any of them before you have saved its data, as the runbook describes.{{ with query
+            or replace any of them before you have saved its data, as the runbook describes. If missing data is intended, the
+            status page has the values for accept_data_loss (this time) and transient (for good).{{ with query
             "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks" }}runbooks/PostgresDataLost.md{{ end }}
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresDataLost.md{{ end }}
@@ -3065,50 +3088,11 @@ groups:
             }}
           description: >-
             The exporter cannot tell whether that is intended. Keep the backups until the data's owner has confirmed it. The
-            status page has the sizes, and the setting that ends this alert.
+            status page has the sizes, and the values for accept_data_loss (this time) and transient (for good).
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresDataMayBeLost.md{{ end }}
           dashboard_url: >-
             {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover?var-scope={{ $labels.scope }}{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
-      # The leader lacks the commits of the newer timeline, and a rewind would remove their last copy. Thresholds:
-      # postgres:event_window_seconds = 3600.
-      - alert: PostgresTimelineWentBack
-        expr: >-
-          (
-            time()
-            - max by (namespace, env, environment, team, pg_cluster) (
-              (
-                postgres_ha_last_incident_timestamp_seconds{kind="timeline_regression"}
-                - on (namespace, env, environment, team, job, instance) group_left ()
-                  max by (namespace, env, environment, team, job, instance) (
-                    sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
-                  )
-              )
-              or postgres_ha_last_incident_timestamp_seconds{kind="timeline_regression"}
-            )
-          ) < 3600
-        keep_firing_for: 1m
-        labels:
-          severity: critical
-          priority: P1
-          component: postgres
-          site: all
-        annotations:
-          summary: >-
-            {{ $labels.pg_cluster }}: an older timeline became the leader again at {{ (printf "vector(time() - %f)" $value |
-            query | first | value | toTime).Format "15:04" }} UTC
-          description: >-
-            An older history continues, as when a frozen leader comes back after it was replaced. Everything written in
-            between was discarded. The member that led in between may still hold it. Copy that member's data before it is
-            rewound, as the runbook describes.{{ with query "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks"
-            }}runbooks/PostgresTimelineWentBack.md{{ end }}
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresTimelineWentBack.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover?var-scope={{ $labels.pg_cluster }}{{ end }}
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 

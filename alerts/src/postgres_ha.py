@@ -1343,7 +1343,9 @@ RULES: list[Rule] = [
                 "pg_cluster", "$1", "scope", "(.+)"), "kind", "failover", "", "")
               or
               true_time(postgres_ha_last_incident_timestamp_seconds)
-              and (postgres_ha_last_incident_lost_low_bytes > 0 or postgres_ha_last_incident_lost_low_seconds > 0)
+              and (
+                postgres_ha_last_incident_lost_low_bytes > 0 or postgres_ha_last_incident_lost_low_seconds > 0
+                or postgres_ha_incidents_total{kind="timeline_regression"})
             )"""),
     record(
         "postgres:lost_bytes:max1h",
@@ -1368,33 +1370,43 @@ RULES: list[Rule] = [
             0 * group by (pg_cluster, kind) (label_replace(label_replace(
               fresh(ha_cause_level_info{cause_alert="PostgresDataLost",cause!="writes_lost"}),
               "pg_cluster", "$1", "scope", "(.+)"), "kind", "$1", "cause", "(.+)"))"""),
+    define(
+        "postgres:timeline_went_back",
+        why="An older timeline became the leader again. That proves a loss even if its amount is unknown.",
+        expr="""
+            0 * (time() - postgres:loss_timestamp_seconds{kind="timeline_regression"} < scalar(postgres:event_window_seconds))"""),
     alert(
         "PostgresDataLost", P1, keep="1m",
         when="""
-            confirmed commits were lost within the last hour, a database that must last is gone or nearly gone, or the leader
-            is empty or an older copy""",
+            confirmed commits were lost within the last hour, a declared database is gone or nearly gone, or the leader is empty
+            or an older copy""",
         why="""
-            The next backup or rewind may replace the last copy. PostgresTimelineWentBack reports a timeline regression. The alert
-            on an older copy ends when the exporter stops reporting it. Exporters before version 0.5 have neither that cause nor
-            ha_downtime_ratio.""",
+            The next backup or rewind may replace the last copy. A failover to an older timeline is reported once, as a timeline
+            regression. The alert on an older copy ends when the exporter stops reporting it. Exporters before version 0.5 have
+            neither that cause nor ha_downtime_ratio.""",
         expr="""
-            postgres:lost_bytes:max1h{kind!="timeline_regression"} > 0
+            postgres:lost_bytes:max1h > 0
+            unless on (pg_cluster, kind) (
+              max_over_time(postgres:loss_timestamp_seconds{kind="failover"}[1h])
+              <= on (pg_cluster) group_left () max_over_time(postgres:loss_timestamp_seconds{kind="timeline_regression"}[1h]))
             unless on (pg_cluster, kind) label_replace(label_replace(
               last_over_time(ha_downtime_ratio{service="postgres"}[65m]) unless on (scope) ha_cause_level_info{cause="older_data"},
               "pg_cluster", "$1", "scope", "(.+)"), "kind", "older_data", "", "")
-            or postgres:missing_data""",
+            or postgres:missing_data or postgres:timeline_went_back""",
         summary="""
             {{ $labels.pg_cluster }}: {{ if gt $value 0.0 }}at least {{ $value | humanize1024 }}B of WAL was lost"""
         + in_words("kind", {
                 "failover": " (failover)", "in_place_recovery": " (crash)", "restart": " (restart)", "demotion": " (demotion)",
-                "split_brain": " (split brain)", "older_data": " (older data came back)"}) + """{{
+                "split_brain": " (split brain)", "older_data": " (older data came back)",
+                "timeline_regression": " (an older timeline became the leader again)"}) + """{{
             range printf "postgres:lost_seconds:missed{pg_cluster=%q,kind=%q}" $labels.pg_cluster $labels.kind |
             query }}, {{ .Value | humanizeDuration }} of writes and more than the objective allows{{ end }}{{ else }}data is
             missing""" + one_cause(_quoted("PostgresDataLost", ",cause=%q", "", "$labels.pg_cluster $labels.kind"))
-        + "{{ end }}",
+        + in_words("kind", {"timeline_regression": ": an older timeline became the leader again"}) + "{{ end }}",
         description="""
             A former leader, a standby, the previous volume or a backup may have the only copy. Do not start, rewind, clone or
-            replace any of them before you have saved its data, as the runbook describes.""",
+            replace any of them before you have saved its data, as the runbook describes. If missing data is intended, the status
+            page has the values for accept_data_loss (this time) and transient (for good).""",
         dashboard=FAILOVER, of="pg_cluster"),
     alert(
         "PostgresDataMayBeLost", P2, keep="1m", labels={"pg_cluster": "{{ $labels.scope }}"},
@@ -1403,23 +1415,8 @@ RULES: list[Rule] = [
         summary="{{ $labels.scope }}: data may be lost" + cluster_cause("PostgresDataMayBeLost", label="scope"),
         description="""
             The exporter cannot tell whether that is intended. Keep the backups until the data's owner has confirmed it. The
-            status page has the sizes, and the setting that ends this alert.""",
+            status page has the sizes, and the values for accept_data_loss (this time) and transient (for good).""",
         dashboard=FAILOVER, of="scope"),
-
-    alert(
-        "PostgresTimelineWentBack", P1, keep="1m",
-        when="an older timeline became the leader again within the last hour",
-        why="The leader lacks the commits of the newer timeline, and a rewind would remove their last copy.",
-        expr="""
-            time() - max by (pg_cluster) (
-              true_time(postgres_ha_last_incident_timestamp_seconds{kind="timeline_regression"}))
-            < scalar(postgres:event_window_seconds)""",
-        summary="{{ $labels.pg_cluster }}: an older timeline became the leader again " + AT,
-        description="""
-            An older history continues, as when a frozen leader comes back after it was replaced. Everything written in between
-            was discarded. The member that led in between may still hold it. Copy that member's data before it is rewound, as the
-            runbook describes.""",
-        dashboard=FAILOVER, of="pg_cluster"),
 ]
 RULES = with_failed_machine(RULES, "postgres", "5m", {
     "PostgresNoFailoverCandidate": "postgres_ha_expected_members",

@@ -663,7 +663,8 @@ RULES: list[Rule] = [
         description="""
             Copy each node's data directory now, before a snapshot or a rewrite replaces the old files. If a node still has
             the data, run SAVE there and copy its dump.rdb elsewhere. Do not stop or restart it. If the loss was intended, set
-            accept_data_loss (SENTINEL_ACCEPT_DATA_LOSS) to the time on the status page.""",
+            accept_data_loss (SENTINEL_ACCEPT_DATA_LOSS) to the time on the status page. If a database may be flushed at any time,
+            list its number under transient (SENTINEL_TRANSIENT).""",
         dashboard=FAILOVER, of="master_name"),
     alert(
         "RedisDataMayBeLost", P2, keep="1m",
@@ -671,8 +672,9 @@ RULES: list[Rule] = [
         expr=f'max by (master_name, node) ({_nodes_with(alert_name="RedisDataMayBeLost")})',
         summary="{{ $labels.master_name }}/{{ $labels.node }}: lost data that may have been a cache" + _observed("RedisDataMayBeLost"),
         description="""
-            If the whole server is a cache, set persistence: none (SENTINEL_PERSISTENCE=none). Otherwise copy its data directory
-            now, before a snapshot or a rewrite replaces the old files.""",
+            Unless that is intended, copy its data directory now, before a snapshot or a rewrite replaces the old files. Otherwise the
+            status page has the values for accept_data_loss (this time) and transient (for good). If the whole server is a cache, set
+            persistence: none (SENTINEL_PERSISTENCE=none).""",
         dashboard=FAILOVER, of="master_name"),
 
     define("redis:promised_persistence", "max by (master_name, kind) (redis_sentinel_expected_persistence) == 1"),

@@ -41,7 +41,7 @@ WITH_CONDITIONS = (
     "BackupCopiesLate", "BackupDrillObjective", "BackupPlaceUnreadable", "BackupWalGap", "MonthBudgetBurning", "NeedsAttention",
     "PiholeApiDead", "PiholeListFailing", "PostgresDataLost", "PostgresDcsMemberDown", "PostgresFailover",
     "PostgresNoFailoverCandidate", "PostgresSlotRetention", "PostgresStandbyMissing",
-    "PostgresTimelineWentBack", "RedisClientsNearLimit", "RedisFailover", "RedisFailoverAborted", "RedisFailoverNotPossible",
+    "RedisClientsNearLimit", "RedisFailover", "RedisFailoverAborted", "RedisFailoverNotPossible",
     "RedisGhostSentinel", "RedisReplicaListWrong", "RedisReplicaMissing", "RedisSentinelMissing", "ReloadFailed",
     "ServerCertificateExpiring", "SiteCertificateExpiring", "SiteCheckDown", "SiteCheckFailsOften", "SiteCheckUnknown",
     "SiteDependencyDown", "SiteFailoverUnexpected", "SiteProviderCheckMisleads", "SiteResolverDown", "SiteSlow",
@@ -65,13 +65,14 @@ INSTEAD_OF_CONDITIONS = (
     Row("SiteSlow", "{{$labels.check}} is slow", "kZero"),
     Row("SiteSlow", "responses are slow", "kUnknown"),
     Row("Weakened", "would no longer survive a single failure"))
-# Prometheus may still have the rules of an earlier release, which report further faults under these names.
+# Prometheus may still have the rules of an earlier release, which have further names, or report further faults under these.
 OF_EARLIER_RULES = (
     Row("BackupDrillObjective", "the last drill did not measure its RTO or RPO", "kZero"),
     Row("BackupDrillObjective", "the last drill exceeded its RTO or RPO, or did not measure them", "kUnknown"),
     Row("PostgresFailover", "the leader crashed {{$value}} times within an hour", kind="in_place_recovery"),
     Row("PostgresSlotRetention", "slot {{$labels.slot}} is lost", "kZero"),
     Row("PostgresSlotRetention", "slot {{$labels.slot}} holds back WAL, or is lost", "kUnknown"),
+    Row("PostgresTimelineWentBack", "an older timeline became the leader again"),
     Row("RedisFailover", "{{$labels.node}} restarted {{$value}} times within an hour", kind="restart"),
     Row("ReloadFailed", "{{$labels.instance}}: the exporter has internal errors", "kNegative"),
     Row("ReloadFailed", "{{$labels.instance}}: the exporter drops samples that exceed its limit", "kPositive"),

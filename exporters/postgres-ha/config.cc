@@ -7,7 +7,9 @@
 #include "common/app/configuration.h"
 #include "common/config/moment.h"
 #include "common/config/server.h"
+#include "common/config/transient.h"
 #include "common/endpoint/host_port.h"
+#include "common/verdict/lost_data.h"
 #include "exporters/postgres-ha/config_site.h"
 
 using namespace std::chrono_literals;
@@ -22,6 +24,7 @@ void ReadConnection(Fields& fields, ConnectionOptions& c) {
   const Secret password = fields.Secret("password");
   if (!password.empty()) c.password = password;
   c.database = fields.String("database", c.database);
+  if (fields.Has("database")) c.is_default_database = false;
   c.sslmode = fields.String("sslmode", c.sslmode);
   if (!c.sslmode.empty())  // else libpq's default
     fields.Choice("sslmode", "",
@@ -201,6 +204,7 @@ void ReadCluster(Fields& fields, const ConnectionOptions& defaults, Pacing pacin
   ReadTargetLabels(fields, {"pg_cluster", "target_site", "member"}, site.labels);
   site.probe = ReadProbe(fields.Map("probe"));
   for (auto& database : fields.Strings("table_statistics")) set.table_databases.push_back(database);
+  for (auto& pattern : ReadTransient(fields)) set.transient.push_back(pattern);
   set.loss_accepted_unix_seconds = std::max(set.loss_accepted_unix_seconds, ReadMoment(fields, "accept_data_loss"));
   if (fields.Has("application")) {
     if (set.application) fields.Error("application", "is given for another site already, and applies to all sites");
@@ -226,6 +230,15 @@ void UseLocalDefault(std::vector<DataSetOptions>& all, const ConnectionOptions& 
 }
 
 }  // namespace
+
+std::set<std::string> DataSetOptions::DeclaredDatabases() const {
+  std::set<std::string> names(table_databases.begin(), table_databases.end());
+  for (const SiteOptions& site : sites)
+    if (!site.connection.is_default_database) names.insert(site.connection.database);
+  if (application) names.insert(application->connection.database);
+  std::erase_if(names, [&](auto& one) { return one.empty() || one == "*" || IsTransient(transient, one); });
+  return names;
+}
 
 const SiteOptions* DataSetOptions::Site(const std::string& site) const {
   auto found = std::find_if(sites.begin(), sites.end(), [&](auto& s) { return s.name == site; });
@@ -261,6 +274,7 @@ absl::StatusOr<std::vector<DataSetOptions>> ReadConfig(Fields& fields) {
   std::vector<DataSetOptions> all;
   ConnectionOptions connection;
   connection.database = "postgres";
+  connection.is_default_database = true;
   Fields defaults = fields.Map("defaults");
   ReadConnection(defaults, connection);
   const Pacing pacing = ReadPacing(fields, defaults);

@@ -1,5 +1,6 @@
 #pragma once
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -138,7 +139,9 @@ struct DataSetOptions {
   std::optional<ApplicationOptions> application;
   std::vector<std::string> table_databases;  // whose tables /probe describes; "*": all
   double loss_accepted_unix_seconds = 0;     // Data that was found missing until then is no fault.
+  std::vector<std::string> transient;        // See IsTransient().
 
+  std::set<std::string> DeclaredDatabases() const;         // Their loss pages.
   const SiteOptions* Site(const std::string& site) const;  // Null if there is none of this name.
 };
 

@@ -21,6 +21,7 @@ struct ConnectionOptions {
   bool session_settings = true;
   std::string server_name = {};  // If `host` is one of its addresses: the name for TLS and for .pgpass.
   std::optional<QueryTimeout> timeout = {};  // See net/patience.h.
+  bool is_default_database = false;          // The user has not named `database`.
   bool is_application_database = false;      // Otherwise `database` may serve only for monitoring.
   bool operator==(const ConnectionOptions&) const = default;
 };

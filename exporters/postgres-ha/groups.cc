@@ -1,5 +1,6 @@
 #include "exporters/postgres-ha/groups.h"
 
+#include "common/config/transient.h"
 #include "common/endpoint/host_port.h"
 #include "common/scrape/name_eye.h"
 #include "common/scrape/wiring.h"
@@ -190,7 +191,7 @@ std::vector<std::string> SummaryOf(const DataSetOptions& options) {
   const auto route_of = [&](const RouteOptions& route) {
     return (route.kind == RouteKind::kReadWrite ? "rw " : "ro ") + address_of(route);
   };
-  return TextsOf(options.sites, [&](const SiteOptions& site) {
+  auto lines = TextsOf(options.sites, [&](const SiteOptions& site) {
     return SummaryLine("cluster " + options.name + (site.name == "local" ? "" : " at site " + site.name),
                        {{"Patroni", TextsOf(site.patroni, HostPortOf)},
                         {"members", TextsOf(site.members, address_of)},
@@ -199,6 +200,9 @@ std::vector<std::string> SummaryOf(const DataSetOptions& options) {
                         {"PgBouncer", TextsOf(site.poolers, address_of)},
                         {"etcd", TextsOf(site.etcd.endpoints, HostPortOf)}});
   });
+  const std::set<std::string> declared = options.DeclaredDatabases();
+  lines.push_back(DataSummary({declared.begin(), declared.end()}, options.transient));
+  return lines;
 }
 
 }  // namespace

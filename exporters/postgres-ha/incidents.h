@@ -8,7 +8,7 @@ inline const std::vector<IncidentKind> kPostgresIncidents = {
     {"restart", " was restarted"},
     {"demotion", " was demoted and promoted again"},
     {"timeline_regression", " was promoted with an older timeline than the last leader had",
-     "PostgresTimelineWentBack", true},
+     "PostgresDataLost", true},
     {"split_brain", " no longer accepts writes: the split brain is over", "PostgresSplitBrain", true},
     {"older_data", " came back with older data than it had", "PostgresDataLost", true},
     // Nothing is counted before one of them gives way.

@@ -11,6 +11,7 @@ std::string FromVariables() {
                 MapOf("defaults", {Given("user", "PGUSER"), GivenSecret("password", "PGPASSWORD")}),
                 "clusters: [" + MapOf({Given("name", "PATRONI_SCOPE", "postgres"),
                                        GivenKey("accept_data_loss"), GivenKey("expected_members"), GivenKey("query_timeout"),
+                                       GivenKey("transient"),
                                        GivenList("patroni", "PATRONI_URL", "http://"),
                                        MapOf("routes", {Given("rw", "ROUTE_RW"), Given("ro", "ROUTE_RO")}),
                                        IsSet("ETCD_URL") ? MapOf("etcd", {GivenList("endpoints", "ETCD_URL", "http://"), "watch: true"})
@@ -35,6 +36,6 @@ int main(int argc, char** argv) {
                .from_variables = FromVariables,
                .replaces = PostgresExporter(),
                .advised_keys = {"accept_data_loss", "accept_differences", "expected_members", "forget_after",
-                                "objectives.lock_queue", "objectives.rto", "query_timeout"}},
+                                "objectives.lock_queue", "objectives.rto", "query_timeout", "transient"}},
               argc, argv);
 }

@@ -229,7 +229,8 @@ std::string ClusterYaml(const UsualServer& server, const std::string& password_f
                 entry("database", login.database), entry("sslmode", login.sslmode),
                 entry("sslrootcert", login.sslrootcert), entry("sslcert", login.sslcert), entry("sslkey", login.sslkey),
                 Given("query_timeout", "SENTINEL_QUERY_TIMEOUT", "2s"), GivenKey("accept_data_loss"),
-                GivenKey("expected_members"), "table_statistics: " + QuotedList(server.databases), probe});
+                GivenKey("transient"), GivenKey("expected_members"),
+                "table_statistics: " + QuotedList(server.databases), probe});
 }
 
 absl::StatusOr<UsualConfiguration> ReadUsualConfiguration() {

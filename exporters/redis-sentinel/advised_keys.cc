@@ -37,7 +37,8 @@ std::vector<std::string_view> RedisAdvisedKeys() {
           "persistence",
           "prefix",
           "query_timeout",
-          "read_settings"};
+          "read_settings",
+          "transient"};
 }
 
 std::string GivenMasters() { return GivenList("masters", VariableOfKey("masters")); }
@@ -49,7 +50,7 @@ std::string WithAdvisedKeys(std::vector<std::string> deployment) {
       if (key.starts_with(name + ".")) entries.push_back(GivenKey(key));
     return MapOf(name, entries);
   };
-  for (const char* key : {"accept_data_loss", "persistence", "prefix", "query_timeout", "read_settings"})
+  for (const char* key : {"accept_data_loss", "persistence", "prefix", "query_timeout", "read_settings", "transient"})
     deployment.push_back(GivenKey(key));
   for (const char* name : {"application", "canary", "expected"}) deployment.push_back(section(name));
   deployment.push_back(GivenAddressMap());

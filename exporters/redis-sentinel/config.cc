@@ -6,6 +6,7 @@
 
 #include "common/config/moment.h"
 #include "common/config/server.h"
+#include "common/config/transient.h"
 #include "common/endpoint/machines.h"
 #include "common/text/strings.h"
 #include "exporters/redis-sentinel/answer_text.h"
@@ -282,6 +283,10 @@ DeploymentConfig ReadDeployment(Fields& fields) {
   o.sync_delay = expected.Time("repl_diskless_sync_delay", o.sync_delay, 0s, 1h);
   if (fields.Has("read_settings")) o.read_settings = fields.Bool("read_settings", false);
   o.persistence = fields.Choice("persistence", "", kPersistences);
+  o.transient = ReadTransient(fields);
+  for (const std::string& pattern : o.transient)
+    if (pattern.find_first_not_of("0123456789*?[]!-") != pattern.npos)
+      fields.Error("transient", "not the number of a database, or a pattern such as * or [1-3]: '" + pattern + "'");
   o.loss_accepted_unix_seconds = ReadMoment(fields, "accept_data_loss");
   o.canary = ReadCanary(fields.Map("canary"));
   // A drop-in must work with a slow server as it is.

@@ -1,5 +1,6 @@
 #include "exporters/redis-sentinel/groups.h"
 
+#include "common/config/transient.h"
 #include "common/scrape/name_eye.h"
 #include "common/scrape/wiring.h"
 #include "exporters/redis-sentinel/config.h"
@@ -109,7 +110,7 @@ void AddNode(const BoardPointer& board, const DeploymentConfig& o, const Deploym
   AddLabelled(targets, o, kNodeTarget, "node", name)
       .Make<NodeEye>(board, name, connection, o.look_interval, o.query_timeout,
                      o.read_settings.value_or(IsDefaultUser(login)), /*has_sentinels=*/!o.standalone(),
-                     /*counts_flushes=*/DeclaredDurability(o.persistence) != Durability::kCache,
+                     /*counts_flushes=*/DeclaredDurability(o) != Durability::kCache,
                      /*is_drop_in=*/o.drop_in_server.has_value());
   AddClient(targets, o, kNodeClientTarget, name).Make<NewClientEye>(board, name, ForNewClient(o, connection));
   if (o.application)
@@ -215,6 +216,13 @@ std::string SummaryOf(const DeploymentConfig& options) {
                                                     {"sites", TextsOf(options.sites, &Site::name)}});
 }
 
+std::string DataSummaryOf(const DeploymentConfig& options) {
+  const std::optional<Durability> durability = DeclaredDurability(options);
+  if (durability == Durability::kCache) return DataSummary({}, {"all databases"});
+  if (!durability) return DataSummary({}, options.transient);
+  return DataSummary({options.transient.empty() ? "all databases" : "all other databases"}, options.transient);
+}
+
 BoardPointer MakeBoard(const DeploymentConfig& options) {
   return std::make_shared<DeploymentBoard>(Deployment(options), kDeploymentRenderer);
 }
@@ -232,7 +240,7 @@ absl::StatusOr<std::vector<Group>> LoadDeployments(Fields& config,
     const BoardPointer board = BoardFor(running, options.name, options, MakeBoard);
     groups.push_back(GroupOf(options.name, board, TargetsOf, ProbesOf, CoverageGapsOf, options));
     groups.back().unmatched = [board] { return board->With(UnmatchedSitesOf); };
-    groups.back().summary = {SummaryOf(options)};
+    groups.back().summary = {SummaryOf(options), DataSummaryOf(options)};
   }
   return groups;
 }

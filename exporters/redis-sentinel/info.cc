@@ -56,7 +56,8 @@ std::optional<AttachedReplica> ToReplica(std::string_view text) {
 std::optional<Database> ToDatabase(int number, std::string_view text) {
   auto keys = ToNumber(Subfield(text, "keys"));
   if (!keys) return {};
-  return Database{number, *keys, ToNumber(Subfield(text, "expires")).value_or(0)};
+  return Database{number, *keys, ToNumber(Subfield(text, "expires")).value_or(0),
+                  ToNumber(Subfield(text, "keys_with_volatile_items")).value_or(0)};
 }
 
 // What is only of use until all lines are read.
@@ -100,6 +101,7 @@ const std::unordered_map<std::string_view, Destination>& Destinations() {
       {"maxmemory", &Info::memory_max_bytes},
       {"maxmemory_policy", Word{&Info::memory_policy}},
       {"mem_not_counted_for_evict", &Info::memory_uncounted_bytes},
+      {"lazyfree_pending_objects", &Info::objects_to_free},
       {"loading", YesNo{&Info::loading}},
       {"async_loading", YesNo{&Info::async_loading}},
       {"loading_eta_seconds", &Info::loading_eta},
@@ -115,6 +117,7 @@ const std::unordered_map<std::string_view, Destination>& Destinations() {
       {"aof_last_write_status", OkErr{&Info::aof_write_ok}},
       {"aof_last_bgrewrite_status", OkErr{&Info::aof_rewrite_ok}},
       {"aof_rewrites_consecutive_failures", &Info::aof_rewrite_failures},
+      {"aof_base_size", &Info::aof_base_bytes},
       {"aof_current_size", &Info::aof_size_bytes},
       {"aof_buffer_length", &Info::aof_buffer_bytes},
       {"aof_pending_bio_fsync", &Info::aof_pending_fsyncs},

@@ -31,6 +31,7 @@ struct Database {
   int number = 0;
   long long keys = 0;
   long long expires = 0;  // of them with a time to live
+  long long with_expiring_fields = 0;  // Valkey drops such hashes while it loads, and does not count that.
 };
 
 enum class Role { kMaster, kReplica };
@@ -60,6 +61,7 @@ struct Info {
   // Memory
   Number memory_used_bytes, memory_max_bytes;  // max: 0 is no limit
   Number memory_uncounted_bytes;  // of used, what does not count for the limit
+  Number objects_to_free;         // lazyfree_pending_objects
   std::string memory_policy;      // maxmemory_policy: "noeviction", "volatile-lru", ...
   // Persistence. *_ok: the server said "ok"; other words than "ok" and "err" are garbled.
   Yes loading;        // answers INFO, and no command that needs data
@@ -76,6 +78,7 @@ struct Info {
   Yes aof_write_ok;              // false: writes and even PING are refused with MISCONF
   Yes aof_rewrite_ok;
   Number aof_rewrite_failures;   // in a row
+  Number aof_base_bytes;         // 0 if it has neither loaded nor rewritten a file
   Number aof_size_bytes, aof_buffer_bytes, aof_pending_fsyncs, aof_delayed_fsyncs_total;
   // Stats
   Number connections_total, rejected_connections_total, commands_total, ops_per_second;

@@ -57,6 +57,7 @@ struct DeploymentOptions {
   int min_replicas_to_write = 0;                      // As stated in the configuration, or 0.
   Duration sync_delay = std::chrono::seconds(5);      // repl-diskless-sync-delay as stated, or Redis' default.
   std::string persistence;                            // One of kPersistences, or "" if not configured.
+  std::vector<std::string> transient;                 // Patterns of database numbers. See IsTransient().
   double loss_accepted_unix_seconds = 0;              // 0 if not configured.
   double rto_objective_seconds = 0, rpo_objective_seconds = 0;
   RedisObjectives objectives;

@@ -309,7 +309,7 @@ tests:
       - {eval_time: 63m, expr: "postgres:lost_seconds:missed"}
 
   - name: "PostgresDataLost: a failover, proven by one of two observers, for an hour; b nothing proven
-      (boundary), c missing bounds, d a timeline that went back are quiet; resolves"
+      (boundary), c missing bounds are quiet; resolves"
     interval: 1m
     input_series:
       - series: 'ha_rpo_objective_seconds{service="postgres",scope="a",instance="x"}'
@@ -329,10 +329,6 @@ tests:
       - {series: 'ha_last_failover_timestamp_seconds{service="postgres",scope="b"}', values: 0x80}
       - {series: 'ha_last_failover_lost_bytes{service="postgres",scope="c"}', values: 4096x80}
       - {series: 'ha_last_failover_timestamp_seconds{service="postgres",scope="c"}', values: 0x80}
-      - series: 'postgres_ha_last_incident_lost_low_bytes{pg_cluster="d",kind="timeline_regression"}'
-        values: 4096x80
-      - series: 'postgres_ha_last_incident_timestamp_seconds{pg_cluster="d",kind="timeline_regression"}'
-        values: 0x80
     alert_rule_test:
       - {eval_time: 0m, alertname: PostgresDataLost}
       - eval_time: 1m
@@ -377,7 +373,7 @@ tests:
         expr: 'count by (pg_cluster) (postgres:lost_seconds:missed)'
         exp_samples: [{labels: '{pg_cluster="b"}', value: 1}]
 
-  - name: "PostgresTimelineWentBack: fires at once and for an hour, for two observers once; b another
+  - name: "PostgresDataLost on an older timeline: fires at once and for an hour, for two observers once; b another
       kind, c an hour ago (boundary), missing are quiet; resolves"
     interval: 1m
     input_series:
@@ -389,22 +385,45 @@ tests:
         values: 0x80
       - series: 'postgres_ha_last_incident_timestamp_seconds{pg_cluster="c",kind="timeline_regression"}'
         values: -3600x80
+      - {series: 'postgres_ha_incidents_total{pg_cluster="a",kind="timeline_regression",instance="x"}', values: 0 1x80}
+      - {series: 'postgres_ha_incidents_total{pg_cluster="a",kind="timeline_regression",instance="y"}', values: 1x80}
+      - {series: 'postgres_ha_incidents_total{pg_cluster="b",kind="restart"}', values: 1x80}
+      - {series: 'postgres_ha_incidents_total{pg_cluster="c",kind="timeline_regression"}', values: 1x80}
       - series: 'postgres_ha_incidents_total{pg_cluster="d",kind="timeline_regression"}'
         values: 1x80
     alert_rule_test:
-      - {eval_time: 0m, alertname: PostgresTimelineWentBack}
+      - {eval_time: 0m, alertname: PostgresDataLost}
       - eval_time: 1m
-        alertname: PostgresTimelineWentBack
+        alertname: PostgresDataLost
         exp_alerts:
-          - exp_labels: {pg_cluster: a, site: all, severity: critical, priority: P1,
+          - exp_labels: {pg_cluster: a, kind: timeline_regression, site: all, severity: critical, priority: P1,
                          component: postgres}
             exp_annotations:
-              summary: "a: an older timeline became the leader again at 00:00 UTC"
-      - {eval_time: 63m, alertname: PostgresTimelineWentBack}
+              summary: "a: data is missing: an older timeline became the leader again"
+      - {eval_time: 63m, alertname: PostgresDataLost}
     promql_expr_test:
       - eval_time: 60m
-        expr: 'count by (pg_cluster) (ALERTS{alertname="PostgresTimelineWentBack",alertstate="firing"})'
+        expr: 'count by (pg_cluster) (ALERTS{alertname="PostgresDataLost",alertstate="firing"})'
         exp_samples: [{labels: '{pg_cluster="a"}', value: 1}]
+
+  - name: "PostgresDataLost: a failover to an older timeline and the end of its split brain are one alert; a later failover is another"
+    interval: 1m
+    input_series:
+      - series: 'ha_last_failover_timestamp_seconds{service="postgres",scope="a"}'
+        values: _ 44x19 1250x70
+      - series: 'ha_last_failover_lost_low_bytes{service="postgres",scope="a"}'
+        values: _ 2048x90
+      - series: 'postgres_ha_last_incident_timestamp_seconds{pg_cluster="a",kind="timeline_regression"}'
+        values: _ 45x3 290x86
+      - series: 'postgres_ha_last_incident_lost_low_bytes{pg_cluster="a",kind="timeline_regression"}'
+        values: _ 2048x3 0x86
+    promql_expr_test:
+      - eval_time: 20m
+        expr: 'group by (kind) (count_over_time(ALERTS{alertname="PostgresDataLost"}[1h]))'
+        exp_samples: [{labels: '{kind="timeline_regression"}', value: 1}]
+      - eval_time: 22m
+        expr: 'count by (kind) (ALERTS{alertname="PostgresDataLost"})'
+        exp_samples: [{labels: '{kind="timeline_regression"}', value: 1}, {labels: '{kind="failover"}', value: 1}]
 
   - name: "What happened stays an alert for its hour, though a switchover follows after 14 minutes:
       PostgresFailover, PostgresDataLost, which in q is more than the objective allows, and PostgresRtoMissed"

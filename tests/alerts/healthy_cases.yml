@@ -3,7 +3,7 @@
 false-alarms/routine_setups.py:
   pg_routine_reboot: [PostgresNoLeader, PostgresPromoteByHand]
   pg_routine_switchover_and_back:
-    [PostgresWriteRouteReadOnly, PostgresDataLost, PostgresTimelineWentBack, PostgresMemberDiverged, PostgresDcsAlarm]
+    [PostgresWriteRouteReadOnly, PostgresDataLost, PostgresMemberDiverged, PostgresDcsAlarm]
   pg_routine_bulk_load: [PostgresNoFailoverCandidate, PostgresArchiverFailing]
   pg_routine_slow_logins: [PostgresHungPostmaster, PostgresSessionsRefused]
   redis_routine_rewrites: [RedisAofWriteFailing, RedisPersistenceOff, RedisReplicationLoop, RedisCanaryFailing]

@@ -344,13 +344,10 @@
    old: ha_last_failover_lost_low_bytes, new: ha_last_failover_lost_bytes}
 - {rule: "postgres:lost_bytes:low", alert: PostgresDataLost, name: incidents forgotten,
    old: postgres_ha_last_incident_lost_low_bytes, new: postgres_ha_last_incident_nothing}
-- {rule: PostgresDataLost, name: together with a timeline that went back, old: '{kind!="timeline_regression"}', new: ""}
+- {rule: PostgresDataLost, name: a failover to an older timeline pages twice, old: "<= on (pg_cluster)", new: "> on (pg_cluster)"}
 - {rule: PostgresDataLost, name: nothing proven counts, old: "> 0", new: ">= 0"}
-- {rule: PostgresTimelineWentBack, name: every kind of incident, old: '{kind="timeline_regression"}', new: ""}
-- {rule: PostgresTimelineWentBack, name: changes of the counter instead of the time,
-   old: "time() - max by (pg_cluster) (\n true_time(postgres_ha_last_incident_timestamp_seconds{kind=\"timeline_regression\"}))\n          < scalar(postgres:event_window_seconds)",
-   new: "increase(postgres_ha_incidents_total{kind=\"timeline_regression\"}[1h]) > 0"}
-- {rule: PostgresTimelineWentBack, name: minimum over observers, old: max by, new: min by}
+- {rule: "postgres:loss_timestamp_seconds", alert: PostgresDataLost, name: an older timeline needs a known loss,
+   old: postgres_ha_incidents_total, new: postgres_ha_nothing}
 
 # ---- Redis, evidence: the master, and what the Sentinels could do
 - {rule: "redis:service_up:fresh", alert: RedisNoMaster, name: minimum over observers, old: max by, new: min by}

@@ -162,7 +162,7 @@ def cut_power(scene: Scene, victim: Machine) -> bool:
 
 
 # The fenced side has the higher timeline, so its writes are reported as those of a timeline that was given up.
-@setup(up=1, pages="PostgresSplitBrain", may_page="PostgresTimelineWentBack PostgresNoFailoverCandidate", seconds=SECONDS)
+@setup(up=1, pages="PostgresSplitBrain", may_page="PostgresDataLost PostgresNoFailoverCandidate", seconds=SECONDS)
 def pg_advice_power_cut(scene: Scene) -> None:
     """One of two leaders allows no login. A second operator is paged after the first has cut its power."""
     leader, rival = postgres_advice.pair(scene)

@@ -84,7 +84,7 @@ class Properties(unittest.TestCase):
                 self.assertEqual(not found, priority in priorities, (status, priority, found))
 
     def test_events_and_ending_alerts_agree_with_a_good_status(self):
-        alerts = [Alert("PostgresTimelineWentBack", "P1", True), Alert("Down", "P0", True, is_ending=True)]
+        alerts = [Alert("PostgresRtoMissed", "P1", True), Alert("Down", "P0", True, is_ending=True)]
         self.assertEqual(violations("any", Seen(alerts)), [])
 
     def test_lost_writes_need_a_status_that_shows_them(self):

@@ -365,7 +365,7 @@ def fence(name: str, victim: Postgres, other: Postgres, cause: str, is_due: Call
 
 
 # The fenced side has the higher timeline, so its writes are reported as those of a timeline that was given up.
-@setup(follows="fence", up=1, pages="PostgresSplitBrain", may_page="PostgresTimelineWentBack PostgresNoFailoverCandidate",
+@setup(follows="fence", up=1, pages="PostgresSplitBrain", may_page="PostgresDataLost PostgresNoFailoverCandidate",
        seconds=SECONDS)
 def pg_advice_split_brain(scene: Scene) -> None:
     """A standby is promoted beside the leader. A second operator is paged after the first has fenced it."""

@@ -12,7 +12,7 @@ from judge import Seen, Status
 
 # Alerts that may be more urgent than the status.
 ALERTS_BEYOND_THE_STATUS = {
-    r".+(Failover|FailoverAborted|RtoMissed|TimelineWentBack|SplitBrainOver|LeaderCrashing|NodeRestarting)":
+    r".+(Failover|FailoverAborted|RtoMissed|SplitBrainOver|LeaderCrashing|NodeRestarting)":
         "It reports an event that is over.",
     r".+ReloadFailed|Exporter.+|ServiceNameConflict|ConfigurationUnmatched": "It is about the installation, not the service.",
     r"RedisSentinelTilt": "It outlasts the TILT of 30 s, which a scrape could miss.",

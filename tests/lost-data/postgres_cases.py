@@ -4,7 +4,8 @@ import json
 import pathlib
 import re
 
-from rig.postgres import PASSWORD, Postgres
+from rig.patroni import Cluster
+from rig.postgres import PASSWORD, Postgres, add_postgres, postgres_config, sql
 from rig.waiting import until
 from table import ANY_TIME, Store, Table
 from trial import Trial
@@ -33,9 +34,12 @@ class Shop(Store):
         trial.watch(None, [f"DATA_SOURCE_NAME=postgresql://app:{PASSWORD}@{self.server.address}/{named}?sslmode=disable"])
         until("the first measurement", lambda: self.measured_bytes() is not None)
 
-    def measured_bytes(self) -> float:
+    def state_file(self) -> str:
         (path,) = glob.glob(self.trial.exporter.host.path(self.trial.exporter.service + "/*.json"))
-        size = json.loads(pathlib.Path(path).read_text())["data"]["present"]["size"]
+        return pathlib.Path(path).read_text()
+
+    def measured_bytes(self) -> float:
+        size = json.loads(self.state_file())["data"]["present"]["size"]
         assert size["complete"]
         return size["bytes"]
 
@@ -109,7 +113,7 @@ def other_database_dropped(trial: Trial) -> None:
 @TABLE.add
 def only_database_emptied(trial: Trial) -> None:
     Shop(trial, named="postgres", wiki_rows=0).lose()
-    trial.expect_page(PAGE, "database shop: has lost nearly all of its data")
+    trial.expect_ticket(TICKET, "database shop: has lost nearly all of its data")
 
 
 @TABLE.add
@@ -216,3 +220,94 @@ def password_changed(trial: Trial) -> None:
     until("the exporter sees the server down", lambda: trial.exporter.scrape().get("ha_open_outage_seconds") > 2)
     shop.server.start()
     trial.expect_page("PostgresNobodyLooking", "its password or rights have changed", seconds=300)
+
+
+@TABLE.add
+def declared_transient_afterwards(trial: Trial) -> None:
+    Shop(trial).lose()
+    trial.expect_page(PAGE, "transient")
+    trial.set_variable(trial.advice("SENTINEL_TRANSIENT=shop"))
+    trial.expect_end()
+
+
+@TABLE.add
+def empty_server_with_transient_queue(trial: Trial) -> None:
+    trial.transient = "shop"
+    shop = Shop(trial, wiki_rows=0)
+    shop.start_empty()
+    shop.create("shop", table("orders", 0))
+    trial.expect_page(PAGE, "new system identifier")
+
+
+@TABLE.add
+def split_brain_cured(trial: Trial) -> None:
+    """Both members are started by hand after a failover. The operator then fences the one with the newer timeline."""
+    old, new = members = [trial.machine(name, "postgres") for name in "ab"]
+    cluster = Cluster(members, [trial.machine("etcd")])
+    cluster.start()
+    trial.watch(postgres_config(cluster.exporter_entry()))
+    old.stop("patroni")
+    until("the standby is promoted", lambda: sql(new.address, "insert into writes values (1) returning 1"), 90)
+    until("the exporter has seen that", lambda: trial.exporter.scrape().all("ha_last_failover_info", to=new.name))
+    new.stop("patroni")
+    for member in members:
+        add_postgres(member, cluster.programs)
+    trial.allowed |= {PAGE, "PostgresFailover", "PostgresSplitBrainOver", "PostgresStandbyMissing", "PostgresNoFailoverCandidate"}
+    trial.expect_once("PostgresSplitBrain")
+    new.stop("postgres")
+    trial.expect_once(PAGE, 150)
+
+
+@TABLE.ordinary("shop", expects=PAGE)
+def queue_drains(trial: Trial) -> None:
+    """The backlog is the exporter's first measurement."""
+    Shop(trial).sql("truncate orders")
+
+
+@TABLE.ordinary("shop")
+def queue_backlog(trial: Trial) -> None:
+    shop = Shop(trial, rows=0)
+    shop.sql(table("jobs", ROWS))
+    trial.tolerate(270)
+    shop.sql("truncate jobs")
+
+
+@TABLE.ordinary("shop", expects=PAGE)
+def nightly_import(trial: Trial) -> None:
+    shop = Shop(trial)
+    shop.sql("truncate orders")
+    trial.tolerate(90)
+    shop.sql("drop table orders", table("orders", ROWS))
+
+
+@TABLE.ordinary("shop")
+def reload_within_40s(trial: Trial) -> None:
+    shop = Shop(trial)
+    shop.shell("dropdb -f shop; sleep 15; createdb -O app shop; sleep 22; pg_restore -d shop nightly.dump")
+
+
+@TABLE.ordinary("shop", expects=TICKET)
+def migration_drops_a_column(trial: Trial) -> None:
+    Shop(trial, named="postgres", wiki_rows=0).sql("alter table orders drop repeat", "vacuum full orders")
+
+
+@TABLE.ordinary("preview*", expects=TICKET)
+def preview_dropped(trial: Trial) -> None:
+    shop = Shop(trial)
+    shop.server.sql("alter database wiki rename to preview17")
+    until("the exporter has seen the name", lambda: "wiki" not in shop.state_file())
+    shop.server.sql("drop database preview17")
+
+
+@TABLE.ordinary("shop", expects=TICKET)
+def cache_emptied_by_crash(trial: Trial) -> None:
+    shop = Shop(trial, table("cache", ROWS).replace("table", "unlogged table"), named="postgres", rows=0, wiki_rows=0)
+    shop.host.kill("postgres")
+    shop.server.start()
+
+
+@TABLE.ordinary("*", expects=PAGE)
+def staging_deployed_anew(trial: Trial) -> None:
+    shop = Shop(trial)
+    shop.start_empty()
+    shop.create("shop", table("orders", 0))

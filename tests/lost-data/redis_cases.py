@@ -4,7 +4,7 @@ from typing import Optional
 
 from rig.machines import Machine
 from rig.redis import NAME, NODE_PORT, PASSWORD, SENTINEL_PORT, RedisDeployment, Settings, add_redis, ask, connect
-from rig.waiting import until
+from rig.waiting import in_background, until
 from table import Store, Table
 from trial import Trial
 
@@ -83,11 +83,12 @@ def restore(trial: Trial, source: Machine, *sections: str, master: Optional[Mach
 
 
 class Sessions(Store):
-    """They expire, and are in database 1, as in the reference design. Database 2 has a small cache without expiry."""
+    """They expire, and are in database 1, as in the reference design. Database 2 is a transient cache."""
     PAGE, TICKET, OBSERVATION = PAGE, "RedisNeedsAttention", "keys were left after FLUSHDB or FLUSHALL"
 
     def __init__(self, trial: Trial) -> None:
         super().__init__(trial)
+        trial.transient = "2"
         self.server = start(trial.machine("a"), AOF)
         fill(self.server, database=1, expires=True)
         fill(self.server, database=2, keys=20)
@@ -124,7 +125,7 @@ def flush_with_snapshots(trial: Trial) -> None:
 
 
 @TABLE.add
-def appendonly_switched_on(trial: Trial) -> None:
+def restart_with_appendonly_switched_on(trial: Trial) -> None:
     server = start(single(trial), AOF)
     trial.expect_ticket(TICKET, ALL_GONE)
     restore(trial, server, SNAPSHOT)
@@ -132,7 +133,7 @@ def appendonly_switched_on(trial: Trial) -> None:
 
 
 @TABLE.add
-def undeclared_flush(trial: Trial) -> None:
+def flush_undeclared(trial: Trial) -> None:
     server = single(trial, AOF)
     ask(server, "EVAL", "redis.call('FLUSHALL') redis.call('SET', 'later', 1)", 0)
     trial.expect_ticket(TICKET, ALL_GONE)
@@ -141,7 +142,7 @@ def undeclared_flush(trial: Trial) -> None:
 
 
 @TABLE.add
-def volume_lost_under_canary(trial: Trial) -> None:
+def restart_without_volume_under_canary(trial: Trial) -> None:
     server = single(trial, AOF)
     trial.set_variable("SENTINEL_CANARY_ENABLED=true")
     until("the canary writes", lambda: trial.exporter.scrape().get("redis_sentinel_canary_writes_total") > 3, 30)
@@ -215,3 +216,136 @@ def switchover_loses_writes(trial: Trial) -> None:
 def switchover_of_cache(trial: Trial) -> None:
     lose_writes(trial, with_sentinel(trial, "none"))
     trial.expect_quiet()
+
+
+@TABLE.add
+def failover_behind_a_name(trial: Trial) -> None:
+    old = start(trial.machine("a"), AOF, NO_DELAY)
+    new = start(trial.machine("b"), AOF, f"replicaof {old.address} {NODE_PORT}")
+    fill(old)
+    until("the replica has the keys", lambda: ask(new, "DBSIZE") == KEYS)
+    trial.watch({"deployments": [{"name": "shop", "servers": [f"{trial.point_name('redis', old)}:{NODE_PORT}"], "persistence": "aof"}]})
+    ask(old, "FAILOVER")
+    until("the replica is the master", lambda: ask(new, "INCR", "visits") == 1)
+    trial.point_name("redis", new)
+    for _ in range(40):
+        ask(new, "INCR", "visits")
+        trial.tolerate(3)
+    assert not trial.alerts() & {"RedisWritesLost", PAGE}
+
+
+@TABLE.add
+def flush_of_two_million_keys(trial: Trial) -> None:
+    """Since 7.4, Redis counts it only once the keys are freed."""
+    server = start(trial.machine("a"), "enable-debug-command yes", "save 3600 1000000000")
+    for batch in range(20):
+        ask(server, "DEBUG", "POPULATE", 100_000, batch, timeout_seconds=60)
+    watch(trial, server, "any")
+    in_background(lambda: ask(server, "FLUSHALL", timeout_seconds=60))
+    until("a poll finds no keys", lambda: trial.exporter.scrape().get("redis_up") and ask(server, "DBSIZE") == 0, pause=0.1)
+    trial.expect_page(PAGE, "of 2000000 keys were left")
+
+
+@TABLE.add
+def flush_of_sessions_beside_cache(trial: Trial) -> None:
+    server = single(trial, AOF, persistence="any")
+    fill(server, database=2, expires=True)
+    trial.exporter.scrape()
+    ask_in(server, 2, "FLUSHDB")
+    trial.expect_ticket(TICKET, ALL_GONE)
+    trial.set_variable(trial.advice("SENTINEL_TRANSIENT=2"))
+    trial.expect_end()
+
+
+def return_empty_after_outage(trial: Trial, server: Machine) -> None:
+    server.kill("redis")
+    trial.expect_once("RedisNoMaster")
+    trial.allowed.add("RedisRtoMissed")
+    start(server, AOF, volume="new")
+
+
+@TABLE.add
+def restart_loses_queue_after_outage(trial: Trial) -> None:
+    """The workers recreate all keys at once, but not the jobs."""
+    trial.transient = "0"
+    server = start(trial.machine("a"), AOF)
+    ask(server, "RPUSH", "key 0", *range(50_000))
+    fill(server, keys=11)
+    watch(trial, server, "aof")
+    return_empty_after_outage(trial, server)
+    fill(server, keys=12)
+    trial.expect_page(PAGE, "after a restart")
+
+
+@TABLE.add
+def restart_loses_sessions_after_outage(trial: Trial) -> None:
+    server = start(trial.machine("a"), AOF)
+    fill(server, expires=True)
+    watch(trial, server, "aof")
+    return_empty_after_outage(trial, server)
+    fill(server, keys=KEYS * 3 // 4, expires=True)
+    trial.expect_page(PAGE, "after a restart")
+
+
+@TABLE.ordinary("0")
+def restart_while_queue_drains(trial: Trial) -> None:
+    server = single(trial, AOF, persistence="aof")
+    with trial.exporter_stopped():
+        start(server, AOF)
+        ask(server, "DEL", *(f"key {number + 1}" for number in range(KEYS)))
+
+
+@TABLE.ordinary("0")
+def restart_after_fields_expired(trial: Trial) -> None:
+    """Redis 7.0 has no HEXPIRE, so the whole hashes expire there."""
+    server = start(trial.machine("a"))
+    watch(trial, server, "rdb")
+    ask(server, "EVAL", "for i = 1, 3000 do redis.call('HSET', i, 'a', 1) "
+        "if redis.pcall('HEXPIRE', i, 12, 'FIELDS', 1, 'a').err then redis.call('EXPIRE', i, 12) end end", 0)
+    trial.tolerate(6)
+    server.stop("redis")
+    trial.tolerate(6)
+    start(server)
+
+
+@TABLE.ordinary("0")
+def flush_and_reload_within_40s(trial: Trial) -> None:
+    server = single(trial, AOF, persistence="aof")
+    ask(server, "FLUSHALL")
+    trial.tolerate(36)
+    fill(server)
+
+
+@TABLE.ordinary("0", expects=PAGE)
+def flush_and_slow_import(trial: Trial) -> None:
+    server = single(trial, AOF, persistence="aof")
+    ask(server, "FLUSHDB")
+    trial.tolerate(90)
+    fill(server)
+
+
+@TABLE.ordinary("1", expects=TICKET)
+def flush_of_cache_at_deployment(trial: Trial) -> None:
+    server = single(trial, AOF, persistence="any")
+    fill(server, database=1, expires=True)
+    trial.exporter.scrape()
+    ask_in(server, 1, "FLUSHDB")
+
+
+@TABLE.ordinary("1", expects=TICKET)
+def flush_of_old_copy_after_migration(trial: Trial) -> None:
+    server = single(trial, persistence="rdb")
+    fill(server, database=1)
+    trial.exporter.scrape()
+    ask(server, "SWAPDB", 0, 1)
+    ask_in(server, 1, "FLUSHDB", "ASYNC")
+
+
+@TABLE.ordinary("0")
+def flush_of_evicting_cache(trial: Trial) -> None:
+    ask(single(trial, *EVICTING), "FLUSHALL")
+
+
+@TABLE.ordinary("*", expects=PAGE)
+def restart_of_preview_without_volume(trial: Trial) -> None:
+    start(single(trial, AOF), AOF, volume="new")

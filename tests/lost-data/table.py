@@ -1,6 +1,7 @@
 """The rule on lost data as cases that PostgreSQL, Redis and backups all pass. Each adds its own forms of them."""
 import abc
 import time
+from typing import Callable
 
 from rig.waiting import until
 from trial import Case, Trial
@@ -90,3 +91,19 @@ class Table:
     def add(self, case: Case, name: str = "") -> None:
         """It is also a decorator."""
         self.cases[f"{self.prefix}-{name or case.__name__}".replace("_", "-")] = case
+
+    def ordinary(self, transient: str, expects: str = "") -> Callable[[Case], None]:
+        """Adds two cases for ordinary work. Without the key `transient` it raises the alert `expects`, if any, and with it nothing."""
+        def add_both(work: Case) -> None:
+            def play(trial: Trial, transient: str, expects: str) -> None:
+                trial.transient = transient
+                trial.allowed.add(expects)
+                work(trial)
+                if expects:
+                    trial.expect_once(expects)
+                else:
+                    trial.expect_quiet()
+
+            self.add(lambda trial: play(trial, "", expects), work.__name__)
+            self.add(lambda trial: play(trial, transient, ""), work.__name__ + "_transient")
+        return add_both

@@ -59,9 +59,10 @@ class Monitoring:
             "scrape_configs": [{"job_name": kind, "file_sd_configs": [targets]}]})
 
     def _receive(self, _path: str, body: bytes) -> tuple[int, str]:
+        now = time.monotonic()
         for alert in json.loads(body)["alerts"]:
             labels, texts = alert["labels"], alert["annotations"]
-            self.notifications.append(Notification(time.monotonic(), labels.get("env", ""), labels["alertname"], labels["priority"],
+            self.notifications.append(Notification(now, labels.get("env", ""), labels["alertname"], labels["priority"],
                                                    f"{texts['summary']}. {texts['description']}"))
         return 200, ""
 
@@ -73,17 +74,26 @@ class Trial:
         self.name = name
         self.notes: list[str] = []
         self.allowed: set[str] = set()  # A notification of any other alert makes the case wrong.
+        self.transient = ""  # The value of SENTINEL_TRANSIENT.
         self._monitoring = monitoring
 
     def machine(self, name: str, user: str = "root") -> Machine:
         with self._monitoring.lock:
             return self._monitoring.network.machine(f"{self.name}-{name}", user)
 
+    def point_name(self, name: str, machine: Machine) -> str:
+        """Lets a host name of this case lead to the machine, and returns that name."""
+        name = f"{self.name}-{name}"
+        with self._monitoring.lock:
+            self._monitoring.network.remove_name(name)
+            self._monitoring.network.add_name(name, machine.address)
+        return name
+
     def watch(self, config: Optional[Config], environment: Sequence[str] = ()) -> None:
         """Starts the exporter on a machine of its own, and returns once Prometheus has scraped it with a good status."""
         network = self._monitoring.network
         self.exporter = Exporter(self.machine("exporter"), f"{network.build}/{self._monitoring.kind}-exporter", config,
-                                 environment=environment)
+                                 environment=[*environment, f"SENTINEL_TRANSIENT={self.transient}"])
         until("the status is good before the fault", self.is_good, 90, pause=1)
         target = {"targets": [self.exporter.address], "labels": {"env": self.name}}
         network.observer.write(f"target-{self.name}.json", json.dumps([target]))
@@ -133,6 +143,17 @@ class Trial:
 
     def expect_ticket(self, alert: str, says: str = "", seconds: float = WAIT_SECONDS) -> None:
         self._expect_notification("P2", alert, says, seconds)
+
+    def expect_once(self, alert: str, seconds: float = 0) -> None:
+        """The alert has notified, or does so soon. No further message on it may follow within `seconds`."""
+        def messages() -> set[float]:
+            return {each.at for each in self.notifications() if each.alert == alert}
+
+        self.allowed.add(alert)
+        until(f"{alert} notifies", messages, WAIT_SECONDS)
+        self.tolerate(seconds)
+        assert len(messages()) == 1, f"{alert} has notified {len(messages())} times"
+        self.notes.append(alert)
 
     def expect_lasting(self, alert: str, seconds: float) -> None:
         for _ in self._watching(seconds):

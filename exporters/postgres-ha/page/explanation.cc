@@ -36,7 +36,8 @@ std::string MissingDataText(const MissingData& missing, const Now& now) {
   std::string text = "since " + ClockText(missing.since_unix_seconds, now);
   if (missing.kind != MissingData::Kind::kOlderCopy) text += SizesText(missing.bytes, missing.expected_bytes);
   if (missing.kind == MissingData::Kind::kArriving) return text;
-  return text + "; " + AcceptanceAdvice("accept_data_loss", missing.since_unix_seconds);
+  return text + "; " + AcceptanceAdvice("accept_data_loss", missing.since_unix_seconds) + "; " +
+         TransientAdvice({}, {"*"});
 }
 
 std::string LostDatabaseText(const LostDatabase& lost, const Now& now) {
@@ -45,7 +46,7 @@ std::string LostDatabaseText(const LostDatabase& lost, const Now& now) {
                      SizesText(left.bytes.value_or(0), lost.earlier.bytes.value_or(0));
   if (left.rows && lost.earlier.rows > 0)
     text += absl::StrFormat("; it has about %.0f of %.0f rows", *left.rows, *lost.earlier.rows);
-  return text + "; " + AcceptanceAdvice("accept_data_loss", lost.since_unix_seconds);
+  return text + "; " + AcceptanceAdvice("accept_data_loss", lost.since_unix_seconds) + "; " + lost.transient_advice;
 }
 
 std::string DetailText(const Diagnosis& found, const Now& now) {

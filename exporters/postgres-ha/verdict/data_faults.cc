@@ -42,12 +42,13 @@ Causes OfMissingData(const DataStatus& data) {
     causes.push_back({.cause = &CauseOfDatabase(lost),
                       .who = lost.name.empty() ? "" : "database " + lost.name,
                       .detail = lost,
-                      .judged_as = lost.must_last ? nullptr : &cause::kRestoreUnproven});
+                      .judged_as = lost.is_declared ? nullptr : &cause::kRestoreUnproven});
   if (data.databases.size() > kMostListedDatabases) {
     const auto latest = std::ranges::max(data.databases, {}, &LostDatabase::since_unix_seconds);
     causes.push_back({.cause = &cause::kMoreDatabasesLost,
                       .detail = std::to_string(data.databases.size()) + " in all; " +
-                                AcceptanceAdvice("accept_data_loss", latest.since_unix_seconds),
+                                AcceptanceAdvice("accept_data_loss", latest.since_unix_seconds) + "; " +
+                                latest.transient_advice,
                       .judged_as = causes.back().judged_as});
   }
   return causes;

@@ -29,8 +29,10 @@ constexpr double kSurveyOverdueSeconds = 900;
 long long StartOf(const SqlLook& look) { return std::llround(1e6 * look.start_unix_seconds); }
 
 // A survey that failed shows no shrinking.
-std::optional<ClusterSize> SizeAfter(const std::optional<ClusterSize>& known, const std::optional<DataSize>& measured) {
+std::optional<ClusterSize> SizeAfter(const std::optional<ClusterSize>& known, std::optional<DataSize> measured,
+                                     const std::vector<std::string>& transient) {
   if (!measured || measured->extent == DataSize::Extent::kOwnDatabase) return known;
+  std::erase_if(measured->databases, [&](auto& item) { return IsTransient(transient, item.first); });
   const bool is_complete = measured->extent == DataSize::Extent::kAll;
   ClusterSize size = is_complete ? ClusterSize() : known.value_or(ClusterSize());
   size.bytes = std::max(size.bytes, measured->bytes());
@@ -65,7 +67,7 @@ DataMark MarkOf(const std::string& label, const SqlLook& look, const DataMark& b
           .next_transaction = look.next_transaction.value_or(0),
           .start_microseconds = StartOf(look),
           .seen_unix_seconds = now.unix_seconds,
-          .size = SizeAfter(same.size, look.size)};
+          .size = same.size};
 }
 
 double BytesOf(const DataMark& mark) { return mark.size ? mark.size->bytes : 0; }
@@ -113,20 +115,21 @@ bool HasReturned(const DataMark& expected, const DataMark& copy, const DataMark&
 void DataWatch::Configure(const DataSetOptions& options) {
   acceptance_.Configure(options.loss_accepted_unix_seconds);
   databases_.Configure(options);
+  transient_ = options.transient;
 }
+
+// A server on which every database is transient may be replaced as a whole.
+bool DataWatch::IsDisposable() const { return std::ranges::count(transient_, "*") > 0; }
 
 void DataWatch::ApplyAcceptance(const Now& now) {
   acceptance_.Observe(now.unix_seconds);
   databases_.Accept(acceptance_, now.unix_seconds);
-  if (missing_ && acceptance_.Covers(missing_since_, now.unix_seconds)) AdoptPresent();
+  if (missing_ && (IsDisposable() || acceptance_.Covers(missing_since_, now.unix_seconds))) AdoptPresent();
 }
 
 void DataWatch::ObserveLogin(const SqlLook& look, const std::string& database, const Now& now) {
-  if (!look.lacks_database) return lacks_database_since_.reset();
-  own_database_ = database;
-  if (!lacks_database_since_) lacks_database_since_ = now.at;
-  if (Seconds(now.at - *lacks_database_since_) >= kShortestRestorePauseSeconds)
-    databases_.ObserveAbsence(database, now.unix_seconds);
+  lacking_database_ = look.lacks_database ? database : "";
+  if (look.lacks_database) databases_.ObserveAbsence(database, now.unix_seconds);
 }
 
 void DataWatch::ObserveLostWrites(double unix_seconds, const Loss& loss) {
@@ -142,6 +145,7 @@ void DataWatch::Observe(const Members& members, const MemberId& leader, const No
   if (!look.position || !look.direct_path_error.empty() || member.poll.last.begin < polled_) return;
   polled_ = member.poll.last.end;
   const DataMark before = std::exchange(present_, MarkOf(LabelOf(members, leader), look, present_, now));
+  present_.size = SizeAfter(present_.size, look.size, transient_);
   const std::optional<Kind> was_missing = missing_;
 
   const bool is_new = !missing_ || IsUnsettled(now);
@@ -233,14 +237,14 @@ std::optional<MissingData::Kind> DataWatch::JudgeNewCluster(const Now& now) {
   const bool is_pg_upgrade = IsUpgrade() && arrival_.has_old_transactions && !sizes_decide && !lacks_database;
   const bool may_be_restore = is_arriving || missing_ == Kind::kArriving || expected.bytes == 0;
   arrival_.has_arrived |= is_pg_upgrade || (may_be_restore && HasArrived(present, expected));
-  const bool lacks_vital_database = std::ranges::any_of(lost, &LostDatabase::must_last);
-  const bool awaits_rest = is_arriving && (missing_ == Kind::kArriving ? !lost.empty() : lacks_vital_database);
+  const bool lacks_declared_database = std::ranges::any_of(lost, &LostDatabase::is_declared);
+  const bool awaits_rest = is_arriving && (missing_ == Kind::kArriving ? !lost.empty() : lacks_declared_database);
   if (arrival_.has_arrived && !awaits_rest) return std::nullopt;
   // A page that has been sent lasts until the data is back.
   if (is_arriving) return missing_;
   const bool is_empty = sizes_decide ? present.bytes < kEmptyRatio * expected.bytes
                                      : lacks_database || (present.is_complete && !IsUpgrade());
-  return is_empty || lacks_vital_database ? Kind::kEmpty : Kind::kUnproven;
+  return is_empty || lacks_declared_database ? Kind::kEmpty : Kind::kUnproven;
 }
 
 bool DataWatch::IsUnsettled(const Now& now) const {
@@ -253,11 +257,15 @@ DataStatus DataWatch::Status(const Now& now) const {
                     .has_lost_writes = lost_writes_unix_seconds_ > hour_ago,
                     .is_acceptance_ahead = acceptance_.IsAhead(now.unix_seconds)};
   // A fault of the whole cluster explains what has gone with it.
-  if (missing_) std::erase_if(status.databases, [&](auto& lost) { return lost.since_unix_seconds >= missing_since_; });
-  const auto is_own = [&](const LostDatabase& lost) { return lost.name == own_database_ && lost.must_last; };
-  status.lacks_own_database = lacks_database_since_ && std::ranges::any_of(status.databases, is_own);
+  std::erase_if(status.databases, [&](const LostDatabase& lost) {
+    return lost.may_be_reload || (missing_ && lost.since_unix_seconds >= missing_since_);
+  });
+  status.lacks_own_database = !lacking_database_.empty() && std::ranges::any_of(status.databases, [&](auto& lost) {
+    return lost.name == lacking_database_ && lost.is_declared;
+  });
   const bool is_restored = restored_unix_seconds_ > hour_ago && !acceptance_.Covers(missing_since_, now.unix_seconds);
-  if ((missing_ || is_restored) && !IsUnsettled(now))
+  const bool may_be_wrong_leader = IsUnsettled(now) && expected_->is_restored;
+  if ((missing_ || is_restored) && !may_be_wrong_leader && !IsDisposable())
     status.cluster = MissingData{.kind = missing_.value_or(Kind::kRestored),
                                  .member = present_.member,
                                  .is_upgrade = IsUpgrade(),

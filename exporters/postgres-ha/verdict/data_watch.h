@@ -88,10 +88,12 @@ class DataWatch {
   std::optional<Kind> JudgeNewCluster(const Now& now);
   bool TrackArrival(const Now& now);
   bool IsUpgrade() const { return present_.major_version > expected_->major_version; }
+  bool IsDisposable() const;
   bool IsUnsettled(const Now& now) const;
   void Advance();
   void AdoptPresent();
 
+  std::vector<std::string> transient_;
   Acceptance acceptance_;
   DatabaseWatch databases_;
   std::optional<DataMark> expected_;
@@ -100,9 +102,8 @@ class DataWatch {
   double missing_since_ = 0;
   Arrival arrival_;
   std::optional<double> restored_unix_seconds_, lost_writes_unix_seconds_;
-  std::optional<Instant> lacks_database_since_;
-  std::string own_database_;
-  JsonObject released_sum_;  // What version 0.5 saved stays in the file until a survey supersedes it.
+  std::string lacking_database_;  // The last login failed because it does not exist.
+  JsonObject released_sum_;       // What version 0.5 saved stays in the file until a survey supersedes it.
   Instant polled_ = Instant::min(), revised_ = Instant::min();
   long long revised_flushed_ = 0;
   int revision_ = 0;

@@ -131,7 +131,7 @@ JsonValue DatabaseWatch::Save() const {
                                    {"lowest_since", history.lowest_since},
                                    {"present", SaveSize(history.present)},
                                    {"lost_since", history.lost_since},
-                                   {"nearly_all", history.was_nearly_all}});
+                                   {"may_be_reload", history.may_be_reload}});
   return JsonObject{{"surveyed", has_surveyed_}, {"histories", histories}};
 }
 
@@ -146,12 +146,9 @@ void DatabaseWatch::Restore(JsonView saved) {
         .lowest_since = entry["lowest_since"].Number().value_or(0),
         .present = entry["present"].IsObject() ? std::optional(RestoreSize(entry["present"])) : std::nullopt,
         .lost_since = entry["lost_since"].Number(),
-        .was_nearly_all = entry["nearly_all"].Bool().value_or(false)};
+        .may_be_reload = entry["may_be_reload"].Bool().value_or(false)};
 }
 
 void DatabaseWatch::RestoreSum(double bytes, std::optional<double> lost_since) {
-  histories_[""] = {.usual = {.bytes = bytes},
-                    .present = DatabaseSize(),
-                    .lost_since = lost_since,
-                    .was_nearly_all = lost_since.has_value()};
+  histories_[""] = {.usual = {.bytes = bytes}, .present = DatabaseSize(), .lost_since = lost_since};
 }

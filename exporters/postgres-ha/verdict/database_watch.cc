@@ -11,8 +11,8 @@ constexpr double kCollapsedRatio = 0.02;
 constexpr double kNearlyAllRatio = 0.9;
 // The catalogs blur any smaller size. Less will do where the rows confirm it.
 constexpr double kSmallestBytes = 1 << 20, kSmallestBytesWithRows = 64 << 10;
-// Imports and the databases of tests are gone sooner. The first data of a named database is neither.
-constexpr double kLastingSeconds = 3600, kFirstDataLastingSeconds = 120;
+// Imports, backlogs and the databases of tests are gone sooner.
+constexpr double kLastingSeconds = 3600;
 // Steps down add up for so long.
 constexpr double kUsualSizeHoldsSeconds = 7 * 86400;
 constexpr std::size_t kMaxWatchedDatabases = 1000;  // They must fit into the state file.
@@ -47,16 +47,15 @@ bool IsRepaired(const DatabaseSize& present, const DatabaseSize& usual) {
 }  // namespace
 
 void DatabaseWatch::Configure(const DataSetOptions& options) {
-  named_ = {options.table_databases.begin(), options.table_databases.end()};
-  for (const SiteOptions& site : options.sites) named_.insert(site.connection.database);
-  if (options.application) named_.insert(options.application->connection.database);
+  declared_ = options.DeclaredDatabases();
+  transient_ = options.transient;
 }
 
-// Most users connect to `postgres` only because it is always there, unless it has their data.
-bool DatabaseWatch::IsNamed(const std::string& name) const {
-  if (name != "postgres" || !named_.contains(name)) return named_.contains(name);
-  const auto largest = std::ranges::max_element(histories_, {}, [](auto& item) { return item.second.usual.bytes; });
-  return largest != histories_.end() && largest->first == name && largest->second.usual.bytes >= kSmallestBytes;
+// Many users connect to `postgres` only because it is always there, and keep no more than a scratch table in it. The
+// sum that version 0.5 saved has no name.
+bool DatabaseWatch::IsDeclared(const std::string& name) const {
+  if (name != "postgres" || !declared_.contains(name)) return name.empty() || declared_.contains(name);
+  return histories_.contains(name) && histories_.at(name).usual.bytes >= kSmallestBytes;
 }
 
 void DatabaseWatch::Observe(const DataSize& size, double now) {
@@ -66,7 +65,6 @@ void DatabaseWatch::Observe(const DataSize& size, double now) {
   AddNewDatabases(size, now);
   has_surveyed_ |= is_complete;
 
-  double lost_bytes = 0;
   for (auto& [name, history] : histories_) {
     const auto found = size.databases.find(name);
     const bool is_listed = found != size.databases.end();
@@ -74,24 +72,19 @@ void DatabaseWatch::Observe(const DataSize& size, double now) {
     history.present = is_listed ? std::optional(found->second) : std::nullopt;
     if (name.empty()) history.present = DatabaseSize{.bytes = size.bytes()};
     Judge(name, history, now);
-    if (history.lost_since) lost_bytes += history.usual.bytes.value_or(0);
   }
-  const bool is_nearly_all = is_complete && lost_bytes > kNearlyAllRatio * (lost_bytes + size.bytes());
-  const bool is_half_back = is_complete && size.bytes() >= lost_bytes;
-  for (auto& [name, history] : histories_)
-    history.was_nearly_all = history.lost_since && !is_half_back && (history.was_nearly_all || is_nearly_all);
   std::erase_if(histories_, [&](auto& item) {
     const auto& [name, history] = item;
-    return is_complete && !history.lost_since && !size.databases.contains(name);
+    return IsTransient(transient_, name) || (is_complete && !history.lost_since && !size.databases.contains(name));
   });
   if (histories_ != before) ++revision_;
 }
 
-// Clients need a named database under its name.
+// Clients need a declared database under its name.
 void DatabaseWatch::FollowRenames(const DataSize& size) {
   std::map<long long, std::string> vanished;
   for (auto& [name, history] : histories_)
-    if (history.present && !history.lost_since && !size.databases.contains(name) && !IsNamed(name))
+    if (history.present && !history.lost_since && !size.databases.contains(name) && !IsDeclared(name))
       vanished[history.present->oid] = name;
   for (auto& [name, database] : size.databases)
     if (const auto former = vanished.extract(database.oid))
@@ -101,27 +94,28 @@ void DatabaseWatch::FollowRenames(const DataSize& size) {
 void DatabaseWatch::AddNewDatabases(const DataSize& size, double now) {
   for (auto& [name, database] : size.databases) {
     const bool has_data = database.bytes >= kSmallestBytes && histories_.size() < kMaxWatchedDatabases;
-    if (!has_data && !named_.contains(name)) continue;
-    const DatabaseSize usual = has_surveyed_ && !IsNamed(name) ? DatabaseSize() : database;
+    if (!has_data && !declared_.contains(name)) continue;
+    const DatabaseSize usual = has_surveyed_ && !IsDeclared(name) ? DatabaseSize() : database;
     histories_.try_emplace(name, History{.usual = usual, .usual_since = now, .lowest = database, .lowest_since = now});
   }
 }
 
 void DatabaseWatch::Judge(const std::string& name, History& history, double now) const {
   DatabaseSize& usual = history.usual;
-  const bool is_named = IsNamed(name);
-  const bool had_data = is_named ? IsMeasurable(usual) : usual.bytes >= kSmallestBytes;
+  const bool is_declared = IsDeclared(name);
+  const bool had_data = is_declared ? IsMeasurable(usual) : usual.bytes >= kSmallestBytes;
   const bool has_nothing = HasNothing(history.present, usual);
-  const bool is_gone = has_nothing ? is_named || had_data : had_data && HasCollapsed(*history.present, usual);
+  const bool is_gone = has_nothing ? is_declared || had_data : had_data && HasCollapsed(*history.present, usual);
   const bool is_lost =
       is_gone || (history.lost_since && !has_nothing && !IsRepaired(*history.present, history.latest.value_or(usual)));
   history.lost_since = is_lost ? std::optional(history.lost_since.value_or(now)) : std::nullopt;
+  history.may_be_reload = is_lost && now - *history.lost_since < kReloadSeconds;
   if (is_lost || !history.present) return;
 
   const DatabaseSize& present = *history.present;
   if (std::pair(present.bytes, present.tables) <= std::pair(history.lowest.bytes, history.lowest.tables))
     history.lowest = present;
-  if (now - history.lowest_since < (is_named && !had_data ? kFirstDataLastingSeconds : kLastingSeconds)) return;
+  if (now - history.lowest_since < kLastingSeconds) return;
   if (history.lowest.bytes >= usual.bytes || now - history.usual_since > kUsualSizeHoldsSeconds) {
     usual = history.lowest;
     history.usual_since = now;
@@ -133,10 +127,11 @@ void DatabaseWatch::Judge(const std::string& name, History& history, double now)
 
 void DatabaseWatch::ObserveAbsence(const std::string& name, double now) {
   const auto found = histories_.find(name);
-  if (found == histories_.end() || !found->second.present) return;
+  if (found == histories_.end()) return;
+  const History before = found->second;
   found->second.present.reset();
   Judge(name, found->second, now);
-  ++revision_;
+  if (found->second != before) ++revision_;
 }
 
 void DatabaseWatch::Accept(const Acceptance& acceptance, double now) {
@@ -170,12 +165,15 @@ void DatabaseWatch::Reset() {
 std::vector<LostDatabase> DatabaseWatch::Lost() const {
   std::vector<LostDatabase> lost;
   for (auto& [name, history] : histories_)
-    if (history.lost_since)
+    if (history.lost_since && !IsTransient(transient_, name))
       lost.push_back({.name = name,
                       .since_unix_seconds = *history.lost_since,
-                      .must_last = history.was_nearly_all || IsNamed(name),
+                      .is_declared = IsDeclared(name),
+                      .may_be_reload = history.may_be_reload,
                       .earlier = history.usual,
-                      .present = history.present});
-  std::ranges::stable_sort(lost, std::greater(), [](auto& one) { return std::pair(one.must_last, one.earlier.bytes); });
+                      .present = history.present,
+                      .transient_advice = TransientAdvice(transient_, {name.empty() ? "*" : name})});
+  std::ranges::stable_sort(lost, std::greater(),
+                           [](auto& one) { return std::pair(one.is_declared, one.earlier.bytes); });
   return lost;
 }

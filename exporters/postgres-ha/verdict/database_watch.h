@@ -13,9 +13,11 @@
 struct LostDatabase {
   std::string name;  // Empty for the sum of all, which is what version 0.5 saved.
   double since_unix_seconds = 0;
-  bool must_last = false;  // The user has named it, or it held nearly all data.
+  bool is_declared = false;
+  bool may_be_reload = false;  // It has not yet been seen missing for kReloadSeconds.
   DatabaseSize earlier;
   std::optional<DatabaseSize> present;  // Absent if it does not exist.
+  std::string transient_advice;
 };
 
 // Compares each database with the highest size of its own that has lasted. METHOD.md has the rules. Times are Unix
@@ -50,16 +52,17 @@ class DatabaseWatch {
     double lowest_since = 0;
     std::optional<DatabaseSize> present = {};
     std::optional<double> lost_since = {};
-    bool was_nearly_all = false;
+    bool may_be_reload = false;
     bool operator==(const History&) const = default;
   };
 
   void FollowRenames(const DataSize& size);
   void AddNewDatabases(const DataSize& size, double now);
   void Judge(const std::string& name, History& history, double now) const;
-  bool IsNamed(const std::string& name) const;
+  bool IsDeclared(const std::string& name) const;
 
-  std::set<std::string> named_;
+  std::set<std::string> declared_;
+  std::vector<std::string> transient_;
   std::map<std::string, History> histories_;
   bool has_surveyed_ = false;
   int revision_ = 0;

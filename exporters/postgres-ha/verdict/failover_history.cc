@@ -174,24 +174,25 @@ void FailoverHistory::RecordRollback(const Poll& poll, bool is_failover) {
 void FailoverHistory::RecordFailover(const Poll& poll, const Member* old_leader) {
   const PollTime time = poll.member.poll.last;
   const bool observed = tenure_ && old_leader && ObservedStop(*old_leader, time.begin);
+  // Each promotion begins a new timeline. A new leader with the old leader's number never received that leader's WAL:
+  // both began where the preceding timeline ended.
+  const bool regressed = tenure_ && poll.member.sql->timeline && poll.member.sql->timeline <= tenure_->timeline;
   const char* kind = "unseen";
   if (observed) {
     // Requests and lock changes from before the old leader's tenure concerned another leader.
     const Instant from = std::max(old_leader->writes.last_writable->end - kMaxPollGap, tenure_->since);
     const bool requested = locks_[poll.id.site].Requested(from, time.end) == true;
     if (requested) demotion_.reset();
-    kind = (old_leader->stop.shut_down_as_primary && !demotion_) || requested ? "switchover" : "failover";
+    const bool is_planned = (old_leader->stop.shut_down_as_primary && !demotion_) || requested;
+    kind = is_planned && !regressed ? "switchover" : "failover";
   }
   const PollTime promotion{poll.before.sql ? poll.before.poll.last.begin : time.begin, time.end};
   poll.service.Failover({poll.now.Unix(promotion.middle()), poll.service.last_holder(), poll.label, kind, {}});
   open_loss_.Forget();
   if (!tenure_) return;
 
-  // Each promotion begins a new timeline. A new leader with the old leader's number never received that leader's WAL:
-  // both began where the preceding timeline ended.
   const int timeline = poll.member.sql->timeline.value_or(tenure_->timeline);
   const bool number_reused = poll.member.sql->timeline == tenure_->timeline;
-  const bool regressed = timeline < tenure_->timeline || number_reused;
   if (regressed) RecordIncident("timeline_regression", poll.label, poll);
   if (!observed) return;
   if (timeline > tenure_->timeline) RecordTimelineEnd(poll);

@@ -130,8 +130,10 @@ void DataSet::Observe(const Evidence& e, const Now& now) {
   if (auto* name = std::get_if<NameLook>(&e.seen))
     for (auto& removed : members_.ObserveName(*name, {e.begin, e.end})) history_.Forget(removed);
   for (const FailoverFact& change : postgres().failovers()) data_.ObserveLostWrites(change.unix_seconds, change.loss);
-  const Incident& split_brain = history_.incidents().by_kind().at("split_brain");
-  data_.ObserveLostWrites(split_brain.unix_seconds, split_brain.loss);
+  for (const char* kind : {"split_brain", "timeline_regression"}) {
+    const Incident& incident = history_.incidents().by_kind().at(kind);
+    data_.ObserveLostWrites(incident.unix_seconds, incident.loss);
+  }
   history_.Expire(e.end);
   for (auto& removed : members_.Expire(history_.leader(), e.end)) history_.Forget(removed);
   if (members_.revision() != members_revision) {

@@ -1,6 +1,6 @@
 #pragma once
-#include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -9,10 +9,14 @@
 #include "common/text/json_writer.h"
 #include "exporters/redis-sentinel/info.h"
 
-// One bit for each database. Those beyond the first 32 share them.
-using DatabaseMask = std::uint32_t;
-inline constexpr DatabaseMask kAllDatabases = UINT32_MAX;
-DatabaseMask MaskOf(const std::vector<Database>& databases);
+using DatabaseNumbers = std::set<int>;
+DatabaseNumbers NumbersOf(const std::vector<Database>& databases);
+JsonValue ToJson(const DatabaseNumbers& numbers);
+DatabaseNumbers ReadDatabaseNumbers(JsonView saved);
+
+std::vector<Database> WithoutTransient(std::vector<Database> databases, const std::vector<std::string>& transient);
+// Whether it holds more than the keys of canaries.
+bool IsInUse(const Database& database);
 
 // A job queue has at most so many keys, however long it is. Clients recreate them at once, but not the jobs.
 inline constexpr int kMaxQueueKeys = 100;
@@ -21,7 +25,8 @@ struct KeyCount {
   double all = 0;
   double permanent = 0;  // Those without an expiry.
 };
-KeyCount CountKeys(const std::vector<Database>& databases, DatabaseMask mask = kAllDatabases);
+// Without `numbers`, all databases count.
+KeyCount CountKeys(const std::vector<Database>& databases, const DatabaseNumbers& numbers = {});
 JsonValue ToJson(const KeyCount& count);
 KeyCount ReadKeyCount(JsonView saved);
 
@@ -31,20 +36,20 @@ struct Dataset {
   long long offset_bytes = 0;
   long long keys = 0;
   long long expiring_keys = 0;
+  long long keys_with_expiring_fields = 0;
+  Info::Number aof_size_bytes = {}, aof_base_bytes = {};
   // These are kept only for the data that clients have.
   std::vector<Database> databases = {};
+  DatabaseNumbers used = {};  // Those that have been seen in use since their last flush.
   Info::Number flushes_total = {}, full_flushes_total = {}, evicted_keys_total = {};
   // Restarts and evictions have removed so many keys since the data had the size `baseline`, so that steps add up.
   double removed_keys = 0;
-  KeyCount baseline = {};
+  KeyCount baseline = {};  // Without the transient databases.
 };
 
-struct Flush {
-  DatabaseMask databases;
-  bool may_be_cache;  // The real data may be in the remaining databases.
-};
-// The databases that a client has flushed since `before`, unless they were clearly a cache beside the real data.
-std::optional<Flush> FindFlush(const Dataset& before, const Info& info);
+bool HasFlushedAll(const Dataset& before, const Info& info);
+// The databases that a client has flushed since `before`, without the transient ones.
+DatabaseNumbers FindFlush(const Dataset& before, const Info& info, const std::vector<std::string>& transient);
 long long EvictedKeys(const Dataset& before, const Info& info);
 
 JsonValue ToJson(const Dataset& dataset);
@@ -54,7 +59,7 @@ std::optional<Dataset> ReadDataset(JsonView saved);
 // the keys half or more are gone with it. A master without persistence that is restarted at once
 // comes back empty, its Sentinels think nothing of it, and its replicas follow it. A restart that
 // brings the data back is none, nor is a FLUSHALL: see FindFlush(). Keys that may have
-// expired are not lost.
+// expired are not lost. Where the append-only file shows what the new process has loaded, that decides.
 class DatasetWatch {
  public:
   // A look that answered, at `at`. Judged is only a node `in_use`: the master that clients are sent

@@ -20,6 +20,7 @@ Departure::Departure(std::string node, WriteMarks written)
 
 bool Departure::Succeeded(const Info& successor) {
   successor_is_master_ = successor.role == Role::kMaster;
+  successor_run_id_ = successor.run_id;
   if (fork_ || !successor.second_offset_bytes || written_.replication_id.empty() ||
       successor.second_replication_id != written_.replication_id)
     return false;
@@ -61,7 +62,9 @@ void Departure::CountUnrelated(const Info& info, Instant begin, Instant end) {
 bool Departure::Answered(const Info& info, Instant begin, Instant end) {
   if (!info.role) return false;
   silent_ = false;
-  const bool master = info.role == Role::kMaster;
+  // A name or a proxy may lead to the successor by now.
+  const bool is_successor = !info.run_id.empty() && info.run_id == successor_run_id_;
+  const bool master = info.role == Role::kMaster && !is_successor;
   if (!over_ && master && info.replication_id == written_.replication_id) {
     gone_.reset();
     CountUnrelated(info, begin, end);

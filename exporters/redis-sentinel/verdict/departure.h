@@ -74,6 +74,7 @@ class Departure {
   std::optional<Instant> returned_rise_;
   double returned_writes_ = 0, returned_seconds_ = 0;
   bool successor_is_master_ = false;
+  std::string successor_run_id_;
   std::optional<WriteMark> unrelated_;  // The newest poll since the successor is a master, while there is no fork.
   double unrelated_writes_ = 0;
 };

@@ -25,15 +25,15 @@ constexpr RemovalRule kRemovalRules[] = {
 }  // namespace
 
 Durability ObservedDurability(const Info& master, const NodeSettings* settings, bool has_replicas) {
-  const bool saves_nothing = master.aof_enabled == false && settings != nullptr && settings->saves_snapshots == false;
+  const bool is_alone_without_snapshots = !has_replicas && settings != nullptr && settings->saves_snapshots == false;
   const bool evicts_any_key = master.memory_policy.starts_with("allkeys-");
-  if (saves_nothing && (evicts_any_key || !has_replicas)) return Durability::kCache;
+  if (master.aof_enabled == false && (evicts_any_key || is_alone_without_snapshots)) return Durability::kCache;
   return has_replicas || master.aof_enabled == true ? Durability::kPresumed : Durability::kUnknown;
 }
 
-std::optional<Durability> DeclaredDurability(const std::string& persistence) {
-  if (persistence.empty()) return {};
-  return persistence == "none" ? Durability::kCache : Durability::kDeclared;
+std::optional<Durability> DeclaredDurability(const DeploymentOptions& options) {
+  if (!options.persistence.empty()) return options.persistence == "none" ? Durability::kCache : Durability::kDeclared;
+  return std::ranges::count(options.transient, "*") > 0 ? std::optional(Durability::kCache) : std::nullopt;
 }
 
 JsonValue ToJson(Durability observed) {

@@ -7,10 +7,11 @@
 #include "common/verdict/cause.h"
 #include "exporters/redis-sentinel/info.h"
 #include "exporters/redis-sentinel/node_settings.h"
+#include "exporters/redis-sentinel/options.h"
 
 // Whether the data of a replication set is meant to last. That alone decides what a loss of it raises.
 enum class Durability {
-  kCache,     // The key `persistence` is none, or it saves nothing and is alone or evicts any key.
+  kCache,     // The user says so, or it has no append-only file and evicts any key, or is alone and saves nothing.
   kUnknown,   // It is a single server with snapshots, which Redis also makes of a cache by default.
   kPresumed,  // It has an append-only file or replicas.
   kDeclared,  // The key `persistence` says that it must last.
@@ -18,8 +19,8 @@ enum class Durability {
 
 // What the master's own set-up suggests. `settings` is null if the exporter could not read them.
 Durability ObservedDurability(const Info& master, const NodeSettings* settings, bool has_replicas);
-// What the key `persistence` says. Absent if it is not configured.
-std::optional<Durability> DeclaredDurability(const std::string& persistence);
+// What the keys `persistence` and `transient` say of the whole server, if anything.
+std::optional<Durability> DeclaredDurability(const DeploymentOptions& options);
 
 JsonValue ToJson(Durability observed);
 std::optional<Durability> ReadObservedDurability(JsonView saved);
@@ -29,7 +30,7 @@ enum class Removal {
   kReset,      // A restart, a full copy or a failover has left at most half of the keys.
   kOlderData,  // A restart has lost the writes since the last snapshot.
   kFlush,
-  kPartialFlush,  // The flushed database may have been a cache beside the real data.
+  kPartialFlush,  // Another database has been in use, so either may be the data.
   kMassEviction,
   kEviction,
   kFailover,  // The new master lacks writes that the former one had confirmed.

@@ -44,7 +44,7 @@ bool HasLoadedOlderSnapshot(const Dataset& before, const WriteMarks& marks, cons
   const bool was_watched = marks.replication_id == before.replication_id && marks.marks.size() >= 2;
   if (!was_watched || before.run_id == info.run_id || info.aof_enabled != false || !info.loaded_keys || !info.databases)
     return false;
-  const long long permanent_before = before.keys - before.expiring_keys;
+  const long long permanent_before = before.keys - before.expiring_keys - before.keys_with_expiring_fields;
   long long permanent = 0;
   for (const Database& database : *info.databases)
     permanent += database.keys - std::min(database.expires, database.keys);
@@ -74,6 +74,7 @@ IncidentWatch::IncidentWatch() : incidents_(IncidentKinds()) {}
 
 void IncidentWatch::Configure(const DeploymentOptions& options) {
   losses_.Configure(options);
+  transient_ = options.transient;
   expects_replicas_ = options.expected_replicas > 0;
 }
 
@@ -128,39 +129,54 @@ void IncidentWatch::CompareWithServed(const NodeLook& look, long long missing_ke
   constexpr double kMassEvictionShare = 0.8;
   Dataset& before = served_.value();
   const Info& info = look.info.value();
-  const std::vector<Database>& databases = info.databases.value();
-  const auto record = [&](Removal removal, DatabaseMask mask = kAllDatabases, KeyCount had = {}) {
-    KeyCount left = had.all > 0 ? CountKeys(databases, mask) : KeyCount();
-    if (removal == Removal::kFlush && left.all > had.all / 2) left = {};  // Clients have recreated these keys.
-    RecordLoss({.removal = removal,
-                .node = look.node,
-                .noticed = now.unix_seconds,
-                .databases = mask,
-                .had = had,
-                .left = left},
-               now);
-  };
+  const std::vector<Database> databases = WithoutTransient(info.databases.value(), transient_);
+  const std::vector<Database> former_databases = WithoutTransient(before.databases, transient_);
+  DataLoss loss{.removal = Removal::kEviction, .node = look.node, .noticed = now.unix_seconds};
   const auto evicted = static_cast<double>(EvictedKeys(before, info));
-  if (evicted > 0) record(Removal::kEviction);
+  // Redis does not say from which database it has evicted.
+  if (evicted > 0 && databases.size() == info.databases->size()) RecordLoss(loss, now);
   const double decline = before.baseline.all - CountKeys(databases).all;
   before.removed_keys = std::min(decline, before.removed_keys + static_cast<double>(missing_keys) + evicted);
   if (missing_keys > 0 && before.removed_keys > before.baseline.all / 2) reset = Removal::kReset;
   if (evicted > 0 && before.removed_keys > before.baseline.all * kMassEvictionShare) reset = Removal::kMassEviction;
 
-  if (reset == Removal::kOlderData) {
-    const bool shows_in_keys = decline >= before.baseline.all / 10;
-    record(*reset, kAllDatabases, shows_in_keys ? before.baseline : KeyCount());
-  } else if (reset) {
-    const bool knows_databases = CountKeys(before.databases).all == before.baseline.all;
-    record(*reset, knows_databases ? MaskOf(before.databases) : kAllDatabases, before.baseline);
-    before.removed_keys = 0;
-  } else if (const auto flush = FindFlush(before, info); flush && durability() != Durability::kCache) {
-    record(flush->may_be_cache ? Removal::kPartialFlush : Removal::kFlush, flush->databases,
-           CountKeys(before.databases, flush->databases));
-    incidents_.Happened("flush", look.node, now.unix_seconds);
+  if (reset) {
+    loss.removal = *reset;
+    const bool shows_in_keys = reset != Removal::kOlderData || decline >= before.baseline.all / 10;
+    if (shows_in_keys && before.baseline.all > 0) {
+      if (CountKeys(former_databases).all == before.baseline.all) loss.databases = NumbersOf(former_databases);
+      loss.had = before.baseline;
+      loss.left = CountKeys(databases, loss.databases);
+    } else if (former_databases.empty()) {
+      loss.databases = NumbersOf(before.databases);
+    }
+    if (reset != Removal::kOlderData) before.removed_keys = 0;
+    RecordLoss(loss, now);
+  } else if (durability() != Durability::kCache) {
+    DetectFlush(look, now);
   }
   // The baseline follows a decline that is mostly the work of clients and expiry.
   if (before.removed_keys < decline / 2) before.removed_keys = 0;
+}
+
+void IncidentWatch::DetectFlush(const NodeLook& look, const Now& now) {
+  Dataset& before = served_.value();
+  const Info& info = look.info.value();
+  const bool flushed_all = HasFlushedAll(before, info);
+  if (flushed_all && losses_.ExtendRecentFlush(now.unix_seconds)) return;
+  const DatabaseNumbers flushed = FindFlush(before, info, transient_);
+  if (flushed.empty()) return;
+  std::erase_if(before.used, [&](int number) { return flushed.contains(number); });
+  const bool is_other_in_use =
+      std::ranges::any_of(before.used, [&](int number) { return !IsTransient(transient_, std::to_string(number)); });
+  RecordLoss({.removal = is_other_in_use && !flushed_all ? Removal::kPartialFlush : Removal::kFlush,
+              .node = look.node,
+              .noticed = now.unix_seconds,
+              .databases = flushed,
+              .had = CountKeys(before.databases, flushed),
+              .left = CountKeys(info.databases.value(), flushed)},
+             now);
+  incidents_.Happened("flush", look.node, now.unix_seconds);
 }
 
 void IncidentWatch::ObserveChange(const FailoverFact& change, double lost_writes, const Now& now) {
@@ -178,18 +194,25 @@ void IncidentWatch::ObserveCanary(const WriteLook& look, const Now& now) {
 
 void IncidentWatch::RecordLoss(DataLoss loss, const Now& now) {
   if (observed_) loss.observed = *observed_;
+  // Clients have recreated these keys.
+  if (loss.removal != Removal::kOlderData && loss.left.all > loss.had.all / 2) loss.left = {};
   losses_.Add(loss, now.unix_seconds);
 }
 
 void IncidentWatch::RecordServed(Dataset dataset, const Info& master, Durability observed) {
   dataset.databases = master.databases.value();
+  if (served_) dataset.used = served_->used;
+  for (const Database& database : dataset.databases)
+    if (IsInUse(database)) dataset.used.insert(database.number);
   dataset.flushes_total = master.flushes_total;
   dataset.full_flushes_total = master.full_flushes_total;
   dataset.evicted_keys_total = master.evicted_keys_total;
   dataset.removed_keys = served_ ? std::max(0.0, served_->removed_keys) : 0;
-  dataset.baseline = dataset.removed_keys > 0 ? served_->baseline : CountKeys(dataset.databases);
+  dataset.baseline =
+      dataset.removed_keys > 0 ? served_->baseline : CountKeys(WithoutTransient(dataset.databases, transient_));
   const bool is_similar = served_ && observed_ == observed && served_->replication_id == dataset.replication_id &&
-                          served_->flushes_total == dataset.flushes_total &&
+                          served_->flushes_total == dataset.flushes_total && served_->used == dataset.used &&
+                          served_->aof_base_bytes == dataset.aof_base_bytes &&
                           std::abs(dataset.keys - keys_at_revision_) <= keys_at_revision_ / 4;
   observed_ = observed;
   served_ = std::move(dataset);

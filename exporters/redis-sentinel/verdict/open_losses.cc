@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <cstdint>
 
 #include "absl/strings/str_format.h"
 #include "exporters/redis-sentinel/causes.h"
@@ -10,6 +11,7 @@ namespace {
 
 constexpr std::size_t kMaxOpenLosses = 8;  // The state file must stay small even with 200 masters.
 constexpr double kSameIncidentSeconds = 60;
+constexpr double kShortestCauseSeconds = 60;  // A scrape must see it.
 
 bool IsSameIncident(double one, double other) { return std::abs(one - other) < kSameIncidentSeconds; }
 
@@ -17,16 +19,38 @@ double LostKeys(const DataLoss& loss) { return loss.had.all - loss.left.all; }
 
 bool IsEvent(const DataLoss& loss) { return LostKeys(loss) <= 0 || loss.removal == Removal::kOlderData; }
 
-// A scrape must see the loss of a queue, whose keys return at once. Any other must end soon after its repair.
-double ShortestSeconds(const DataLoss& loss) { return LostKeys(loss) <= kMaxQueueKeys ? 60 : 20; }
+// The keys of a queue return at once without its jobs, so the return of a few keys is no reload.
+double ReloadSeconds(const DataLoss& loss) {
+  return IsEvent(loss) || loss.had.all <= kMaxQueueKeys ? 0 : kReloadSeconds;
+}
 
 // A cache that fills again does not replace the keys without an expiry.
 bool IsRepaired(const DataLoss& loss, const std::vector<Database>& databases) {
   const KeyCount keys = CountKeys(databases, loss.databases);
-  const double lost_permanent = loss.had.permanent - loss.left.permanent;
-  const bool were_few = lost_permanent <= kMaxQueueKeys && lost_permanent < LostKeys(loss) / 100;
-  const bool has_permanent = were_few || IsBack(keys.permanent - loss.left.permanent, lost_permanent);
-  return LostKeys(loss) > 0 && IsBack(keys.all - loss.left.all, LostKeys(loss)) && has_permanent;
+  return LostKeys(loss) > 0 && IsBack(keys.all - loss.left.all, LostKeys(loss)) &&
+         IsBack(keys.permanent - loss.left.permanent, loss.had.permanent - loss.left.permanent);
+}
+
+// New keys look like restored ones. So where the server has proven the loss, only the return of all is a reload.
+bool HasEnded(const DataLoss& loss, const std::vector<Database>& databases, double now) {
+  const double age = std::abs(now - loss.noticed);
+  const bool is_reload = loss.removal != Removal::kReset || CountKeys(databases, loss.databases).all >= loss.had.all;
+  return IsRepaired(loss, databases) &&
+         (age < ReloadSeconds(loss) ? is_reload : age >= ReloadSeconds(loss) + kShortestCauseSeconds);
+}
+
+std::vector<std::string> NamesOf(const DatabaseNumbers& numbers) {
+  std::vector<std::string> names;
+  for (const int number : numbers) names.push_back(std::to_string(number));
+  return names.empty() ? std::vector<std::string>{"*"} : names;
+}
+
+// Version 0.6 saved one bit for each database.
+DatabaseNumbers NumbersOfMask(long long mask) {
+  DatabaseNumbers numbers;
+  for (int number = 0; number < 32 && mask != UINT32_MAX; ++number)
+    if ((mask >> number & 1) != 0) numbers.insert(number);
+  return numbers;
 }
 
 std::string ObservationOf(const DataLoss& loss) {
@@ -38,11 +62,20 @@ std::string ObservationOf(const DataLoss& loss) {
 }  // namespace
 
 void OpenLosses::Configure(const DeploymentOptions& options) {
-  declared_ = DeclaredDurability(options.persistence);
+  declared_ = DeclaredDurability(options);
+  transient_ = options.transient;
   acceptance_.Configure(options.loss_accepted_unix_seconds);
 }
 
+bool OpenLosses::MayBeTransient(const DataLoss& loss) const {
+  if (loss.removal == Removal::kReset || loss.removal == Removal::kOlderData)
+    return DurabilityOf(loss.observed) == Durability::kUnknown;
+  return loss.removal != Removal::kFailover && loss.removal != Removal::kCanary;
+}
+
 const Cause* OpenLosses::CauseOf(const DataLoss& loss, double now) const {
+  const auto is_transient = [&](const std::string& name) { return IsTransient(transient_, name); };
+  if (MayBeTransient(loss) && std::ranges::all_of(NamesOf(loss.databases), is_transient)) return nullptr;
   const bool has_expired = IsEvent(loss) && std::abs(now - loss.noticed) >= kEventSeconds;
   if (has_expired || acceptance_.Covers(loss.noticed, now)) return nullptr;
   return CauseOfRemoval(loss.removal, DurabilityOf(loss.observed));
@@ -60,7 +93,7 @@ bool OpenLosses::DropRepaired(const std::vector<Database>& databases, double now
   const bool has_evicted_keys = repaired->removal == Removal::kMassEviction;
   std::erase_if(losses_, [&](const DataLoss& loss) {
     if (loss.removal == Removal::kEviction) return has_evicted_keys;
-    return is_repaired(loss) && std::abs(now - loss.noticed) >= ShortestSeconds(loss);
+    return HasEnded(loss, databases, now);
   });
   ExplainCanary(now);
   ++revision_;
@@ -92,18 +125,30 @@ void OpenLosses::Add(const DataLoss& loss, double now) {
   ++revision_;
 }
 
+bool OpenLosses::ExtendRecentFlush(double now) {
+  const auto flush = std::ranges::find_if(losses_, [&](const DataLoss& loss) {
+    return (loss.removal == Removal::kFlush || loss.removal == Removal::kPartialFlush) &&
+           now - loss.noticed < ReloadSeconds(loss);
+  });
+  if (flush == losses_.end()) return false;
+  flush->removal = Removal::kFlush;
+  ++revision_;
+  return true;
+}
+
 std::vector<Found> OpenLosses::Causes(const std::string& master, double now) const {
   std::vector<Found> causes;
   for (const DataLoss& loss : losses_) {
     const Cause* cause = CauseOf(loss, now);
     const std::string& node = loss.node.empty() ? master : loss.node;
-    if (cause == nullptr || node.empty()) continue;
+    if (cause == nullptr || node.empty() || std::abs(now - loss.noticed) < ReloadSeconds(loss)) continue;
     // The first loss of a kind names the fault, and the advice covers the later ones too.
     auto found = std::ranges::find(causes, cause, &Found::cause);
     if (found == causes.end()) found = causes.insert(found, {.cause = cause, .who = node});
     if (cause == &kEvicted || cause == &kWritesLost) continue;
     if (found->wording.empty()) found->wording = ObservationOf(loss);
     found->detail = AcceptanceAdvice("accept_data_loss", loss.noticed);
+    if (MayBeTransient(loss)) found->detail += "; " + TransientAdvice(transient_, NamesOf(loss.databases));
   }
   if (acceptance_.IsAhead(now) && !master.empty()) causes.push_back({.cause = &kAcceptanceAhead, .who = master});
   return causes;
@@ -121,7 +166,7 @@ void OpenLosses::SaveTo(JsonObject& saved) const {
                                 {"node", loss.node},
                                 {"unix_seconds", loss.noticed},
                                 {"durability", ToJson(loss.observed)},
-                                {"databases", static_cast<long long>(loss.databases)},
+                                {"databases", ToJson(loss.databases)},
                                 {"had", ToJson(loss.had)},
                                 {"left", ToJson(loss.left)},
                                 {"writes", loss.writes}});
@@ -140,11 +185,12 @@ void OpenLosses::Restore(JsonView saved) {
     const Durability implied = was_undeclared ? Durability::kUnknown : Durability::kPresumed;
     const std::optional<Removal> removal = was_undeclared ? Removal::kReset : ReadRemoval(entry["cause"]);
     if (!removal || losses_.size() >= kMaxOpenLosses) continue;
+    const std::optional<long long> mask = entry["databases"].Integer();
     losses_.push_back({.removal = *removal,
                        .node = std::string(entry["node"].String().value_or("").substr(0, kMaxNodeBytes)),
                        .noticed = entry["unix_seconds"].Number().value_or(0),
                        .observed = ReadObservedDurability(entry["durability"]).value_or(implied),
-                       .databases = static_cast<DatabaseMask>(entry["databases"].Integer().value_or(kAllDatabases)),
+                       .databases = mask ? NumbersOfMask(*mask) : ReadDatabaseNumbers(entry["databases"]),
                        .had = ReadKeyCount(entry["had"]),
                        .left = ReadKeyCount(entry["left"]),
                        .writes = entry["writes"].Number().value_or(0)});

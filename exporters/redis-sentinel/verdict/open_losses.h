@@ -14,7 +14,7 @@ struct DataLoss {
   std::string node;  // The master at that time. Versions up to 0.4 did not save it.
   double noticed = 0;
   Durability observed = Durability::kPresumed;  // Before the loss, which may take the configuration with it.
-  DatabaseMask databases = kAllDatabases;
+  DatabaseNumbers databases = {};               // Empty for all.
   KeyCount had = {}, left = {};  // In these databases. Both are 0 unless the number of keys shows the loss.
   double writes = 0;
 };
@@ -33,6 +33,9 @@ class OpenLosses {
   // A further event replaces the last one of its kind.
   void Add(const DataLoss& loss, double now);
 
+  // Redis may count a FLUSHALL some seconds after its keys have gone. Returns whether such a flush is open.
+  bool ExtendRecentFlush(double now);
+
   std::vector<Found> Causes(const std::string& master, double now) const;
   // The writes of such an event, while it pages.
   double LostWrites(Removal removal, double now) const;
@@ -43,10 +46,13 @@ class OpenLosses {
 
  private:
   const Cause* CauseOf(const DataLoss& loss, double now) const;  // Null if it has ended, or does not matter.
+  // Whether listing its databases under `transient` would end it. That does not hold for what the server has proven.
+  bool MayBeTransient(const DataLoss& loss) const;
   // A loss or a repair has replaced the data at that time, so the canary's loss is no further one.
   void ExplainCanary(double replaced);
 
   std::optional<Durability> declared_;
+  std::vector<std::string> transient_;
   Acceptance acceptance_;
   std::vector<DataLoss> losses_;  // The oldest is first.
   double last_replaced_ = 0;

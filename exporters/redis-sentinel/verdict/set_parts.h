@@ -50,11 +50,13 @@ class IncidentWatch {
   void RecordLoss(DataLoss loss, const Now& now);
   // Compares the data that clients have now with `served_`. `reset` is what the node's own history shows.
   void CompareWithServed(const NodeLook& look, long long missing_keys, std::optional<Removal> reset, const Now& now);
+  void DetectFlush(const NodeLook& look, const Now& now);
   void RecordServed(Dataset dataset, const Info& master, Durability observed);
 
   Incidents incidents_;
   OpenLosses losses_;
   std::optional<Durability> observed_;
+  std::vector<std::string> transient_;
   bool expects_replicas_ = false;
   std::optional<Dataset> served_;  // Of the master, at whatever address it was.
   long long keys_at_revision_ = 0;

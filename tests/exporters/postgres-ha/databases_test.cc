@@ -29,6 +29,10 @@ struct Databases : testing::Test, WatchedCluster {
   void Shop(double size_bytes, double rows, double tables = 5) {
     databases()["shop"] = {.oid = 16384, .bytes = size_bytes, .tables = tables, .rows = rows};
   }
+  void Transient(std::vector<std::string> patterns) {
+    options.transient = std::move(patterns);
+    set->Configure(options);
+  }
   // A restarted exporter must come to the same result.
   std::set<std::string> After(int seconds) {
     Run(seconds);
@@ -43,7 +47,7 @@ struct Databases : testing::Test, WatchedCluster {
 TEST_F(Databases, NamedOnePagesFromTheFirstSurveyUntilHalfIsBack) {
   Run(1);
   Shop(3e6, 0, 0);
-  EXPECT_THAT(After(1), ElementsAre(kPage));
+  EXPECT_THAT(After(46), ElementsAre(kPage));
   EXPECT_THAT(RowOf(Page().now, "Why"),
               HasSubstr("it has 3.0 MB of data, and had 20.0 MB; it has about 0 of 20000 rows"));
   at += 30 * 86400;
@@ -53,28 +57,101 @@ TEST_F(Databases, NamedOnePagesFromTheFirstSurveyUntilHalfIsBack) {
   EXPECT_THAT(After(1), IsEmpty());
 }
 
-TEST_F(Databases, AnotherOneIsATicketUnlessItHadNearlyAllData) {
+TEST_F(Databases, AnotherOneIsATicketWhateverItsShare) {
   ConnectTo("postgres");
+  Shop(0, 0);
   Run(1);
   databases().erase("wiki");
-  EXPECT_THAT(After(1), ElementsAre(kTicket));
-  Shop(5e6, 5000);
-  EXPECT_THAT(After(1), ElementsAre(kPage));
+  EXPECT_THAT(After(46), ElementsAre(kTicket));
   databases()["wiki"] = {.oid = 20'001, .bytes = 30e6};
-  EXPECT_THAT(After(1), ElementsAre(kPage));
+  EXPECT_THAT(After(1), ElementsAre(kTicket));
   databases()["wiki"].bytes = 40e6;
   EXPECT_THAT(After(1), IsEmpty());
 }
 
-TEST_F(Databases, PostgresIsNamedOnlyIfItIsTheLargest) {
-  for (const auto& [size_bytes, cause] : {std::pair(10e6, kTicket), {90e6, kPage}}) {
+TEST_F(Databases, PostgresIsDeclaredOnlyIfTheUserNamesItAndItHasData) {
+  const std::tuple<bool, double, std::set<std::string>> cases[] = {
+      {false, 10e6, {kPage}}, {true, 90e6, {kTicket}}, {false, 0.1e6, {}}};
+  for (const auto& [is_default, size_bytes, causes] : cases) {
     set.emplace(options);
+    options.sites[0].connection.is_default_database = is_default;
     ConnectTo("postgres");
-    databases()["postgres"].bytes = size_bytes;
+    databases()["postgres"] = {.oid = 5, .bytes = size_bytes, .tables = 1, .rows = 100};
     Run(1);
-    databases()["postgres"].bytes = 0;
-    EXPECT_THAT(After(1), ElementsAre(cause));
+    databases()["postgres"] = {.oid = 5, .bytes = 0, .tables = 0, .rows = 0};
+    EXPECT_EQ(After(46), causes) << size_bytes;
   }
+}
+
+TEST_F(Databases, ReloadIsNeverReported) {
+  Run(1);
+  const SqlLook server = leader();
+  for (int second = 0; second < 44; ++second) {
+    leader() = second < 20 ? Failed(Answer::kDenied) : server;
+    leader().lacks_database = second < 20;
+    if (second >= 20) {
+      *leader().position += 100'000 * second;
+      Shop(0, 0, 0);
+      databases().erase("wiki");
+    }
+    Run(1);
+    ASSERT_THAT(Causes(), testing::Not(testing::Contains(testing::AnyOf(kPage, kTicket)))) << second;
+  }
+  leader().size = server.size;
+  EXPECT_THAT(After(1), IsEmpty());
+}
+
+TEST_F(Databases, OnlyAMeasurementShowsThatAReloadIsOverdue) {
+  Run(1);
+  Shop(0, 0, 0);
+  Run(40);
+  const auto empty = std::exchange(leader().size, std::nullopt);
+  EXPECT_THAT(After(20), IsEmpty());
+  leader().size = empty;
+  EXPECT_THAT(After(1), ElementsAre(kPage));
+}
+
+TEST_F(Databases, TransientOnesMayBeEmptiedAndDroppedEvenIfTheyAreNamed) {
+  Transient({"shop", "wi*"});
+  Run(1);
+  Shop(0, 0, 0);
+  databases().erase("wiki");
+  EXPECT_THAT(After(100), IsEmpty());
+}
+
+TEST_F(Databases, AdvisedTransientEndsOneLossAndKeepsTheOthers) {
+  Transient({"preview*"});
+  Run(1);
+  Shop(0, 0);
+  databases().erase("wiki");
+  EXPECT_THAT(After(46), ElementsAre(kPage, kTicket));
+  EXPECT_THAT(RowOf(Page().now, "Why"), HasSubstr("SENTINEL_TRANSIENT=preview*,shop "));
+  Transient({"preview*", "shop"});
+  EXPECT_THAT(Causes(), ElementsAre(kTicket));
+  Shop(20e6, 20'000);
+  Run(4000);
+  Shop(0, 0);
+  EXPECT_THAT(After(100), ElementsAre(kTicket));
+}
+
+TEST_F(Databases, EmptyNewServerPagesUnlessAllDatabasesAreTransient) {
+  for (const std::string pattern : {"shop", "*"}) {
+    WatchedCluster c;
+    c.options.transient = {pattern};
+    c.set->Configure(c.options);
+    c.Run(20);
+    c.Replace(c.Server("8000", 15, 0));
+    c.Run(100);
+    EXPECT_EQ(c.Causes().contains("new_cluster PostgresDataLost"), pattern != "*");
+    EXPECT_EQ(c.Causes().empty(), pattern == "*");
+  }
+}
+
+TEST_F(Databases, RestoreNeedNotBringTheTransientOnes) {
+  Transient({"wiki"});
+  Run(20);
+  Replace(Server("8000", 18, 20e6));
+  EXPECT_THAT(After(200), IsEmpty());
 }
 
 TEST_F(Databases, StepsDownAddUpForAWeek) {
@@ -87,7 +164,7 @@ TEST_F(Databases, StepsDownAddUpForAWeek) {
     at += days * 86400;
     EXPECT_THAT(After(5), IsEmpty());
     Shop(0.2e6, 200);
-    EXPECT_EQ(After(1).contains(kPage), days == 1);
+    EXPECT_EQ(After(46).contains(kPage), days == 1);
   }
 }
 
@@ -107,17 +184,19 @@ TEST_F(Databases, NewOneCountsOnceItHasLastedAnHour) {
     at += seconds;
     Run(5);
     databases().erase("tests");
-    EXPECT_EQ(After(1).contains(kTicket), seconds > 3600);
+    EXPECT_EQ(After(46).contains(kTicket), seconds > 3600);
   }
 }
 
-TEST_F(Databases, FirstDataOfTheNamedOneCountsWithinMinutes) {
-  Shop(0, 0, 0);
-  Run(10);
-  Shop(0.5e6, 3000);
-  Run(240);
+TEST_F(Databases, BacklogOfTheNamedOneCountsOnlyOnceItHasLastedAnHour) {
   Shop(0, 0);
-  EXPECT_THAT(After(1), ElementsAre(kPage));
+  Run(10);
+  for (const int seconds : {300, 3000, 7300}) {
+    Shop(5e6, 3000);
+    Run(seconds);
+    Shop(0, 0);
+    EXPECT_EQ(After(46).contains(kPage), seconds > 3600) << seconds;
+  }
 }
 
 TEST_F(Databases, ScratchTableInAnEmptyNamedOneIsQuiet) {
@@ -135,7 +214,7 @@ TEST_F(Databases, BackupFromAfterACleanUpRepairsALoss) {
   at += 86400;
   Run(5);
   Shop(0, 0);
-  EXPECT_THAT(After(1), ElementsAre(kPage));
+  EXPECT_THAT(After(46), ElementsAre(kPage));
   Shop(6e6, 6000);
   EXPECT_THAT(After(1), IsEmpty());
 }
@@ -145,7 +224,7 @@ TEST_F(Databases, EmptiedOneMayBeRenamedBeforeItIsRestored) {
   databases()["wiki"].bytes = 0;
   Run(1);
   databases()["broken"] = databases().extract("wiki").mapped();
-  EXPECT_THAT(After(1), ElementsAre(kTicket));
+  EXPECT_THAT(After(46), ElementsAre(kTicket));
   databases()["wiki"] = {.oid = 20'001, .bytes = 80e6};
   EXPECT_THAT(After(1), IsEmpty());
 }
@@ -155,7 +234,7 @@ TEST_F(Databases, RenamedOneKeepsItsSize) {
   databases()["pages"] = databases().extract("wiki").mapped();
   EXPECT_THAT(After(1), IsEmpty());
   databases().erase("pages");
-  EXPECT_THAT(After(1), ElementsAre(kTicket));
+  EXPECT_THAT(After(46), ElementsAre(kTicket));
 }
 
 TEST_F(Databases, WhatWasNotMeasuredIsNotLost) {
@@ -168,7 +247,7 @@ TEST_F(Databases, WhatWasNotMeasuredIsNotLost) {
     EXPECT_THAT(After(1), IsEmpty());
   }
   Shop(0, 0);
-  EXPECT_THAT(After(1), ElementsAre(kPage));
+  EXPECT_THAT(After(46), ElementsAre(kPage));
 }
 
 TEST_F(Databases, OwnOneThatIsDroppedIsTheOnlyCause) {
@@ -207,7 +286,7 @@ TEST_F(Databases, AcceptanceInAdvanceIsReportedAndSwitchesNothingOff) {
   Accept(300);
   EXPECT_THAT(After(1), ElementsAre(kAhead));
   Shop(0, 0);
-  EXPECT_THAT(After(1), ElementsAre(kAhead, kPage));
+  EXPECT_THAT(After(46), ElementsAre(kAhead, kPage));
   EXPECT_THAT(After(400), ElementsAre(kPage));
 }
 
@@ -217,6 +296,8 @@ TEST_F(Databases, ThousandsFitIntoTheStateFileAndOneSummary) {
     databases()[std::string(58, 'x') + std::to_string(number)] = {.oid = 30'000 + number, .bytes = 1e12};
   Run(1);
   leader().size = few;
+  Run(1);
+  at += 45;
   Run(1);
   EXPECT_LT(state_file.size(), 500'000U);
   EXPECT_EQ(CausesOf(set->Snapshot(NowAt(at))).size(), 4U);

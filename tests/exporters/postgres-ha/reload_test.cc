@@ -62,6 +62,7 @@ TEST(PostgresReload, ReplacesTheEyesOnOtherClients) {
 clusters:
   - members: [{host: 10.0.0.13}]
     accept_data_loss: 2026-03-01T12:00:00Z
+    transient: jobs
     pgbouncer: {addresses: "10.0.0.13:6432", user: stats}
     application: {user: shop, statement: select 2}
 objectives: {lock_queue: 5}

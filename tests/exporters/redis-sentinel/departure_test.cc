@@ -15,7 +15,7 @@ Info Wrote(long long offset, long long changes, long long saved = 1) {
 }
 
 Info Successor(long long has_up_to) {
-  Info info = MasterInfo(has_up_to + 10, "new");
+  Info info = MasterInfo(has_up_to + 10, "new", "successor");
   info.second_replication_id = "old";
   info.second_offset_bytes = has_up_to + 1;
   return info;
@@ -272,6 +272,21 @@ TEST(Departure, AnotherIncarnationIsTheEnd) {
   Departure d = Departed();
   d.Succeeded(Successor(900));
   EXPECT_TRUE(d.Answered(MasterInfo(0, "restarted"), At(5), At(5.1)));
+}
+
+TEST(Departure, WritesUnderANameThatLeadsToTheSuccessorAreNotLost) {
+  for (const bool is_successor : {true, false}) {
+    Departure d = Departed();
+    d.Succeeded(Successor(1000));
+    for (int second = 2; second < 10; ++second) {
+      Info polled = Wrote(1000 * second, 10 * second);
+      polled.replication_id = "new";
+      polled.run_id = is_successor ? "successor" : "restarted";
+      d.Answered(polled, At(second), At(second + 0.01));
+    }
+    EXPECT_EQ(d.writes().value().low > 0, !is_successor);
+    EXPECT_EQ(d.growing(), !is_successor);
+  }
 }
 
 }  // namespace departure_test

@@ -23,7 +23,7 @@ TEST(Durability, OnlyALossThatPagesIsCounted) {
     server.Saves(aof, true);
     server.Run(5);
     server.RestartEmpty();
-    server.Run(5);
+    server.Run(50);
     EXPECT_EQ(server.Faults(), aof ? kPage : kTicket);
     EXPECT_EQ(server.Value("redis_sentinel_dataset_resets_total", kNode), aof);
   }
@@ -38,7 +38,7 @@ TEST(Durability, ALossIsJudgedByTheSetUpBeforeIt) {
       if (exporter_restarts) server.RestartExporter(600);
       server.RestartEmpty();
       server.Saves(was_cache, false);
-      server.Run(5);
+      server.Run(50);
       EXPECT_EQ(server.Faults(), was_cache ? "" : kPage);
     }
 }
@@ -79,7 +79,7 @@ TEST(Durability, AServerWithAReplicaIsACacheOnlyIfItEvictsAnyKey) {
     server.Run(5);
     server.RestartEmpty();
     server.info.connected_replicas = 0;
-    server.Run(5);
+    server.Run(50);
     EXPECT_EQ(server.Faults(), policy == "allkeys-lru" ? "" : kPage);
   }
 }
@@ -136,15 +136,173 @@ TEST(Durability, AQueueWhoseKeysReturnAtOnceIsReportedForAMinute) {
   EXPECT_EQ(server.Faults(), "");
 }
 
-TEST(Durability, AQuickRestoreEndsTheLoss) {
+TEST(Durability, AReloadIsNeverReported) {
+  for (const bool restarts : {false, true}) {
+    SingleServer server("aof");
+    server.Run(5);
+    if (restarts) server.RestartEmpty();
+    server.info.flushes_total = server.info.full_flushes_total = !restarts;
+    server.info.databases.emplace();
+    const auto expect_quiet = [&] { EXPECT_EQ(server.Faults(), "") << server.end; };
+    server.Run(44, expect_quiet);
+    server.info.databases = {{0, restarts ? 2000 : 1500, 0}};
+    server.Run(100, expect_quiet);
+  }
+}
+
+TEST(Durability, NewSessionsDoNotHideAnEmptyRestart) {
   SingleServer server("aof");
+  server.info.databases = {{0, 2000, 2000}};
   server.Run(5);
   server.RestartEmpty();
-  server.Run(1);
-  server.info.databases = {{0, 2000, 0}};
-  server.Run(15);
+  long long sessions = 0;
+  const auto visitors_arrive = [&] { server.info.databases = {{0, sessions += 40, sessions}}; };
+  server.Run(46, visitors_arrive);
   EXPECT_EQ(server.Faults(), kPage);
-  server.Run(10);
+  server.Run(55, visitors_arrive);
+  EXPECT_EQ(server.Faults(), kPage);
+  server.Run(5, visitors_arrive);
+  EXPECT_EQ(server.Faults(), "");
+}
+
+TEST(Durability, TheAppendOnlyFileShowsWhatARestartHasKept) {
+  struct Case {
+    std::string what;
+    long long base_bytes, bytes, keys;
+    std::string faults;
+  };
+  for (const Case& c : std::vector<Case>{{"workers have drained the queue", 89, 43'940, 0, ""},
+                                         {"the file is unchanged", 89, 20'536, 0, ""},
+                                         {"it has been cut off", 89, 300, 0, kPage},
+                                         {"it is new, and has grown", 0, 43'940, 0, kPage},
+                                         {"it is new, and workers have recreated the keys", 0, 300, 12, kPage},
+                                         {"it was rewritten", 500, 500, 12, ""}})
+    for (const bool exporter_restarts : {false, true}) {
+      if (exporter_restarts && c.base_bytes == 0 && c.keys > 0) continue;  // It might have been prepared meanwhile.
+      SingleServer server("aof");
+      server.info.aof_enabled = true;
+      server.info.aof_base_bytes = 0;
+      server.info.aof_size_bytes = 20'536;
+      server.info.databases = {{0, 12, 0}};
+      server.Run(5);
+      if (exporter_restarts) server.RestartExporter(600);
+      server.RestartEmpty();
+      server.info.uptime = std::chrono::seconds(0);
+      server.info.aof_base_bytes = c.base_bytes;
+      server.info.aof_size_bytes = c.bytes;
+      if (c.keys > 0) server.info.databases = {{0, c.keys, 0}};
+      server.Run(50);
+      EXPECT_EQ(server.Faults(), c.faults) << c.what;
+    }
+}
+
+TEST(Durability, HashesWhoseFieldsMayHaveExpiredAreNotLost) {
+  for (const std::string detail : {"keys_with_volatile_items=3000", "keys_with_volatile_items=0"}) {
+    SingleServer server("rdb");
+    server.info.databases = ParseInfo("# Keyspace\r\ndb0:keys=3000,expires=0,avg_ttl=0," + detail + "\r\n")->databases;
+    server.Run(5);
+    server.RestartEmpty();
+    server.Run(50);
+    EXPECT_EQ(server.Faults(), detail.ends_with("=0") ? kPage : "");
+  }
+}
+
+TEST(Durability, AServerThatEvictsAnyKeyIsACacheUnlessItHasAnAppendOnlyFile) {
+  for (const bool aof : {false, true}) {
+    SingleServer server;
+    server.Saves(aof, true);
+    server.info.memory_policy = "allkeys-lru";
+    server.Run(5);
+    server.info.databases.emplace();
+    server.info.flushes_total = 1;
+    server.Run(50);
+    EXPECT_EQ(server.Faults(), aof ? kFlushTicket : "");
+  }
+}
+
+TEST(Durability, AFlushCountsBeforeRedisReportsIt) {
+  for (const bool client_waits : {true, false}) {
+    SingleServer server("aof");
+    server.info.databases = {{0, 5, 0}, {1, 2'000'000, 0}};
+    server.Run(5);
+    server.info.databases = {{1, 2'000'000, 0}};
+    server.Run(5);
+    server.info.databases.emplace();
+    server.info.objects_to_free = 2'000'000;
+    server.Run(5);
+    server.info.objects_to_free = 0;
+    server.info.flushes_total = server.info.full_flushes_total = client_waits;
+    server.Run(45);
+    EXPECT_EQ(server.Faults(), client_waits ? kFlushPage : kFlushTicket);
+  }
+}
+
+TEST(Durability, UnlinkingALongQueueIsNoFlush) {
+  SingleServer server("aof");
+  server.info.databases = {{0, 1, 0}};
+  server.Run(5);
+  server.info.databases.emplace();
+  server.info.objects_to_free = 1;
+  server.Run(50);
+  EXPECT_EQ(server.Faults(), "");
+}
+
+TEST(Durability, TheAdvisedTransientEndsAFlushForGood) {
+  SingleServer server("aof");
+  server.Transient({"3"});
+  for (int deployment = 1; deployment <= 2; ++deployment) {
+    server.info.databases = {{40, 2000, 0}};
+    server.Run(5);
+    server.info.databases.emplace();
+    server.info.flushes_total = deployment;
+    server.Run(50);
+    if (deployment == 1) {
+      EXPECT_EQ(server.Faults(), kFlushPage);
+      EXPECT_THAT(RowOf(server.Status().now, "Why"), HasSubstr("SENTINEL_TRANSIENT=3,40 "));
+      server.Transient({"3", "40"});
+    }
+    EXPECT_EQ(server.Faults(), "");
+  }
+}
+
+TEST(Durability, ATransientQueueStillPagesIfTheServerReturnsEmpty) {
+  struct Case {
+    std::string persistence, transient;
+    bool aof;
+    std::string faults;
+  };
+  for (const Case& c : std::vector<Case>{{"aof", "0", true, kPage},
+                                         {"", "0", true, kPage},
+                                         {"aof", "*", true, kPage},
+                                         {"", "*", true, ""},
+                                         {"", "0", false, ""}}) {
+    SingleServer server(c.persistence);
+    server.Transient({c.transient});
+    server.Saves(c.aof, true);
+    server.Run(5);
+    server.RestartEmpty();
+    server.Run(50);
+    EXPECT_EQ(server.Faults(), c.faults) << c.persistence << c.transient;
+    server.Run(3600);
+    EXPECT_EQ(server.Faults(), "");
+  }
+}
+
+TEST(Durability, ATransientDatabaseMayBeEvictedAndNeedNotBeRestored) {
+  SingleServer server("aof");
+  server.Transient({"1"});
+  const Database store{0, 500, 0};
+  server.info.databases = {store, {1, 90'000, 0}};
+  server.Run(5);
+  server.info.databases = {store, {1, 900, 0}};
+  server.info.evicted_keys_total = 89'100;
+  server.Run(50);
+  EXPECT_EQ(server.Faults(), "");
+  server.RestartEmpty();
+  server.Run(110);
+  EXPECT_EQ(server.Faults(), kPage);
+  server.info.databases = {store};
+  server.Run(1);
   EXPECT_EQ(server.Faults(), "");
 }
 
@@ -158,7 +316,7 @@ TEST(Durability, StepsDownAddUpUnlessClientsMakeThem) {
       server.info.databases = {{0, keys, 0}};
       server.Run(5);
       server.RestartExporter();
-      server.Run(5);
+      server.Run(45);
     }
     EXPECT_EQ(server.Faults(), clients_delete ? "" : kPage);
   }
@@ -247,7 +405,7 @@ TEST(Durability, ALossStaysOnThePageWhileTheServerIsDown) {
   server.Run(5);
   server.error = SystemError(k1, ECONNREFUSED);
   server.RestartExporter();
-  server.Run(10);
+  server.Run(45);
   EXPECT_EQ(server.Faults(), kPage + ",not_running outage RedisNoMaster");
   EXPECT_THAT(RowOf(server.Status().now, "Also"), HasSubstr("0 of 2000 keys"));
 }
@@ -266,43 +424,73 @@ TEST(Durability, TheLossInAReleasedStateFileStaysOpen) {
   }
 }
 
-TEST(Durability, OnlyTheFlushOfACacheBesideTheRealDataIsQuiet) {
+TEST(Durability, AnyFlushCountsExceptThatOfATransientDatabase) {
   struct Case {
     std::string what;
     std::vector<Database> before, after;
     std::string faults;
+    std::vector<std::string> transient = {};
     bool flushes_all = false;
   };
+  const Database queue{0, 5, 0}, cache{1, 90'000, 90'000}, sessions{2, 2000, 2000}, canary{0, 1, 1};
   const std::vector<Case> cases = {
       {"a job queue", {{0, 2000, 0}}, {{0, 3, 0}}, kFlushPage},
-      {"a job queue beside a cache", {{0, 500, 0}, {1, 2000, 1997}}, {{1, 2000, 1997}}, kFlushPage},
-      {"all sessions", {{1, 2000, 2000}}, {}, kFlushPage},
-      {"sessions beside the canary", {{0, 1, 1}, {1, 2000, 2000}}, {{0, 1, 1}}, kFlushPage},
-      {"sessions, and a counter that returns", {{0, 1, 0}, {1, 2000, 2000}}, {{0, 1, 0}}, kFlushPage, true},
-      {"a queue in the database of the cache", {{0, 2000, 1997}, {1, 50, 50}}, {{1, 50, 50}}, kFlushTicket},
-      {"a store beside a large cache", {{0, 90'000, 90'000}, {1, 500, 0}}, {{0, 90'000, 90'000}}, kFlushPage},
-      {"a few lists beside a cache", {{0, 5, 0}, {1, 2000, 2000}}, {{1, 2000, 2000}}, kFlushTicket},
-      {"a store beside a larger one", {{0, 2000, 0}, {1, 500, 0}}, {{0, 2000, 0}}, kFlushTicket},
-      {"sessions beside a few locks", {{0, 5, 5}, {1, 2000, 2000}}, {{0, 5, 5}}, kFlushTicket},
-      {"a cache beside a few lists", {{0, 5, 0}, {1, 2000, 1997}}, {{0, 4, 0}}, ""},
-      {"a large cache beside a store", {{0, 500, 0}, {1, 90'000, 90'000}}, {{0, 500, 0}}, ""},
-      {"a cache without expiry", {{0, 5000, 0}, {1, 500, 0}}, {{0, 5000, 0}}, ""},
-      {"a small cache without expiry beside sessions", {{1, 5000, 5000}, {2, 20, 0}}, {{1, 5000, 5000}}, ""},
-      {"a store that is already restored", {{0, 2000, 0}}, {{0, 2000, 0}}, "", true},
-      {"a cache beside a queue", {{0, 50, 0}, {1, 2000, 1997}}, {{0, 40, 0}}, ""},
-      {"a small cache without expiry", {{0, 5000, 0}, {1, 20, 0}}, {{0, 5000, 0}}, ""},
-      {"a cache beside sessions", {{0, 50, 50}, {1, 2000, 2000}}, {{0, 50, 50}}, ""},
+      {"all sessions", {sessions}, {}, kFlushPage},
+      {"sessions beside the canary", {canary, sessions}, {canary}, kFlushPage},
+      {"sessions, and a counter that returns", {{0, 1, 0}, sessions}, {{0, 1, 0}}, kFlushPage, {}, true},
+      {"sessions beside a cache", {cache, sessions}, {cache}, kFlushTicket},
+      {"sessions beside a listed cache", {cache, sessions}, {cache}, kFlushPage, {"1"}},
+      {"a queue beside a listed cache", {queue, cache}, {cache}, kFlushPage, {"1"}},
+      {"a cache beside a queue", {queue, cache}, {queue}, kFlushTicket},
+      {"a listed cache beside a queue", {queue, cache}, {queue}, "", {"1"}},
+      {"a listed cache while the queue drains", {queue, cache}, {}, "", {"1"}},
+      {"a listed cache and the queue", {queue, cache}, {}, kFlushPage, {"1"}, true},
+      {"a listed cache and the canary", {canary, cache}, {}, "", {"1"}, true},
+      {"a store that is already restored", {{0, 2000, 0}}, {{0, 2000, 0}}, "", {}, true},
       {"an empty database", {{0, 2000, 0}}, {{0, 2000, 0}}, ""}};
   for (const Case& c : cases) {
     SingleServer server("aof");
+    server.Transient(c.transient);
     server.info.databases = c.before;
     server.Run(5);
     server.info.databases = c.after;
     server.info.flushes_total = 1;
     server.info.full_flushes_total = c.flushes_all;
-    server.Run(5);
+    server.Run(50);
     EXPECT_EQ(server.Faults(), c.faults) << c.what;
   }
+}
+
+TEST(Durability, AnIdleQueueMakesAFlushATicketUntilItIsFlushedItself) {
+  SingleServer server("aof");
+  const Database queue{0, 5, 0}, cache{1, 2000, 2000};
+  server.info.databases = {queue, cache};
+  server.Run(5);
+  server.info.databases = {cache};
+  server.Run(5);
+  server.RestartExporter();
+  server.info.databases.emplace();
+  server.info.flushes_total = 1;
+  server.Run(50);
+  EXPECT_EQ(server.Faults(), kFlushTicket);
+  server.info.databases = {queue};
+  server.Run(5);
+  server.info.databases.emplace();
+  server.info.flushes_total = 2;
+  server.Run(5);
+  EXPECT_EQ(server.Faults(), kFlushPage + "," + kFlushTicket);
+}
+
+TEST(Durability, TheMaskOfDatabasesInAStateFileOfVersion06IsRead) {
+  const Json saved = Json::Parse(R"({"losses": [{"cause": "data_flushed", "node": "a", "unix_seconds": 1000,
+      "durability": "presumed", "databases": 4, "had": {"keys": 2000, "permanent": 0}, "left": {}}]})")
+                         .value();
+  OpenLosses losses;
+  losses.Restore(saved.view());
+  losses.DropRepaired({{0, 2000, 0}}, 2000);
+  EXPECT_EQ(losses.Causes("a", 2000).size(), 1U);
+  losses.DropRepaired({{2, 2000, 0}}, 2000);
+  EXPECT_TRUE(losses.Causes("a", 2000).empty());
 }
 
 TEST(Durability, AQueueThatWorkersDrainIsNoLoss) {
@@ -357,7 +545,7 @@ TEST(Durability, TheCanaryAddsNothingToAnEmptyRestartOrToItsRepair) {
   server.Run(5);
   server.Post(kCanaryLoss);
   server.RestartEmpty();
-  server.Run(100);
+  server.Run(110);
   EXPECT_EQ(server.Faults(), kPage);
   server.RestartEmpty();
   server.info.databases = {{0, 2000, 0}};

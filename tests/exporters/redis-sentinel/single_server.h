@@ -37,6 +37,11 @@ struct SingleServer : Replay {
     options.persistence = persistence;
     deployment.Configure(options);
   }
+  void Transient(std::vector<std::string> patterns) {
+    DeploymentOptions options = deployment.options();
+    options.transient = std::move(patterns);
+    deployment.Configure(options);
+  }
   void Accept(double unix_seconds) {
     DeploymentOptions options = deployment.options();
     options.loss_accepted_unix_seconds = unix_seconds;

@@ -251,7 +251,8 @@ TEST(Standalone, AWipedMasterIsNoticedAfterALongAbsenceAndAFurtherRestart) {
   servers.Run({{k1, Holding(5000, MasterInfo())}});
   for (double away : {86400, 10, 300}) {
     servers.RestartExporter(away);
-    servers.Run({{k1, Holding(1, MasterInfo(0, "b", "restarted"))}});
+    for (const double start = servers.end; servers.end < start + kReloadSeconds + 2;)
+      servers.Run({{k1, Holding(1, MasterInfo(0, "b", "restarted"))}});
     EXPECT_EQ(servers.Status().now.runbook, "RedisDatasetReset") << away;
   }
 }

@@ -11,15 +11,15 @@ namespace status_page_test {
 
 using testing::HasSubstr;
 
-// The report after 8 s with k1 as the master. `nodes` returns the polls of the nodes for each second.
+// The report after `seconds` with k1 as the master. `nodes` returns the polls of the nodes for each second.
 template <class Nodes>
-Report After(Nodes nodes) {
+Report After(Nodes nodes, double seconds = 8) {
   Deployment d(OneDeployment());
-  for (double at = 0; at < 8; ++at) {
+  for (double at = 0; at < seconds; ++at) {
     Step(d, AllSentinels(at, k1));
     Step(d, nodes(at + 0.1));
   }
-  return DescribeDeployment(d, NowAt(8)).at(0);
+  return DescribeDeployment(d, NowAt(seconds)).at(0);
 }
 
 std::vector<RedisEvidence> Healthy(double at) {
@@ -215,7 +215,7 @@ TEST(RedisReport, WarnsOfASentinelThatWillNotStartAgain) {
 }
 
 TEST(RedisReport, WarnsAfterAllNodesLostTheirData) {
-  const Report report = After([](double at) {
+  const auto lose_all_keys = [](double at) {
     auto polls = Healthy(at);
     for (auto& poll : polls) {
       Info& info = *std::get<NodeLook>(poll.seen).info;
@@ -223,7 +223,8 @@ TEST(RedisReport, WarnsAfterAllNodesLostTheirData) {
       if (at > 3) info.replication_id = "empty";
     }
     return polls;
-  });
+  };
+  const Report report = After(lose_all_keys, 8 + kReloadSeconds);
   EXPECT_EQ(report.now.grade, Grade::kWarn);
   EXPECT_EQ(report.now.runbook, "RedisDatasetReset");
 }
