@@ -26,6 +26,11 @@ def read(name):
     return copy.deepcopy(loaded[name])
 
 
+def database_error():
+    """(status, body) of a request that needs gravity.db while FTL has not opened it."""
+    return STATUSES["corruptgravity_lists"], read("v6/corruptgravity_lists")
+
+
 class Answers:
     def __init__(self, switches, statistics, https_port, clients):
         self.clients = clients
@@ -43,6 +48,8 @@ class Answers:
             return 200, copy.deepcopy(self.switches.bodies[path])
         if path.startswith("/api/config/"):
             return self.part_of_config(path.split("/")[3:])
+        if path == "/api/lists" and self.switches.recorded == "dnsfailed":
+            return database_error()
         if path not in RECORDED:
             return None
         name = RECORDED[path].replace("nopw", self.switches.recorded, 1)
@@ -96,6 +103,8 @@ class Answers:
                 queries[table][name] += totals[key]
         if body["gravity"]["last_update"]:
             body["gravity"]["last_update"] = self.switches.gravity_time
+        if self.switches.database == "unloaded":
+            body["gravity"]["last_update"] = self.switches.rebuilt_time
 
     def upstreams(self, body):
         totals = self.statistics.totals()
@@ -130,6 +139,9 @@ class Answers:
             entry["date_added"] = min(entry["date_added"], self.switches.gravity_time)
 
     def messages(self, body):
+        # FTL leaves no message on either fault. The recordings have only one on their machine's load.
+        if self.switches.database != "loaded" or self.switches.recorded == "dnsfailed":
+            body["messages"] = []
         body["messages"] += self.clients.messages()
 
     def config(self, body):

@@ -5,7 +5,7 @@ import re
 import time
 
 from . import drift, lists
-from .answers import read
+from .answers import database_error, read
 
 OPEN_PATHS = ("/api/info/login", "/api/info/client", "/api/docs")
 TOP_LISTS = ("/api/stats/top_domains", "/api/stats/top_clients")
@@ -44,6 +44,8 @@ class Api6:
         if match := re.fullmatch(r"/api/auth/session/(\d+)", path):
             return self.end_seat(request, int(match[1]))
         if request.method == "GET" and path.startswith("/api/search/"):
+            if self.switches.database != "loaded":
+                return database_error()
             return 200, lists.search(self.switches, path.rpartition("/")[2].lower())
         if path == "/api/queries":
             return 200, {"queries": self.answers.clients.newest_query(request.query.get("client_ip", [""])[0])}

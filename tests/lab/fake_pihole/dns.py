@@ -103,6 +103,8 @@ class DnsServer:
                 data, client = server.recvfrom(4096)
             except OSError:
                 return
+            if client is None:  # The socket was shut down.
+                return
             delay, wire = self.reply(data, "udp", client[0])
             if wire is not None and delay:
                 threading.Timer(delay, send_udp, (server, wire, client)).start()

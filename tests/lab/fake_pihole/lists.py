@@ -9,6 +9,8 @@ securepubads.g.doubleclick.net tpc.googlesyndication.com ssl.google-analytics.co
 secure.adnxs.com bidder.criteo.com secure.quantserve.com s.amazon-adsystem.com insight.adsrvr.org
 widgets.outbrain.com dpm.demdex.net tags.bluekai.com x.bidswitch.net track.adform.net static.hotjar.com
 """.split()
+# What an upstream that filters blocks. Only the Pi-hole's own lists have the other names.
+UPSTREAM_HOSTS = [name for name in HOSTS if not name.endswith(".example")]
 
 
 def entries(listed, name):

@@ -32,7 +32,14 @@ class Resolver:
             return self.local(question), "local"
         if self.is_blocked(question):
             return self.blocked(question), "blocked"
+        if self.is_blocked_upstream(question):
+            # FTL rewrites the response to look like its own, but adds no extended error.
+            return self.blocked(question, ede="never"), "blocked"
         return self.resolve(question)
+
+    def is_blocked_upstream(self, question):
+        filters = self.switches.upstream_filters and self.switches.upstream == "normal"
+        return filters and question.name in lists.UPSTREAM_HOSTS
 
     def is_blocked(self, question):
         """FTL looks into its lists when a client first asks for a name, and then remembers the verdict
@@ -97,13 +104,13 @@ class Resolver:
             records.append((owner, "AAAA", LOCAL_TTL, self.switches.address6))
         return Answer(records=records, authoritative=bool(records))
 
-    def blocked(self, question):
+    def blocked(self, question, ede=None):
         mode, kind = self.switches.blocking_mode, question.type
         own = {"A": self.switches.address, "AAAA": self.switches.address6}
         addresses = {"NULL": {"A": "0.0.0.0", "AAAA": "::"}, "IP": own,
                      "IP_NODATA_AAAA": {"A": own["A"]}}.get(mode, {})
         records = [("", kind, BLOCK_TTL, addresses[kind])] if kind in addresses else []
-        ede = self.switches.ede
+        ede = ede or self.switches.ede
         if ede == "recorded":
             ede = "never" if mode == "NULL" and self.statistics.was_blocked(question) else "always"
         return Answer("NXDOMAIN" if mode == "NX" else "NOERROR", records,

@@ -41,7 +41,9 @@ DEFAULTS = {
     "blocking_mode": "NULL",    # NULL, IP_NODATA_AAAA, IP, NX, NODATA
     "ede": "recorded",          # always, never, or as FTL: always but for repeated NULL answers
     "blocks": True,             # gravity can be read. False: as if it were empty, for new names
+    "database": "loaded",       # missing: FTL started without gravity.db; unloaded: `pihole -g` has built it since
     "upstream": "normal",       # timeout, servfail, refused
+    "upstream_filters": False,  # the upstream blocks the well-known ads, too
     "upstream_server": "10.99.0.1#5353",  # only reported; nothing connects to it
     "cached": True,             # there is a cache, and the known names are in it
     "ttl_seconds": 300,         # until one is stale there, and renewed when it is asked for
@@ -62,13 +64,16 @@ DEFAULTS = {
 # What belongs to the instance: a named state leaves it as it was last set.
 KEPT = ("v5", "segmented", "keep_alive_seconds", "slow_seconds", "password", "app_password",
         "seats", "validity_seconds", "login_seconds", "address", "address6", "names", "ads",
-        "drift", "bodies", "blocking_mode", "ede", "gravity_age_seconds", "upstream_server")
+        "drift", "bodies", "blocking_mode", "ede", "gravity_age_seconds", "upstream_server",
+        "upstream_filters")
 
 # stopped, killed and hung are done to the process, from outside.
 STATES = {
     "normal": {},
     "api-dead": {"api": "wedge"},
     "gravity-broken": {"recorded": "corruptgravity", "blocks": False},
+    "gravity-missing": {"recorded": "corruptgravity", "blocks": False, "database": "missing"},
+    "interface-missing": {"recorded": "dnsfailed", "blocking": "failure", "dns": "closed"},
     "port-taken": {"recorded": "dnsfailed", "blocking": "failure", "dns": "silent"},
     "port-taken-by-resolver": {"recorded": "dnsfailed", "blocking": "failure", "blocks": False,
                                "dns_names": {"pi.hole": "nxdomain"}},
@@ -83,9 +88,15 @@ STATES = {
     "totp": {"totp": "123456", "app_password": ""},
 }
 # What is no switch, but done once.
-COMMANDS = ("state", "logout", "renew_certificates", "load_lists", "later_seconds")
+COMMANDS = ("state", "logout", "renew_certificates", "load_lists", "later_seconds", "run")
 # With these, and with their end, the lists are loaded anew.
-LOADS_LISTS = ("gravity-broken", "stale-gravity", "port-taken-by-resolver")
+LOADS_LISTS = ("gravity-broken", "gravity-missing", "stale-gravity", "port-taken-by-resolver")
+# What a command changes, by the switch "database". FTL reloads when the database's timestamp changes, and merely remembers
+# the first one that it can read.
+REPAIRS = {
+    ("pihole -g", "missing"): {"database": "unloaded"},
+    ("pihole reloadlists", "unloaded"): {"database": "loaded", "recorded": "nopw", "blocks": True},
+}
 # The seats that clients hold go with these, as with every change of a password.
 LOGS_OUT = ("wrong-password", "seats-full", "rate-limited", "totp")
 
@@ -93,6 +104,8 @@ CHOICES = {
     "state": STATES, "api": API_MODES, "faults": API_MODES, "dns": DNS_MODES,
     "dns_tcp": ("", *DNS_MODES), "dns_names": DNS_MODES,
     "blocking_mode": ("NULL", "IP_NODATA_AAAA", "IP", "NX", "NODATA"),
+    "database": ("loaded", "missing", "unloaded"),
+    "run": ("pihole -g", "pihole reloadlists"),
     "ede": ("always", "never", "recorded"),
     "upstream": ("normal", "timeout", "servfail", "refused"),
     "recorded": ("nopw", "nopw_nogravity", "corruptgravity", "dnsfailed"),
@@ -108,6 +121,7 @@ class Switches:
         self.state = "normal"
         self.loads = 0  # How often the lists were loaded anew.
         self.ahead = 0.0  # How far the cache's clock was put on.
+        self.rebuilt_time = 0  # Of the last `pihole -g`.
         self.values = self.base
         self.check(values)
         self.base.update(values)
@@ -141,6 +155,11 @@ class Switches:
             self.state = values["state"]
             fresh = copy.deepcopy(self.base)
             fresh.update(STATES[self.state])
+        if "run" in values:
+            fresh.update(REPAIRS.get((values["run"], fresh["database"]), {}))
+            loads = loads or fresh["database"] == "loaded"
+        if values.get("run") == "pihole -g":
+            self.rebuilt_time = int(time.time())
         single = {key: value for key, value in values.items() if key not in COMMANDS}
         fresh.update(single)
         self.base.update({key: single[key] for key in single if key in KEPT})
