@@ -203,8 +203,9 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # The longest duration that an exporter reports, because a restart without state resets it. One exporter that sees a
-      # blocked name overrules the others. Only an exporter with access to the API knows that blocking was switched off.
+      # The longest duration that an exporter reports, because a restart without state resets it. An exporter that sees a
+      # blocked name does not overrule it, because the Pi-hole's upstream may block that name. Only an exporter with access
+      # to the API knows that blocking was switched off.
       - alert: PiholeBlockingOff
         expr: >-
           (
@@ -231,12 +232,6 @@ groups:
             max by (namespace, env, environment, team, pihole) (
               pihole_state{state="blocking_off"} and present_over_time(pihole_state[89s])
             ) == 1
-          )
-          unless on (namespace, env, environment, team, pihole) label_replace(
-            max by (namespace, env, environment, team, service, scope) (
-              ha_service_up{service="dns",exported_service=""} and present_over_time(ha_service_up[89s])
-            ) == 1,
-            "pihole", "$1", "scope", "(.+)"
           )
         keep_firing_for: 1m
         labels:

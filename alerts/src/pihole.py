@@ -144,17 +144,15 @@ RULES: list[Rule] = [
     alert(
         "PiholeBlockingOff", P2,
         why="""
-            The longest duration that an exporter reports, because a restart without state resets it. One exporter that sees a
-            blocked name overrules the others.""",
+            The longest duration that an exporter reports, because a restart without state resets it. An exporter that sees a
+            blocked name does not overrule it, because the Pi-hole's upstream may block that name.""",
         expr="""
             max by (pihole) (
               timestamp(pihole_state_since_timestamp_seconds) - true_time(pihole_state_since_timestamp_seconds)
               and on (pihole, job, instance) pihole_state{state="blocking_off"} == 1
             )
             > on () group_left () max(pihole_blocking_off_objective_seconds)
-            and on (pihole) pihole:blocking_off:fresh == 1
-            unless on (pihole) label_replace(
-              pihole:service_up:fresh == 1, "pihole", "$1", "scope", "(.+)")""",
+            and on (pihole) pihole:blocking_off:fresh == 1""",
         summary="{{ $labels.pihole }}: blocking has been off for {{ $value | humanizeDuration }}",
         description="""
             Blocking was switched off, with or without a timer, and has stayed off for longer than the objective allows.""",

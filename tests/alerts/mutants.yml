@@ -672,7 +672,8 @@
    old: 'and on (pihole) pihole:blocking_off:fresh == 1', new: ""}
 - {rule: PiholeBlockingOff, name: since it was not what it is,
    old: 'and on (pihole, job, instance) pihole_state{state="blocking_off"} == 1', new: ""}
-- {rule: PiholeBlockingOff, name: although another sees it block, old: "pihole:service_up:fresh == 1", new: "pihole:service_up:fresh == 2"}
+- {rule: PiholeBlockingOff, name: not while another sees an ad blocked, old: "pihole:blocking_off:fresh == 1",
+   new: 'pihole:blocking_off:fresh == 1 unless on (pihole) label_replace(pihole:service_up:fresh == 1, "pihole", "$1", "scope", "(.+)")'}
 - {rule: PiholeBlockingOff, name: a number instead of the metric,
    old: "on () group_left () max(pihole_blocking_off_objective_seconds)", new: "900"}
 - {rule: PiholeApiDead, name: also denied, old: 'state="api_dead_dns_alive"', new: 'state=~"api_.*"'}

@@ -175,7 +175,7 @@ tests:
         exp_samples: [{labels: '{pihole="a"}', value: 1}]
 
   - name: "PiholeBlockingOff: a fires after the objective, of two observers by the one that has seen
-      it longest; b boundary, c seen to block by another, d well for long, e missing, f a
+      it longest; b boundary, d well for long, e missing, f a
       leftover are quiet; resolves"
     interval: 15s
     input_series:
@@ -190,12 +190,6 @@ tests:
       - {series: 'pihole_state{pihole="b",state="blocking_off",instance="x"}', values: 1x8 0x72}
       - series: 'pihole_state_since_timestamp_seconds{pihole="b",instance="x"}'
         values: 0x8 135x72
-      - {series: 'pihole_state{pihole="c",state="blocking_off",instance="x"}', values: 1x80}
-      - {series: 'pihole_state_since_timestamp_seconds{pihole="c",instance="x"}', values: 0x80}
-      - {series: 'pihole_state{pihole="c",state="blocking_off",instance="y"}', values: 0x80}
-      - {series: 'pihole_state_since_timestamp_seconds{pihole="c",instance="y"}', values: 0x80}
-      - {series: 'ha_service_up{service="dns",scope="c",instance="x"}', values: 0x80}
-      - {series: 'ha_service_up{service="dns",scope="c",instance="y"}', values: 1x80}
       - {series: 'pihole_state{pihole="d",state="blocking_off",instance="x"}', values: 0x80}
       - {series: 'pihole_state_since_timestamp_seconds{pihole="d",instance="x"}', values: 0x80}
       - {series: 'pihole_state{pihole="e",state="blocking_off",instance="x"}', values: 1x80}
@@ -217,6 +211,29 @@ tests:
       - eval_time: 300s
         expr: 'count by (pihole) (ALERTS{alertname="PiholeBlockingOff",alertstate="firing"})'
         exp_samples: [{labels: '{pihole="a"}', value: 1}]
+
+  - name: "PiholeBlockingOff: only x may read the API, and y sees the ads that the upstream blocks; a fires and
+      resolves, and the short pause of b is quiet"
+    interval: 15s
+    input_series:
+      - {series: 'pihole_blocking_off_objective_seconds{instance="x"}', values: 120x40}
+      - {series: 'pihole_state{pihole="a",state="blocking_off",instance="x"}', values: 1x20 0x20}
+      - {series: 'pihole_state_since_timestamp_seconds{pihole="a",instance="x"}', values: 0x20 315x20}
+      - {series: 'ha_service_up{service="dns",scope="a",instance="x"}', values: 0x20 1x20}
+      - {series: 'pihole_state{pihole="a",state="blocking_off",instance="y"}', values: 0x40}
+      - {series: 'pihole_state_since_timestamp_seconds{pihole="a",instance="y"}', values: 0x40}
+      - {series: 'ha_service_up{service="dns",scope="a",instance="y"}', values: 1x40}
+      - {series: 'pihole_state{pihole="b",state="blocking_off",instance="x"}', values: 0x11 1x7 0x21}
+      - {series: 'pihole_state_since_timestamp_seconds{pihole="b",instance="x"}', values: 0x11 180x7 300x21}
+      - {series: 'ha_service_up{service="dns",scope="b",instance="x"}', values: 1x11 0x7 1x21}
+      - {series: 'ha_service_up{service="dns",scope="b",instance="y"}', values: 1x40}
+    promql_expr_test:
+      - eval_time: 300s
+        expr: 'count by (pihole) (ALERTS{alertname="PiholeBlockingOff",alertstate="firing"})'
+        exp_samples: [{labels: '{pihole="a"}', value: 1}]
+      - eval_time: 540s
+        expr: 'count by (pihole) (ALERTS{alertname="PiholeBlockingOff",alertstate="firing"})'
+        exp_samples: []
 
   - name: "PiholeBlockingOff: of two observers only x may read the API, the other one sees that a does
       not block, since longer; so does not PiholeFilteringBroken"
