@@ -6,9 +6,10 @@ from component_health import component_health
 from failover import failover
 from grafana import ENVIRONMENT, Json, constant, variable
 from overview import overview
-from promql import Matcher, one_line
+from promql import one_line
 from rewrite import Rewriter
 from settings import Settings
+from shorten import chosen_environments, shortened
 from suite import known
 
 
@@ -18,7 +19,8 @@ def _adapted(value: Any, rewriter: Rewriter) -> Any:
         return [_adapted(item, rewriter) for item in value]
     if not isinstance(value, dict):
         return value
-    return {key: one_line(rewriter.rewrite(item)) if key == "expr" else _adapted(item, rewriter) for key, item in value.items()}
+    return {key: one_line(shortened(rewriter.rewrite(item), rewriter.kept_labels)) if key == "expr" else _adapted(item, rewriter)
+            for key, item in value.items()}
 
 
 def _name_environments(panel: Json) -> None:
@@ -50,7 +52,7 @@ def _environment_variable(label: str, rewriter: Rewriter) -> Json:
 
 
 def _finished(board: Json, settings: Settings) -> Json:
-    chosen = tuple(Matcher(label, "=~", f'"${label}"') for label in settings.keep_labels)
+    chosen = chosen_environments(settings.keep_labels)
     every_environment = Rewriter(settings.keep_labels, settings.selector, jobs=settings.jobs)
     recorded = tuple(one for one in settings.selector if one.label in settings.keep_labels)
     rewriter = Rewriter(settings.keep_labels, settings.selector + chosen, settings.node_selector, recorded + chosen, settings.jobs,

@@ -1,9 +1,7 @@
 """Panels that show each service's availability in this month, from the totals that alerts/month.yml records."""
-from collections.abc import Callable
-
 from grafana import ORANGE, RED, Column, Json, Query, limits, table, tiles
-from queries import SCOPE, overall
-from shared import TIME_LEFT, TO_FAILOVER
+from queries import SCOPE, overall, what
+from shared import SERVICE_NAMES, TIME_LEFT, TO_FAILOVER
 
 
 def left_of_month() -> list[Json]:
@@ -23,8 +21,7 @@ def left_of_month() -> list[Json]:
     ]
 
 
-def this_month(what: Callable[[str], str]) -> list[Json]:
-    """Returns the table of this month's availability. `what` labels each series with the display name of its service."""
+def this_month() -> list[Json]:
     def of_services(name: str, match: str = "") -> str:
         return what(f'{name}{{{match}{SCOPE}}} or {name}{{{match}scope="all"}}')
 
@@ -33,13 +30,14 @@ def this_month(what: Callable[[str], str]) -> list[Json]:
 
     elapsed = "scalar((day_of_month() - 1) * 86400 + time() % 86400)"
     return [
-        table("Availability this month", """Since the first day of the month, whatever the time range. Availability refers
-              to the monitored time and excludes switchovers. If the budget is red, postpone risky changes. Run `sentinelctl
-              month` for a list of the outages.""", (24, 6),
+        table("Availability this month", """Since the first day of the month. Availability refers to the monitored time and
+              excludes switchovers. If the budget is red, postpone risky changes. Run `sentinelctl month` for a list of the
+              outages.""", (24, 6),
               [Query(f"1 - {seconds('down')} / ({seconds('watched')} > 0)"), Query(seconds("down")),
                Query(of_services("month:budget_seconds")), Query(seconds("planned")),
                Query(f"clamp_min({elapsed} - {seconds('watched')}, 0)")],
-              [Column("what", "Service"), Column("Value #A", "Availability", 110, unit="percentunit", decimals=3),
+              [Column("what", "Service", mappings=SERVICE_NAMES),
+               Column("Value #A", "Availability", 110, unit="percentunit", decimals=3),
                Column("Value #B", "Downtime", 110, unit="s", decimals=1),
                Column("Value #C", "Budget left", 110, unit="s", decimals=1, thresholds=TIME_LEFT, solid=False),
                Column("Value #D", "Planned", 110, unit="s", decimals=1), Column("Value #E", "Not monitored", 125, unit="s", decimals=1)],

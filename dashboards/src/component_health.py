@@ -1,11 +1,13 @@
 """The Component Health dashboard shows each component in detail, including the monitoring itself."""
+from collections.abc import Callable
+
 from grafana import (BROKEN, CALM, EVENT, LEADS, ORANGE, RED, UNKNOWN, WORKS, YELLOW, Column, Json, Query, dashboard,
                      graph, limits, row, table, timeline, words)
-from queries import (CLUSTER, MASTER, SCOPE, ago, firing, fresh, last_backup_run, named, now_or_unknown, once, pace,
-                     pihole_states, watched)
+from queries import (CLUSTER, MASTER, SCOPE, ago, firing, fresh, last_backup_run, last_seen, now_or_unknown, once, pace,
+                     pihole_states, rate_in_graph, watched, what)
 from rule import with_own
 from server_load import server_load
-from shared import ANNOTATIONS, LINKS, PIHOLE, STATE, VARIABLES
+from shared import ANNOTATIONS, LINKS, PIHOLE, SERVICE_NAMES, STATE, VARIABLES
 
 NOBODY_KNOWS = {"-1": ("UNKNOWN", UNKNOWN)}
 STATES = {
@@ -173,8 +175,8 @@ def successors() -> list[Json]:
         table("Differences from the active server", """Each setting in which a possible successor differs, with both values and
               the worst first. BREAKING: the failover would fail, so make them equal. UNKNOWN: check whether it matters, then
               make them equal or list it under accept_differences. The rows of an exporter that is down disappear.""", (24, 5),
-              [Query(once(named(by_effect), "what, successor, setting, active_value, successor_value"))],
-              [Column("what", "Service"), Column("successor", "Successor"), Column("setting", "Setting"),
+              [Query(what(by_effect, "what, successor, setting, active_value, successor_value"))],
+              [Column("what", "Service", mappings=SERVICE_NAMES), Column("successor", "Successor"), Column("setting", "Setting"),
                Column("active_value", "Active server"), Column("successor_value", "Successor's value"),
                Column("Value", "Effect", mappings=words({"2": ("BREAKING", RED), "1": ("UNKNOWN", UNKNOWN), "0": ("accepted", CALM)}))],
               "none reported", sort="-Effect, Service, Setting"),
@@ -182,11 +184,13 @@ def successors() -> list[Json]:
 
 
 def dns() -> list[Json]:
-    # The exporter's own probes are subtracted, because in a home network they may outnumber all other queries.
-    asked = f"""(sum by (pihole) (max by (pihole, result) {pace('pihole_queries_observed_total')})
-                - max by (pihole) {pace('pihole_probes_counted_total')})"""
-    blocked = f"""(max by (pihole) {pace('pihole_queries_observed_total{result="blocked"}')}
-                  - max by (pihole) {pace('pihole_probes_blocked_total')})"""
+    def asked(rate: Callable[[str], str]) -> str:
+        """The exporter's own probes are subtracted, because in a home network they may outnumber all other queries."""
+        return f"""(sum by (pihole) (max by (pihole, result) {rate('pihole_queries_observed_total')})
+                   - max by (pihole) {rate('pihole_probes_counted_total')})"""
+
+    blocked = f"""(max by (pihole) {rate_in_graph('pihole_queries_observed_total{result="blocked"}')}
+                  - max by (pihole) {rate_in_graph('pihole_probes_blocked_total')})"""
     latency = " or ".join(fresh(f'pihole_probe_duration_seconds{{{label}="resolve", transport="udp"}}')
                           for label in ("probe", "exported_probe"))
     age = f"(time() - max by (pihole) ({fresh('pihole_gravity_last_update_timestamp_seconds')}))"
@@ -196,7 +200,7 @@ def dns() -> list[Json]:
               Active alerts on HA Overview. If the lists are too old, run pihole -g.""", (15, 5),
               [Query(pihole_states()),
                Query(f"max by (pihole) ({latency})"),
-               Query(asked), Query(f"{age} / on () group_left () max(pihole_gravity_age_objective_seconds)")],
+               Query(asked(pace)), Query(f"{age} / on () group_left () max(pihole_gravity_age_objective_seconds)")],
               [Column("pihole", "Pi-hole"), Column("state", "State", 140, mappings=PIHOLE),
                Column("Value #B", "Latency", 100, unit="s", decimals=1),
                Column("Value #C", "Queries", 100, unit="reqps", decimals=1),
@@ -205,7 +209,7 @@ def dns() -> list[Json]:
               "no Pi-holes", sort="Pi-hole"),
         graph("Blocked queries", """The blocked share of the clients' queries. If it falls to 0 on only one Pi-hole, that
               one does not filter: check its state.""", (9, 5),
-              [Query(f"clamp({blocked} / ({asked} > 0.01), 0, 1)", "{{pihole}}")], "percentunit"),
+              [Query(f"clamp({blocked} / ({asked(rate_in_graph)} > 0.01), 0, 1)", "{{pihole}}")], "percentunit"),
     ]
 
 
@@ -279,7 +283,6 @@ def monitoring() -> list[Json]:
         ours = "max_over_time(sentinel_exporter_build_info[1d:5m]) or sentinel_exporter_build_info"
         return Query(f'max by (id) (label_join({fresh(series)} and on (job, instance) ({ours}), "id", " ", "job", "instance"))')
 
-    newest = "max by (instance) (max_over_time(timestamp(prometheus_build_info)[1d:1m]))"
     disk = 'node_filesystem_avail_bytes{fstype!~"tmpfs|ramfs|squashfs|overlay"} / node_filesystem_size_bytes'
     memory = "node_memory_MemAvailable_bytes / node_memory_MemTotal_bytes"
     machine = "node_memory_MemTotal_bytes"
@@ -304,7 +307,7 @@ def monitoring() -> list[Json]:
               "no exporters", sort="Status, Exporter"),
         table("Prometheus federation", """The age of the newest sample from each Prometheus server. Red: that site or the
               link to it is down, and its data here are outdated. Open the dashboards of that site instead.""", (10, 4),
-              [Query(f"time() - {newest}")],
+              [Query(f"time() - {last_seen('prometheus_build_info', 'instance')}")],
               [Column("instance", "Prometheus"),
                Column("Value", "Last sample age", 140, unit="s", decimals=0, thresholds=limits("text", (90, BROKEN)), solid=False)],
               "no job scrapes Prometheus", sort="Prometheus"),

@@ -1,78 +1,77 @@
 """The Failover dashboard shows outages and leader changes, with their duration and data loss."""
-from grafana import (BLUE, BROKEN, CALM, EVENT, LEADS, ORANGE, UNKNOWN, Column, Json, Query, bars, dashboard, limits,
-                     row, table, timeline, words)
+from grafana import (BLUE, BROKEN, CALM, EVENT, LEADS, ORANGE, UNKNOWN, Column, Json, Query, all_of, bars, dashboard, highest_of,
+                     limits, only_with, quotient, reduced, row, table, timeline, with_steps, words)
 from budget import this_month
-from queries import (DNS_ROUTES, SCOPE, active, changes, downtime, fresh, history, longest_outage, named, notable, once,
-                     without_broken_link, works)
-from shared import ANNOTATIONS, HISTORY, LINKS, STATE, TO_COMPONENTS, UP_DOWN, VARIABLES
+from past import (changes, counted_despite_broken_link, downtime, elapsed, highest, just_ended, lost_in_failovers, monitored,
+                  of_changes, open_before_future)
+from queries import (DATABASES, DNS_ROUTES, PUBLIC, SCOPE, active, down_for, fresh, history, notable, once, rules_run, up, watched,
+                     what)
+from rule import with_own
+from shared import ANNOTATIONS, HISTORY, LINKS, SERVICE_NAMES, STATE, TO_COMPONENTS, UP_DOWN, VARIABLES
 
-# These match whole services as users see them, not a single Pi-hole or a single site.
-WHOLE = f'service=~"postgres|redis", {SCOPE}'
-PUBLIC = 'service="site", scope="all"'
-NAMES = 'service="dns", scope="all"'
 KIND = words({"failover": ("failover", ORANGE), "switchover": ("switchover", BLUE), "unseen": ("unobserved", UNKNOWN)})
 SERVICE = words({"postgres": ("PostgreSQL", CALM), "redis": ("Redis", CALM), "site": ("Users", CALM),
                  "dns_route": ("DNS route", CALM)})
 LED = words({"1": ("leader", LEADS)})
-
-
-def what(series: str) -> str:
-    """Returns one series for each service, with its name in the label `what`."""
-    return once(named(series), "what")
+# A quotient without a dividend is 0 or no number.
+NO_SHARE = [*words({"0": ("-", "text")}), {"type": "special", "options": {"match": "null+nan", "result": {"text": "-", "index": 1}}}]
 
 
 def costs() -> list[Json]:
+    by, wholes = "service, scope", (DATABASES, PUBLIC)
+
     def objective(kind: str) -> str:
-        return f"max by (service, scope) (max_over_time(ha_{kind}_objective_seconds[$__range:5m]))"
+        return " or ".join(once(f"last_over_time(ha_{kind}_objective_seconds{{{match}}}[$__range])", by) for match in wholes)
 
-    def share(cost: str, kind: str) -> str:
-        return f"({cost}) / on (service, scope) group_left () {objective(kind)}"
+    def availability(down: str, match: str) -> str:
+        return f"clamp_min(1 - {down} / {monitored(match)}, 0)"
 
-    longest = f"{without_broken_link(longest_outage(WHOLE))} > 0 or {longest_outage(PUBLIC)} or {longest_outage(NAMES)}"
-    # The loss of a leader that was out of reach has no estimate.
-    last = f"""(ha_last_failover_lost_seconds{{{SCOPE}}} or ha_last_failover_lost_high_seconds{{{SCOPE}}})
-           and ha_last_failover_timestamp_seconds * 1000 >= $__from"""
-    lost = f"""max by (service, scope) (max_over_time(({last})[$__range:1m])
-           or label_replace({last}, "as_of", "now", "", "")
-           or ha_change_lost_seconds{{{SCOPE}}} and ignoring (from, to, kind, exported_kind)
-           ha_change_timestamp_seconds * 1000 >= $__from)"""
+    def state(match: str) -> str:
+        return f"{up(match, by)} or {watched(f'ha_look_interval_seconds{{{match}}}', by)} and on (ANY_ENVIRONMENT) {rules_run()}"
 
-    def watched(match: str) -> str:
-        return f"max by (service, scope) (count_over_time(ha_service_up{{{match}}}[$__range:1m]) * 60)"
+    def of_services(min_step: str, *expressions: str) -> list[Query]:
+        return [Query(what(one), min_step=min_step) for one in expressions]
 
-    def available(match: str) -> str:
-        down = without_broken_link(downtime(match)) if match == WHOLE else downtime(match)
-        return f"clamp_min(1 - {down} / {watched(match)}, 0)"
-
-    all_ = (WHOLE, PUBLIC, NAMES)
-    state = what(" or ".join(works(match, "service, scope") for match in all_))
+    known = " or ".join(monitored(match) for match in wholes)
+    limit = counted_despite_broken_link()
+    # The queries that fill each field. A step of two minutes has a sample even if they are federated once a minute.
+    queries = {
+        "Measured": of_services("2m", *(one for match in wholes for one in (
+            highest(just_ended(match)), just_ended(match), f"{down_for(match)} or {open_before_future(match)}"))),
+        "Limit": of_services("", limit), "RTO": of_services("", objective("rto")),
+        "Lost": of_services("5m", lost_in_failovers()), "RPO": of_services("", objective("rpo")),
+        "Available": of_services("1m", *(availability(downtime(match), match) for match in wholes), availability(limit, DATABASES)),
+        "Known": of_services("1m", f"clamp_max(({known}) / {elapsed()}, 1)"),
+        "State": of_services("", " or ".join(map(state, wholes)))}
+    computed = [*highest_of(queries), reduced("Longest", "min", ["Measured", "Limit"]),
+                quotient("Of RTO", "Longest", "RTO"), quotient("Of RPO", "Lost", "RPO")]
     beyond = limits("text", (1, BROKEN))
     return [
-        table("RTO and RPO", """The longest outage and the largest data loss of each service in the time range, with their
+        with_steps(2000, table("RTO and RPO", """The longest outage and the largest data loss of each service in the time range, with their
               share of the objective. Red: see the phases below, or find the lost writes on the old leader before it
-              is rebuilt. If Monitored is well below 100 %, find out why the exporter was down.""", (24, 6),
-              [Query(f"{what(longest)} or {state} * 0"),
-               *(Query(what(cost)) for cost in (share(longest, "rto"), lost, share(lost, "rpo"))),
-               Query(what(" or ".join(available(match) for match in all_))),
-               Query(what(" or ".join(f"clamp_max({watched(match)} / $__range_s, 1)" for match in all_))),
-               Query(state)],
-              [Column("what", "Service"), Column("Value #G", "Status", 100, mappings=STATE),
-               Column("Value #A", "Longest outage", 140, unit="s", mappings=words({"0": ("-", CALM)})),
-               Column("Value #B", "% of RTO", 110, unit="percentunit", decimals=0, thresholds=beyond, solid=False),
-               Column("Value #C", "Data loss", 120, unit="s"),
-               Column("Value #D", "% of RPO", 110, unit="percentunit", decimals=0, thresholds=beyond, solid=False),
-               Column("Value #E", "Availability", 110, unit="percentunit", decimals=3),
-               Column("Value #F", "Monitored", 100, unit="percentunit", decimals=0)],
-              "no services", sort="-Longest outage, Service"),
+              is rebuilt. If Monitored is well below 100 %, find out why the exporter was down. A range that ends in the
+              future has no status.""", (24, 6),
+              all_of(queries),
+              [Column("what", "Service", mappings=SERVICE_NAMES), Column("State", "Status", 100, mappings=STATE),
+               Column("Longest", "Longest outage", 140, unit="s", mappings=words({"0": ("-", CALM)})),
+               Column("Of RTO", "% of RTO", 110, unit="percentunit", decimals=0, mappings=NO_SHARE, thresholds=beyond, solid=False),
+               Column("Lost", "Data loss", 120, unit="s"),
+               Column("Of RPO", "% of RPO", 110, unit="percentunit", decimals=0, mappings=NO_SHARE, thresholds=beyond, solid=False),
+               Column("Available", "Availability", 110, unit="percentunit", decimals=3),
+               Column("Known", "Monitored", 100, unit="percentunit", decimals=0)],
+              "no services", sort="-Longest outage, Service", computed=computed)),
     ]
 
 
 def events() -> list[Json]:
+    def by_change(series: str, labels: str = "") -> Query:
+        return Query(once(f'label_join({series}, "change", " ", "service", "scope", "job", "instance", "seq")', "change" + labels), min_step="1m")
+
     def phases(title: str, about: str, series: str, service: str, label: str, names: tuple[str, ...]) -> Json:
         """A bar for each phase, in the order of time. Of several services, the one that failed over last is shown."""
         def last(selector: str, by: str, of_same_failover: str) -> str:
             """Earlier samples count only if none is current. Otherwise a phase of an earlier failover could appear."""
-            earlier = f"last_over_time({selector}[$__range:1m]) unless on ({by}) {of_same_failover}"
+            earlier = f"last_over_time({selector}[1d:5m]) unless on ({by}) {of_same_failover}"
             return f"({once(selector, by)} or {once(earlier, by)})"
 
         times = f'ha_last_failover_timestamp_seconds{{service="{service}", {SCOPE}}}'
@@ -83,16 +82,16 @@ def events() -> list[Json]:
                                             for name, seconds in durations.items()], "s", "no failover")
 
     return [
-        table("Failover events", """The latest ten changes of leader of each service within the time range. Failover: the
+        with_steps(500, table("Failover events", """The latest ten changes of leader of each service within the time range. Failover: the
               old leader failed; find out why. Switchover: it stepped down first. Unobserved: no exporter observed the change.
               The downtime includes any time in which the old leader was behind a broken link.""", (24, 7),
-              [Query(f"{changes('ha_change_timestamp_seconds', ', service, scope, from, to, kind')} * 1000"),
-               Query(changes("ha_change_outage_seconds")), Query(changes("ha_change_lost_seconds"))],
+              [by_change(with_own(f"{changes()} * 1000", "kind"), ", service, scope, from, to, kind"),
+               by_change(of_changes("ha_change_outage_seconds")), by_change(of_changes("ha_change_lost_seconds"))],
               [Column("Value #A", "Time", 170, unit="dateTimeAsIso"), Column("service", "Service", 100, mappings=SERVICE),
                Column("scope", "Name", 120), Column("from", "From"), Column("to", "To"),
                Column("kind", "Type", 100, mappings=KIND, solid=False),
                Column("Value #B", "Downtime", 100, unit="s"), Column("Value #C", "Data loss", 100, unit="s")],
-              "no change of leader", sort="-Time"),
+              "no change of leader", sort="-Time", computed=[only_with("Value #A")])),
         phases("PostgreSQL: phases of the last failover", """Detect: until the failed leader's lock was released. Elect: until
                another member took it. Promote: until writes succeeded. Route: until new sessions reached it, after the outage. See the runbook of
                PostgresFailover for what shortens each phase.""",
@@ -120,18 +119,18 @@ def history_of_all() -> list[Json]:
         timeline("Traffic routing", """The site to which most resolvers send users. A gap means that DNS pointed to no single site, or
                  that site-probe was down. See DNS propagation for resolvers that followed late.""", (24, 4),
                  [Query(led('service="site"'), "{{holder}}")], words({"1": ("active", LEADS)}), legend=False, value="never"),
-        timeline("Availability history", """With many services, the four of each kind that failed last. Orange: an outage was
+        with_steps(720, timeline("Availability history", """With many services, the four of each kind that failed last. Orange: an outage was
                  too short for this resolution. A gap: the service was not monitored; see the exporters in Component
                  Health.""", (24, 12),
                  [Query(notable(history(match), match), legend) for match, legend in (
-                     (PUBLIC, "Users"), (f'service="site", scope!="all", {SCOPE}', "Site {{scope}}"),
-                     (f'service="site_path", {SCOPE}', "Clients of {{scope}}"), (f'service="postgres", {SCOPE}', "PostgreSQL {{scope}}"),
+                     ('service="site", scope="all"', "Users"), ('service="site", scope!="all"', "Site {{scope}}"),
+                     ('service="site_path"', "Clients of {{scope}}"), (f'service="postgres", {SCOPE}', "PostgreSQL {{scope}}"),
                      (f'service="postgres_clients", {SCOPE}', "Application {{scope}}"),
                      (f'service="postgres_rw", {SCOPE}', "Write port {{scope}}"),
                      (f'service="postgres_ro", {SCOPE}', "Read port {{scope}}"), (f'service="redis", {SCOPE}', "Redis {{scope}}"),
-                     (f'service="redis_rw", {SCOPE}', "Redis write port {{scope}}"), (NAMES, "DNS"),
-                     (DNS_ROUTES, "DNS route {{scope}}"), (f'service="dns", scope!="all", {SCOPE}', "Pi-hole {{scope}}"))],
-                 HISTORY, value="never", links=[TO_COMPONENTS]),
+                     (f'service="redis_rw", {SCOPE}', "Redis write port {{scope}}"), ('service="dns", scope="all"', "DNS"),
+                     (DNS_ROUTES, "DNS route {{scope}}"), ('service="dns", scope!="all"', "Pi-hole {{scope}}"))],
+                 HISTORY, value="never", links=[TO_COMPONENTS])),
     ]
 
 
@@ -145,7 +144,7 @@ def details() -> list[Json]:
                  UP_DOWN, legend=False),
         table("DNS propagation", """How long each resolver took to follow the last change of the record. A late resolver
               caches for longer than the TTL allows. Ask its operator, or lower the TTL.""", (6, 6),
-              [Query("max by (resolver) (last_over_time(site_failover_propagation_seconds[$__range:1m]))")],
+              [Query("max by (resolver) (last_over_time(site_failover_propagation_seconds[$__range]))")],
               [Column("resolver", "Resolver"), Column("Value", "Delay", 80, unit="s", decimals=0)], "no DNS failover", sort="Resolver"),
         table("Drills", """Tests of failover and restore. FAILED: fix the cause, then run the drill again. Overdue: run it
               this week.""", (10, 6),
@@ -172,5 +171,5 @@ def failover() -> Json:
     return dashboard(
         "sentinel-failover", "Sentinel / Failover",
         "The outages and failovers in the time range, with their recovery time and data loss.", "now-24h",
-        [*costs(), *events(), *history_of_all(), *this_month(what), *details()],
-        variables=VARIABLES, annotations=ANNOTATIONS, links=LINKS)
+        [*costs(), *events(), *history_of_all(), *this_month(), *details()],
+        variables=VARIABLES, annotations=ANNOTATIONS, links=LINKS, refresh="1m")

@@ -24,6 +24,7 @@ class Query:
     expr: str
     legend: str = ""
     color: str = ""
+    min_step: str = ""  # The least value of $__interval.
 
 
 def words(values: dict[str, tuple[str, str]]) -> list[Json]:
@@ -31,6 +32,12 @@ def words(values: dict[str, tuple[str, str]]) -> list[Json]:
     return [{"type": "value", "options": {
         value: {"text": text, "color": color, "index": index}
         for index, (value, (text, color)) in enumerate(values.items())}}]
+
+
+def renamed(texts: dict[str, str]) -> list[Json]:
+    """Shows a value that matches a pattern as its text, in which $1 is the first group."""
+    return [{"type": "regex", "options": {"pattern": pattern, "result": {"text": text, "index": index}}}
+            for index, (pattern, text) in enumerate(texts.items())]
 
 
 def limits(base: str, *steps: tuple[float, str]) -> Json:
@@ -48,6 +55,8 @@ def _targets(queries: list[Query], over_time: bool, table: bool = False) -> list
     for letter, query in zip(string.ascii_uppercase, queries):
         target: Json = {"refId": letter, "datasource": DATA_SOURCE, "editorMode": "code",
                         "expr": " ".join(query.expr.split()), "instant": not over_time, "range": over_time}
+        if query.min_step:
+            target["interval"] = query.min_step
         if table:
             target["format"] = "table"
         else:
@@ -64,6 +73,9 @@ def _panel(kind: str, title: str, about: str, size: tuple[int, int], targets: li
         "fieldConfig": {"defaults": defaults, "overrides": overrides}}
     if transformations:
         panel["transformations"] = transformations
+    # Grafana evaluates an instant query at the end of the range, which for Today or This month has no samples yet.
+    if all(target["instant"] and "$__range" not in target["expr"] for target in targets):
+        panel |= {"timeFrom": "5m", "hideTimeOverride": True}
     return panel
 
 
@@ -94,6 +106,44 @@ def tiles(title: str, about: str, size: tuple[int, int], queries: list[Query], n
         "colorMode": "background_solid" if solid else "value", "graphMode": "none", "justifyMode": "auto", "textMode": "value_and_name" if name else "value",
         "text": {"titleSize": 14, "valueSize": letters}, "wideLayout": False, "orientation": "auto", "reduceOptions": _LATEST, "showPercentChange": False,
         "percentChangeColorMode": "standard"}, defaults, _colors(queries))
+
+
+def worst_of_each(panel: Json) -> Json:
+    """Turns `tiles` into one tile for each legend, which shows the highest value of the queries with that legend."""
+    panel["options"]["reduceOptions"] = {**_LATEST, "values": True}
+    for target in panel["targets"]:
+        name = target.pop("legendFormat")
+        target |= {"format": "table", "expr": f'label_replace({target["expr"]}, "tile", "{name}", "", "")'}
+    # Without the grouping, Grafana 13 calls every tile Worst.
+    fields = {"tile": {"operation": "groupby", "aggregations": []}, "Worst": {"operation": "aggregate", "aggregations": ["max"]}}
+    worst = reduced("Worst", "max", [f"Value #{target['refId']}" for target in panel["targets"]])
+    return panel | {"transformations": [{"id": "merge", "options": {}}, worst, {"id": "groupBy", "options": {"fields": fields}}]}
+
+
+def all_of(fields: dict[str, list[Query]]) -> list[Query]:
+    return [query for queries in fields.values() for query in queries]
+
+
+def highest_of(fields: dict[str, list[Query]]) -> list[Json]:
+    """Adds each field to a table of `all_of(fields)`, with the highest value that its queries return for the row."""
+    letters = iter(string.ascii_uppercase)
+    return [reduced(name, "max", [f"Value #{next(letters)}" for _ in queries]) for name, queries in fields.items()]
+
+
+def reduced(name: str, reducer: str, fields: list[str]) -> Json:
+    """Adds a field with the `max` or `min` of those fields that have a value in the row."""
+    return {"id": "calculateField", "options": {"mode": "reduceRow", "alias": name, "reduce": {"reducer": reducer, "include": fields}}}
+
+
+def quotient(name: str, dividend: str, divisor: str) -> Json:
+    """Adds a field with the quotient of two fields. Prometheus would have to evaluate the dividend again."""
+    return {"id": "calculateField", "options": {"mode": "binary", "alias": name, "binary": {"left": dividend, "operator": "/", "right": divisor}}}
+
+
+def only_with(field: str) -> Json:
+    """Drops the rows in which this field has no value."""
+    return {"id": "filterByValue", "options": {"type": "exclude", "match": "any", "filters": [
+        {"fieldName": field, "config": {"id": "isNull", "options": {}}}]}}
 
 
 def bars(title: str, about: str, size: tuple[int, int], queries: list[Query], unit: str, nothing: str) -> Json:
@@ -143,7 +193,7 @@ def graph(title: str, about: str, size: tuple[int, int], queries: list[Query], u
 
 @dataclasses.dataclass(frozen=True)
 class Column:
-    """A column of a table: its field in the data (a label, or "Value #A"), and its formatting."""
+    """A column of a table: its field in the data (a label, "Value #A" or a computed field), and its formatting."""
     field: str
     heading: str
     width: int | None = None
@@ -180,13 +230,13 @@ def _cell(column: Column) -> Json:
 
 
 def table(title: str, about: str, size: tuple[int, int], queries: list[Query], columns: list[Column],
-          nothing: str, *, sort: str = "", links: list[Json] | None = None) -> Json:
+          nothing: str, *, sort: str = "", links: list[Json] | None = None, computed: list[Json] | None = None) -> Json:
     """Returns a table in which the series of all queries share a row if they agree in their common labels.
 
     A query with more labels than the others comes first. If it has several series for one key, such as two leaders, each
     gets a row with the values of the other queries. Grafana's `joinByField` would keep only one of them.
     `nothing` is the text of a table without rows. `sort` lists column headings, most significant first. A leading minus
-    sorts that column in descending order.
+    sorts that column in descending order. `computed` adds fields to the merged rows.
     """
     columns = [*columns, Column(ENVIRONMENT, "Environment", 110)]  # Grafana omits it if no series has the label.
     if size[0] == 24:  # With fixed widths, one column would take most of the page.
@@ -200,12 +250,17 @@ def table(title: str, about: str, size: tuple[int, int], queries: list[Query], c
         {"unit": "string", "noValue": nothing, "color": {"mode": "thresholds"}, "thresholds": limits(GREY),
          "custom": {"align": "auto", "cellOptions": {"type": "auto"}, "inspect": False, "minWidth": 60}},
         [_cell(column) for column in columns],
-        [{"id": "merge", "options": {}},
+        [{"id": "merge", "options": {}}, *(computed or []),
          {"id": "filterFieldsByName", "options": {"include": {"names": [c.field for c in columns]}}},
          {"id": "organize", "options": {
              "excludeByName": {}, "indexByName": {c.field: i for i, c in enumerate(columns)},
              "renameByName": {c.field: c.heading for c in columns}}}])
     return {**panel, "links": links or []}  # Links also appear by the title: not every cell looks like a link.
+
+
+def with_steps(steps: int, panel: Json) -> Json:
+    """Sets how many times $__interval fits into the time range, and so the cost. The default is the panel's width in pixels."""
+    return panel | {"maxDataPoints": steps}
 
 
 def row(title: str) -> Json:
@@ -253,20 +308,20 @@ def annotation(name: str, color: str, expr: str, title: str, text: str) -> Json:
 
     Grafana 10 and 11 read `expr` and `step`. Later versions read `target`.
     """
-    step = "30s"
+    step = "2m"
     return {"name": name, "datasource": DATA_SOURCE, "enable": True, "hide": False, "iconColor": color,
             "expr": expr, "step": step, "target": {"refId": "Anno", "expr": expr, "interval": step}, "useValueForTime": True,
             "titleFormat": title, "textFormat": text, "tagKeys": "service,scope"}
 
 
 def dashboard(uid: str, title: str, about: str, since: str, panels: list[Json], *, variables: list[Json],
-              annotations: list[Json], links: list[Json]) -> Json:
+              annotations: list[Json], links: list[Json], refresh: str = "30s") -> Json:
     source = {"name": "datasource", "label": "Data source", "type": "datasource", "query": "prometheus", "regex": "",
               "hide": 0, "includeAll": False, "multi": False, "refresh": 1, "options": [],
               # This is the source of provisioning/datasources.yml. Without it, Grafana takes the first Prometheus by name.
               "current": {"selected": True, "text": "Sentinel", "value": "sentinel-prometheus"}}
-    return {"uid": uid, "title": title, "description": about, "tags": ["sentinel-exporters"], "editable": False,
-            "schemaVersion": 39, "version": 1, "refresh": "30s", "timezone": "browser", "graphTooltip": 1,
+    return {"uid": uid, "title": title, "description": about, "tags": ["sentinel-exporters"], "editable": True,
+            "schemaVersion": 39, "version": 1, "refresh": refresh, "timezone": "browser", "graphTooltip": 1,
             "fiscalYearStartMonth": 0, "liveNow": False, "weekStart": "", "timepicker": {},
             "time": {"from": since, "to": "now"}, "links": links, "templating": {"list": [source, *variables]},
             "annotations": {"list": annotations}, "panels": _placed(panels)}

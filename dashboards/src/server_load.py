@@ -6,7 +6,7 @@ matchers also accept series without one.
 from __future__ import annotations
 
 from grafana import Json, Query, graph, row
-from queries import fresh, pace
+from queries import fresh, rate_in_graph
 
 POSTGRES = 'pg_cluster=~"$scope|", datname!~"template0|template1"'
 REDIS = 'master_name=~"$scope|", server_type!="sentinel"'
@@ -19,11 +19,11 @@ def _postgres_total(series: str) -> str:
 
 
 def _postgres_rate(counter: str) -> str:
-    return _postgres_total(pace(f"pg_stat_database_{counter}{{{POSTGRES}}}"))
+    return _postgres_total(rate_in_graph(f"pg_stat_database_{counter}{{{POSTGRES}}}"))
 
 
 def _redis_rate(counter: str) -> str:
-    return f"max by (instance) ({pace(f'redis_{counter}_total{{{REDIS}}}')})"
+    return f"max by (instance) ({rate_in_graph(f'redis_{counter}_total{{{REDIS}}}')})"
 
 
 def _hit_ratio(hits: str, misses: str) -> str:

@@ -17,6 +17,11 @@ class Claim:
     only: bool  # The panel has no other rows, and has these in this order.
     span: int = None
     chosen: dict = None
+    ahead: int = 0  # The range ends so many seconds in the future.
+    is_absolute: bool = False  # The range is given by two dates, as after zooming.
+
+    def view(self):
+        return {"span": self.span, "chosen": self.chosen, "ahead": self.ahead, "is_absolute": self.is_absolute}
 
     def holds(self, rows):
         patterns = [re.escape(row).replace(r"\.\.\.", ".*").replace(r"\*", "[^,|]*") for row in self.rows]
@@ -39,6 +44,7 @@ MOVED, BLIND, FAULTS = "two minutes after the other site took over", "exporters 
 NO_FILTER, NO_BACKUP, LAG = "a Pi-hole does not filter", "a backup has failed", "a standby falls behind"
 HIDDEN = "hidden faults"
 UP = "UP<green> *"
+TODAY = {"span": 86400, "ahead": 86400 - 43800}  # A situation's moment is 12:10.
 
 
 def outages_appear_once(postgres, redis):
@@ -58,10 +64,12 @@ OVERVIEW = {
         only("", FAULTS, "* | P2<yellow>"), only("", WELL, "* | OK<green>"),
         only("", "outage and danger", "* | DOWN<red>"), only("", "defect and note", "* | ATTENTION<yellow>"),
         only("DOWN, DEGRADED or ATTENTION", DEAD_LEADER, "* | DOWN<red>"), only("", FAILED_OVER, "* | DEGRADED<orange>"),
-        only("", "split brain", "* | DEGRADED<orange>"), only("", "dead routes", "* | DOWN<red>"),
+        only("", "split brain", "* | DOWN<red>"), only("", "dead routes", "* | DOWN<red>"),
         only("", "dead DNS route", "* | DOWN<red>"), only("", "route without blocking", "* | DEGRADED<orange>"),
         only("", "often down", "* | DOWN<red>"), only("", "routes often down", "* | DOWN<red>"),
         only("", "often down, disputed", "* | OK<green>"), only("", "failing often", "* | P2<yellow>"),
+        only("", "sent to the standby", "* | DOWN<red>"), only("", "blind peer", "* | DOWN<red>"),
+        only("", FAULTS, "* | P2<yellow>", **TODAY),
         only("UNKNOWN: an exporter is down", "dead exporter", "* | UNKNOWN<purple>"),
         only("", "environments", "* | DOWN<red>"), only("", "environments", "* | OK<green>", chosen={"namespace": ["staging"]})],
     "Active alerts": [
@@ -71,6 +79,10 @@ OVERVIEW = {
         only("Soon: the alert is pending", FAILED_OVER, "P1 soon | PostgresNoFailoverCandidate | billing north | *"),
         has("", "dead routes", "DOWN<red> | RedisWriteRouteDown | sessions | 2 min", "DOWN<red> | PiholesDown | vip | 2 min"),
         only("", "route without blocking"),
+        has("", "early outages", *(f"DOWN<red> | {alert} | {about} | 1 min" for alert, about in (
+            ("PostgresWriteRouteDown", "billing"), ("RedisNoMaster", "sessions"), ("SiteDown", "users"), ("PiholesDown", "dns")))),
+        only("", "no data", "UNKNOWN<purple> | The rules are not loaded..."),
+        only("", FAULTS, "UNKNOWN<purple> | ...the time range ends in the future. | -", span=7200, ahead=3600, is_absolute=True),
         only("", "expiring certificate", "P2<yellow> | ServerCertificateExpiring | ada:5432 | 5 min"),
         only("", "failing often", "P2<yellow> | ServiceFailsOften | dns | 5 min"),
         has("", BLIND, "P1<orange> | PiholeNoExporter | dns | *"),
@@ -80,7 +92,8 @@ OVERVIEW = {
         has("", "environments", "Redis | DOWN<red>", "Backups | DEGRADED<orange>", chosen={"namespace": ["production"]}),
         has("", "environments", "PostgreSQL | UP<green>", "Redis | UP<green>", "Backups | UP<green>", chosen={"namespace": ["staging"]}),
         has("DOWN: writes / DEGRADED: a part is down", LOST_SITE, "Users | DOWN<red>", "PostgreSQL | DOWN<red>", "Sites | DEGRADED<orange>"),
-        has("", "split brain", "PostgreSQL | DEGRADED<orange>", "Redis | DEGRADED<orange>"),
+        has("", "split brain", "PostgreSQL | DOWN<red>", "Redis | DOWN<red>"),
+        has("", "sent to the standby", "Users | DOWN<red>", "Sites | DEGRADED<orange>"), has("", "blind peer", "PostgreSQL | DOWN<red>"),
         has("", FAULTS, "Users | UP<green>", "Sites | UP<green>", "Redis | UP<green>"),
         has("", "dead routes", "DNS | DOWN<red>", "Redis | DOWN<red>", "PostgreSQL | UP<green>"),
         has("", "route without blocking", "DNS | DEGRADED<orange>"),
@@ -140,11 +153,17 @@ FAILOVER = {
         has("", "absent witness", "PostgreSQL billing | UP | 5.83 min | * | - | - | 7*% | *", "Redis sessions | UP | 10 min | ..."),
         has("", "brief outages, two exporters", "PostgreSQL billing | UP | 2 s | ...", "Redis sessions | UP | 45 s | ..."),
         has("", "brief outages", "PostgreSQL billing | UP | - | ...", "Redis sessions | UP | 45 s | ...", span=540),
+        has("", "rebooted witness", "PostgreSQL billing | UP | 1 min | 50% | ..."),
+        has("", "two outages in a step", "PostgreSQL billing | UP | 40 s | 33% | ..."),
+        has("", "early outages", "Redis sessions | DOWN<red> | 1 min | 600%<red> | ...", "Users | DOWN<red> | 1 min | 20% | ..."),
+        has("", "early outages", "Redis sessions | - | 1 min | 600%<red> | ...", **TODAY),
+        has("", "brief outages", "Redis sessions | - | 45 s | 450%<red> | - | - | 9*% | 100%", span=4200, ahead=3600),
         has("in the time range", "old failovers", "PostgreSQL billing | UP | - | - | 2 s | ..."),
         has("", "old failovers", "PostgreSQL billing | UP | - | - | - | - | ...", span=3600)],
     "Failover events": [
         only("within the time range / Switchover", "old failovers", "* 10:10:00 | PostgreSQL | billing | bob | ada | switchover<blue> | 20 s | 2 s"),
         only("", "old failovers", span=3600),
+        only("", "change without outage", "* 12:00:00 | * | * | ada | bob | unobserved<purple> | - | -", "* 11:10:00 | ... | 9 s | 900 ms"),
         only("Failover: the old leader failed", "fresh failover", "* 12:09:40 | PostgreSQL | billing | ada | bob | failover<orange> | 2 s | *",
              "* 11:10:00 | PostgreSQL | billing | cleo | ada | failover<orange> | 9 s | *"),
         has("", "dead routes", "* 11:10:00 | DNS route | vip | ns1 | ns2 | failover<orange> | ..."),

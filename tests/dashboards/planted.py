@@ -46,6 +46,15 @@ def colour_by_thresholds(_, panel):
                                             thresholds={"mode": "absolute", "steps": [{"value": None, "color": "#808080"}]})
 
 
+def without_step(name):
+    return lambda _, panel: panel.update(transformations=[step for step in panel["transformations"] if step["id"] != name])
+
+
+def finer_steps(_, panel):
+    panel["maxDataPoints"] *= 30
+    panel["targets"][0]["interval"] = "4s"
+
+
 def twin(all_, panel):
     all_["panels"].append({**panel, "gridPos": {"x": 0, "y": 900, "w": 1, "h": 1}})
 
@@ -53,7 +62,7 @@ def twin(all_, panel):
 # For each mistake: the panel, the function that injects it, and text that the reported fault must contain.
 FAULTS = {
     "a metric that was renamed": ("Service status", edit("ha_service_up", "ha_service_ok"), "no exporter has"),
-    "a missing bracket": ("Service status", edit("count(", "count "), "parse error"),
+    "a missing bracket": ("Service status", edit("max(", "max "), "parse error"),
     "a variable that is not defined": ("Replication lag", edit("$scope", "$cluster"), "is not defined"),
     "too much for a ConfigMap": ("Service status", put(["description"], "<" * 44000), "too large for kubectl apply"),
     "a missing description": ("Service status", put(["description"], ""), "no description"),
@@ -71,7 +80,7 @@ FAULTS = {
     "a counter as it is": ("Replication lag", edit("postgres_ha_replication_lag_seconds", "ha_outages_total"),
                            "without rate()"),
     "a rate over too short a time": ("Blocked queries", edit("[5m]", "[1m]"), "has gaps"),
-    "a patience of less than two scrapes": ("Leader history", edit("< 90", "< 45"), "gaps"),
+    "a patience of less than two scrapes": ("Leader history", edit("[89s]", "[44s]"), "gaps"),
     "whichever data source comes first": ("Service status", edit_variable("datasource", current={}), "provisioned data source"),
     "links of an old bookmark": ("Service status", edit_variable("runbooks", skipUrlSync=False), "keep its old value"),
     "a link to nowhere": ("Service status", put(["fieldConfig", "defaults", "links", 0, "url"], "/d/sentinel-fail"), "a link to"),
@@ -81,25 +90,35 @@ FAULTS = {
     "a query of all environments": ("Replication lag", edit(',team=~"$team"', ""), "ignores the variable"),
     "the name of a site in a query": ("Service status", edit("service=", 'target_site="north",service='), "by its name"),
     "unknown in the colour of good": (
-        "Service status", put(["fieldConfig", "defaults", "mappings", 0, "options", "-1", "color"], "green"), "UNKNOWN is green"),
+        "Service status", put(["fieldConfig", "defaults", "mappings", 0, "options", "4", "color"], "green"), "UNKNOWN is green"),
     "a label that the metric does not have": (
         "Replication lag", edit("pg_cluster=~", "master_name=~"), "always empty"),
     "a legend that names two series alike": ("Leader history", put(["targets", 0, "legendFormat"], "{{scope}}"), "two series"),
     "a column that goes with its last value": ("PostgreSQL members", joined("id"), "no column"),
     "a join that keeps one of two leaders": ("Active database primary", joined("what"), "split brain: it shows"),
-    "a time range for only one query": ("Failover events", edit(">= $__from", ">= 0", 1), "old failovers: it shows"),
+    "a time range for only one query": ("Failover events", without_step("filterByValue"), "old failovers: it shows"),
     "thresholds in a timeline": ("Backup history", colour_by_thresholds, "<grey>"),
     "a link without the data source": ("Service status", put(["fieldConfig", "defaults", "links", 0, "url"], "/d/sentinel-failover"),
                                        "drops ${datasource"),
     "a panel without a test": ("Machines", put(["title"], "Disks"), "no claim tests"),
-    "two columns of one name": ("Failover events", put(["transformations", 2, "options", "renameByName", "Value #B"], "Data loss"),
+    "two columns of one name": ("Failover events", put(["transformations", -1, "options", "renameByName", "Value #B"], "Data loss"),
                                 "two columns"),
-    "a subquery with thirty times the points": ("RTO and RPO", edit("[$__range:1m]", "[$__range:2s]", 5), "it reads"),
-    "two exporters counted twice": ("Failover readiness", edit("max by (namespace, env, environment, team, service, scope, gone)",
-                                    "sum by (namespace, env, environment, team, service, scope, gone)", 1), "it says"),
-    "samples of a dead exporter as the present": ("Service status", edit("< 90", "< 900", 3), "it says"),
-    "a history that dies with its exporter": (
-        "Failover events", edit("last_over_time(ha_change", "last_over_time(ha_none"), "a row has no name"),
+    "a subquery with thirty times the points": ("RTO and RPO", finer_steps, "evaluations"),
+    "a subquery with a fixed step": ("RTO and RPO", edit("[$__range:$__interval]", "[$__range:1m]"), "fixed step"),
+    "a range of too many samples": ("Replication lag", edit("[89s]", "[1h]"), "it reads"),
+    "timestamp() in a timeline": ("Leader history", edit(" offset 90s", " offset 90s and timestamp(ha_active)"), "timestamp() at many"),
+    "timestamp() in a subquery": ("Prometheus federation", edit("present_over_time(prometheus_build_info[1m])", "timestamp(prometheus_build_info)"),
+                                  "timestamp() at many"),
+    "a query that fills pages": ("Service status", edit("max(", "max(" + "up or " * 400), "bytes, more than"),
+    "the names of all alerts, three times": ("Service status", edit("$alerts", "$alerts|$alerts|$alerts"), "its request has"),
+    "a tile at the end of the range": ("Active alerts", lambda _, panel: panel.pop("timeFrom"), "ends in the future"),
+    "a table that ignores the range": ("Failover events", put(["timeFrom"], "5m"), "ignores the time range"),
+    "a rate that skips most of a week": ("Redis commands", edit("$__rate_interval", "5m"), "fixed range"),
+    "a locked dashboard": ("Service status", board(editable=False), "cannot be edited"),
+    "two exporters counted twice": ("Failover readiness", edit("max by (namespace, env, environment, team, what)",
+                                    "sum by (namespace, env, environment, team, what)", 4), "it says"),
+    "samples of a dead exporter as the present": ("Service status", edit("[89s]", "[899s]", 7), "it says"),
+    "a history that dies with its exporter": ("Failover events", edit("[$__range])", "[89s])"), "rows, not"),
     "a service that vanishes with its exporter": ("Service status", edit("max_over_time(ha_look_interval_seconds",
-                                                  "max_over_time(ha_open_outage_start_timestamp_seconds", 2), "it says"),
+                                                  "max_over_time(ha_open_outage_start_timestamp_seconds", 4), "it says"),
 }

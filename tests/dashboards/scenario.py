@@ -66,7 +66,7 @@ JOB_OF = {"postgres_ha_": "postgres-ha", "redis_sentinel_": "redis-sentinel", "p
           "backup_": "backup-status", "site_": "site-probe"}
 JOB_OF_SERVICE = {"site": "site-probe", "site_path": "site-probe", "postgres": "postgres-ha",
                   "postgres_rw": "postgres-ha", "postgres_ro": "postgres-ha", "redis": "redis-sentinel",
-                  "redis_rw": "redis-sentinel", "dns": "pihole", "dns_route": "pihole"}
+                  "redis_rw": "redis-sentinel", "dns": "pihole", "dns_route": "pihole", "backup": "backup-status"}
 PORTS = {"postgres-ha": 10061, "redis-sentinel": 10062, "pihole": 10063, "backup-status": 10064, "site-probe": 10065}
 
 
@@ -175,6 +175,38 @@ def plugs():
             for word in ("works", "takes_over", "by_hand", "down"):
                 yield "ha_without", {**labels, "after": word}, lambda t, k=key, g=gone, w=word: 1 if after(k, g, t) == w else None
             yield "ha_without_lost_seconds", labels, lambda t, k=key, g=gone: lost(k, g, t)
+
+
+def causes():
+    """Yields the causes that the exporters report, with the levels and alerts that `--list-causes` gives them."""
+    def down(*key):
+        return lambda t: any(within(t, start, seconds) for start, seconds in OUTAGES[key])
+
+    def during(start, seconds):
+        return lambda t: within(t, start, seconds)
+
+    def has_no_candidate(t):
+        return holder(("postgres", "billing"), t) == "bob" and member_state("ada", t) != "standby"
+
+    def has_no_replica(t):
+        return bool(holder(("redis", "sessions"), t)) and sum(redis_up(node, t) for node in NODES) == 1
+
+    for service, scope, cause, level, alert, applies in (
+            ("postgres", "billing", "no_leader", "outage", "PostgresNoLeader", down("postgres", "billing")),
+            ("postgres", "billing", "no_candidate", "danger", "PostgresNoFailoverCandidate", has_no_candidate),
+            ("postgres", "billing", "data_old", "danger", "PostgresReplicationLag", during(STANDBY_FREEZES + 10, 590)),
+            ("postgres", "billing", "no_standby", "danger", "PostgresNoFailoverCandidate", lambda t: LEADER_MOVES <= t < SITE_RETURNS),
+            ("redis", "sessions", "not_running", "outage", "RedisNoMaster", down("redis", "sessions")),
+            ("redis", "sessions", "no_eligible_replica", "danger", "RedisFailoverNotPossible", has_no_replica),
+            ("dns", "ns2", "not_blocking", "defect", "PiholeFilteringBroken", during(FILTER_BREAKS, 20 * MINUTE)),
+            *(("dns", name, "stopped", "defect", "PiholeDown", during(PIHOLES_DIE, 10 * MINUTE)) for name in ("ns2", "ns3")),
+            ("dns", "all", "several_down", "danger", "PiholesDown", during(PIHOLES_DIE, 10 * MINUTE)),
+            ("site", "all", "site_fails", "outage", "SiteUnreachable", down("site", "all")),
+            ("site", NORTH, "site_down", "outage", "SiteDown", lambda t: SITE_FAILS <= t < USERS_MOVE),
+            ("site", NORTH, "former_site_down", "danger", "SiteDown", lambda t: USERS_MOVE <= t < SITE_RETURNS),
+            ("backup", "ledger", "run_failed", "danger", "BackupFailed", during(BACKUP_FAILS, 8 * HOUR))):
+        labels = {"service": service, "scope": scope, "who": "", "cause": cause, "is": cause, "cause_level": level, "cause_alert": alert}
+        yield "ha_cause_level_info", labels, lambda t, applies=applies: 1 if applies(t) else None
 
 
 def member_state(member, t):
@@ -450,7 +482,7 @@ def label_names():
 def told(watchers):
     """Yields all series as (name, labels, value), as reported by the exporters of each site in `watchers`."""
     known, allowed = known_metrics(), label_names()
-    for source in (services, plugs, postgres, redis, dns, backups, sites):
+    for source in (services, plugs, causes, postgres, redis, dns, backups, sites):
         for name, labels, value in source():
             if name not in known or allowed.get(name, set(labels)) != set(labels):
                 raise ValueError(f"the story tells {name}{sorted(labels)}; on the real page: {sorted(allowed.get(name, []))}")

@@ -32,7 +32,7 @@ def false_claims(grafana, prometheus, boards):
             if part.get("description") and not own:
                 yield f"{board['uid']}: {title}: no claim tests it"
             for claim in own:
-                for where, view in views(grafana, prometheus, board, title, claim.moment, span=claim.span, chosen=claim.chosen):
+                for where, view in views(grafana, prometheus, board, title, claim.moment, **claim.view()):
                     rows = [" | ".join(row) for row in view["rows"]]
                     if "error" in view or not claim.holds(rows):
                         yield f"{where}: it shows {view.get('error', rows)}, not {list(claim.rows)} ({claim.about or 'a variation'})"
@@ -96,10 +96,31 @@ def contradictions(grafana, prometheus, boards):
             yield f"Overall status: {moment}: it says OK, and Service status says {services}"
 
 
+def future_lies(grafana, prometheus, boards):
+    """Reports tiles and tables that differ between the ranges Today and Today so far. The claims cover the columns of
+    RTO and RPO that depend on the end of the range."""
+    def cells(view):
+        skipped = ("Status", "Availability", "Monitored") if "Longest outage" in view.get("columns", ()) else ()
+        return [[cell for index, cell in enumerate(row) if not skipped or view["columns"][index] not in skipped] for row in view["rows"]]
+
+    so_far = claims.TODAY["span"] - claims.TODAY["ahead"]
+    for board in boards:
+        for title, part in viewer.parts_of(board).items():
+            if not all(query["instant"] for query in part.get("targets", [])):
+                continue
+            for moment in ("small faults", "fresh failover", "change without outage", "absent witness", "lost after its link", "broken link"):
+                (_, expected), *_ = views(grafana, prometheus, board, title, moment, span=so_far)
+                for where, view in views(grafana, prometheus, board, title, moment, **claims.TODAY):
+                    if "error" in view or cells(view) != cells(expected):
+                        yield f"{where}: for Today it shows {view.get('error', view['rows'])}, not {expected['rows']}"
+
+
 def without_data(grafana, prometheus, boards):
     """Reports panels that show a value, or no explanation, although Prometheus has no series."""
     for board in boards:
         for title, part in viewer.parts_of(board).items():
+            if any(claim.moment == "no data" for claim in claims.CLAIMS[board["uid"]].get(title, [])):
+                continue
             for where, view in views(grafana, prometheus, board, title, "no data"):
                 is_explained = "gridPos" not in part or re.search("[a-zA-Z]", view.get("nothing", ""))
                 if view["rows"] or "error" in view or not is_explained:

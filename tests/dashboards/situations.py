@@ -51,6 +51,15 @@ class Situation:
         if since is not None:
             self.series.append(("ALERTS_FOR_STATE", labels, since))
 
+    def cause(self, name, level, alert, **service):
+        self.add("ha_cause_level_info", 1, cause=name, cause_level=level, cause_alert=alert, **service)
+
+    def down(self, seconds, **service):
+        """The service has been down for so long."""
+        self.set("ha_service_up", lambda t: int(t < -seconds), **service)
+        for name in ("ha_open_outage_seconds", "ha_unavailable_seconds_total"):
+            self.set(name, lambda t, name=name: t + seconds if t >= -seconds else None if "open" in name else 0, **service)
+
     def state(self, name, state, **labels):
         self.set(name, 0, **labels)
         self.set(name, 1, state=state, **labels)
@@ -91,6 +100,8 @@ def split_brain():
     one.set("ha_active", 1, holder=R2)
     one.set("redis_sentinel_node_is_master", 1, node=R2)
     one.set("redis_sentinel_master_addresses", 2)
+    one.cause("two_leaders", "outage", "PostgresSplitBrain", **BILLING)
+    one.cause("second_master", "outage", "RedisSplitBrain", **SESSIONS)
     return [one]
 
 
@@ -171,6 +182,57 @@ def failed_routes(*routes, resolves=0):
         one.add("ha_service_up", lambda t: int(t < -120), **route)
         one.add("ha_open_outage_seconds", lambda t: t + 120 if t >= -120 else None, **route)
     one.add("ha_change_timestamp_seconds", -HOUR, **DNS_ROUTE, seq="0", kind="failover", to="ns2", **{"from": "ns1"})
+    return [one]
+
+
+def early_outages():
+    """Four services have been down for a minute, and no alert has fired yet."""
+    one = Situation()
+    for service in (WRITE_PORT, SESSIONS, USERS, ALL_DNS):
+        one.down(60, **service)
+    return [one]
+
+
+def sent_to_standby():
+    """Every site is up, but DNS has just sent the users to the one whose database awaits its promotion."""
+    one = Situation()
+    one.cause("awaits_promotion", "note", "", service="site", scope=SOUTH)
+    one.cause("sent_to_standby", "outage", "SiteUnreachable", **USERS)
+    return [one]
+
+
+def blind_peer():
+    """The north exporter may not log in to PostgreSQL. Only the south one sees that clients are blocked."""
+    south, north = Situation(), Situation(NORTH)
+    south.cause("application", "outage", "PostgresClientsBlocked", **BILLING)
+    north.set("ha_service_up", None, **BILLING)
+    north.cause("denied", "danger", "PostgresNobodyLooking", **BILLING)
+    return [south, north]
+
+
+def rebooted_witness():
+    """The north exporter reboots together with the leader of PostgreSQL, and sees nothing of its outage of a minute."""
+    south, north = Situation(scraped=lambda t: True), Situation(NORTH, lambda t: not -615 <= t < -525)
+    south.outage(-610, 60, **BILLING)
+    return [south, north]
+
+
+def two_outages_in_a_step():
+    """PostgreSQL is down for 40 s, and half a minute later for 5 s."""
+    one = Situation(scraped=lambda t: True)
+    one.outage(-590, 40, **BILLING)
+    one.set("ha_unavailable_seconds_total", lambda t: min(max(t + 590, 0), 40) + min(max(t + 520, 0), 5), **BILLING)
+    for name, first, second in (("end_timestamp_seconds", -550, -515), ("seconds", 40, 5)):
+        one.set(f"ha_last_outage_{name}", lambda t, a=first, b=second: b if t >= -515 else a if t >= -550 else None, **BILLING)
+    return [one]
+
+
+def change_without_outage():
+    """bob took over without any downtime. The series of the previous change's downtime ends with that."""
+    one = Situation()
+    one.change(0, -HOUR, "cleo", "ada", 9, until=-600)
+    one.change(1, -HOUR, "cleo", "ada", 9, since=-600)
+    one.add("ha_change_timestamp_seconds", lambda t: -600 if t >= -600 else None, **BILLING, seq="0", kind="unseen", to="bob", **{"from": "ada"})
     return [one]
 
 
@@ -341,6 +403,8 @@ SITUATIONS = {
     "same addresses": same_addresses, "lost after its link": lost_after_link,
     "often down": often_down, "often down, disputed": lambda: often_down(Situation(NORTH)), "failing often": failing_often,
     "routes often down": lambda: between_outages("outage", RedisOftenDown=[REDIS_ROUTE], PiholesOftenDown=[DNS_ROUTE]),
+    "early outages": early_outages, "sent to the standby": sent_to_standby, "blind peer": blind_peer, "rebooted witness": rebooted_witness,
+    "two outages in a step": two_outages_in_a_step, "change without outage": change_without_outage,
 }
 # The queries look back one day, so the situations lie two days apart.
 TIMES = {name: scenario.BASE + (4 + 2 * index) * DAY + 12 * HOUR + 600 for index, name in enumerate(SITUATIONS)}

@@ -1,4 +1,5 @@
 """Static checks of a dashboard, which need no data: structural faults, and metrics that no exporter provides."""
+import contextlib
 import json
 import pathlib
 import re
@@ -6,9 +7,14 @@ import sys
 
 import yaml
 
+import looks
+
 ROOT = pathlib.Path(__file__).resolve().parent.parent.parent
 sys.path.insert(0, str(ROOT / "tests/alerts"))
 from rules import metrics_of  # noqa: E402
+
+sys.path.append(str(ROOT / "alerts/src"))
+from promql import Aggregation, Binary, Call, Literal, Selector, Shifted, parse, walk  # noqa: E402
 
 # The alerts link to these, and to the variable `scope`.
 UIDS = ["sentinel-ha-overview", "sentinel-failover", "sentinel-component-health"]
@@ -23,6 +29,13 @@ STANDARD = dict.fromkeys(("pg_stat_database_xact_commit", "pg_stat_database_xact
     "pg_database_size_bytes": "gauge", "redis_connected_clients": "gauge"}
 KEPT_LABELS = ("namespace", "env", "environment", "team")
 ONE_MOMENT = ("stat", "bargauge", "table")
+# The series of the suite, which each environment has for itself.
+OF_ENVIRONMENT = re.compile(r"(ha|postgres_ha|redis_sentinel|pihole|backup|site)_\w+|ALERTS.*")
+# A query must fit on a screen. VictoriaMetrics accepts 16 KiB, after Grafana has inserted the variables.
+LONGEST_QUERY_BYTES, LONGEST_REQUEST_BYTES = 2200, 8192
+# How often one load may evaluate an operator, function or selector, whatever the time range. Prometheus' time follows this
+# number, whereas its count of samples leaves out most of those in subqueries.
+MOST_EVALUATIONS = 750_000
 LONG_ENOUGH = ("5m", "10m", "1h")
 VARIABLE = re.compile(r"\$\{?([a-zA-Z_]\w*)")
 BUILT_IN = re.compile(r"__\w+")
@@ -54,6 +67,43 @@ def ranges_of(expression):
     return re.findall(r"\b(rate|irate|increase)\(\s*(\w+)", expression)
 
 
+def keeps(node, label):
+    is_grouped = isinstance(node, Aggregation) or isinstance(node, Binary) and node.matching == "on"
+    return not is_grouped or label in node.labels
+
+
+def unrestricted(node, label, only_mixed=False):
+    """Returns the metrics through which an environment that was not chosen can affect the result. With `only_mixed`, a join
+    drops the results of those environments, so they matter only where they are mixed with others."""
+    if isinstance(node, Literal):
+        return set()
+    if isinstance(node, Selector):
+        is_open = OF_ENVIRONMENT.fullmatch(node.name) and (label, "=~", f'"${label}"') not in node.matchers
+        return {node.name} if is_open and not only_mixed else set()
+    parts = [node.left, node.right] if isinstance(node, Binary) else [node.inner] if isinstance(node, Shifted) else node.arguments
+    if not keeps(node, label):
+        is_filter = isinstance(node, Binary) and node.operator in ("and", "unless")
+        return set().union(*(unrestricted(part, label, only_mixed and is_filter and part is parts[0]) for part in parts))
+    if isinstance(node, Binary) and node.operator != "or":
+        for chosen, other in ((node.left, node.right), (node.right, node.left))[:1 if node.operator == "unless" else 2]:
+            names_it = any(isinstance(one, Selector) and (label, "=~", f'"${label}"') in one.matchers for one in walk(chosen))
+            if names_it and not unrestricted(chosen, label):
+                return unrestricted(other, label, only_mixed=True)
+    return set().union(*(unrestricted(part, label, only_mixed) for part in parts))
+
+
+def cost_faults(tree, is_repeated):
+    """Reports what costs Prometheus much more time than the samples that it counts. `is_repeated` is true for a range query."""
+    subqueries = [one for one in walk(tree) if isinstance(one, Shifted) and ":" in one.suffix]
+    repeated = [tree] if is_repeated else [one.inner for one in subqueries]
+    if any(isinstance(one, Call) and one.function == "timestamp" for part in repeated for one in walk(part)):
+        yield "timestamp() at many steps, for each of which Prometheus 2 reads the series anew"
+    if any(one in subqueries for part in repeated for one in walk(part)):
+        yield "a subquery at many steps"
+    if any(re.match(r"\[\$__range:[^$]", one.suffix) for one in subqueries):
+        yield "a subquery with a fixed step, whose cost grows with the time range until VictoriaMetrics rejects it"
+
+
 def query_faults(panel, query, metrics, variables):
     expr = query["expr"]
     if panel.get("datasource", {}).get("uid") != "${datasource}" or query["datasource"]["uid"] != "${datasource}":
@@ -62,10 +112,12 @@ def query_faults(panel, query, metrics, variables):
         yield f"no exporter has {name}"
     if re.search(r"\bjob[=!]", expr):
         yield "it depends on the name of a job"
-    for name, matchers in re.findall(r"\b((?:ha|postgres_ha|redis_sentinel|pihole|backup|site)_\w+|ALERTS)\{([^}]*)\}", expr):
+    with contextlib.suppress(ValueError):  # Prometheus reports a syntax error.
+        tree = parse(expr)
         for label in KEPT_LABELS:
-            if f'{label}=~"${label}"' not in matchers:
+            for name in sorted(unrestricted(tree, label)):
                 yield f"{name} ignores the variable {label}"
+        yield from cost_faults(tree, is_repeated=not query.get("instant"))
     if OWN_NAME.search(expr):
         yield f"it asks for a server by its name: {OWN_NAME.search(expr)[0]}"
     for name in sorted(set(VARIABLE.findall(expr)) - variables):
@@ -75,16 +127,21 @@ def query_faults(panel, query, metrics, variables):
         if metrics.get(name, "gauge") != "counter":
             yield f"{call}() of {name}, which is no counter"
     for name, kind in metrics.items():
-        if kind == "counter" and re.search(rf"(?<!\w){name}\b(?!\w)", expr) and name not in dict(
-                (n, c) for c, n in ranges_of(expr)):
+        if kind != "counter" or not re.search(rf"\b{name}\b", expr):
+            continue
+        is_compared_with_its_past = re.search(rf"{name}{{[^}}]*}} == min_over_time\({name}\b", expr)
+        if name not in (counter for _, counter in ranges_of(expr)) and not is_compared_with_its_past:
             yield f"{name} without rate() or increase()"
     if panel["type"] in ONE_MOMENT and not query.get("instant"):
         yield "a range query behind one value shows the last one for hours after the data have ended"
     if panel["type"] not in ONE_MOMENT and re.search(r"\bincrease\([^[]*\[\d", expr):
         yield "increase() over a fixed range misses what lies between two points that are further apart"
     for minutes in re.findall(r"\brate\([^[]*\[(.*?)\]", expr):
-        if minutes not in LONG_ENOUGH:
+        has_fallback = minutes == "$__rate_interval" and expr.count("[5m]") >= expr.count(f"[{minutes}]")
+        if minutes not in LONG_ENOUGH and not has_fallback:
             yield f"rate() over {minutes} has gaps when there is one scrape a minute"
+    if not query.get("instant") and re.search(r"\brate\(", expr) and "$__rate_interval" not in expr:
+        yield "rate() over a fixed range misses what lies between two points that are further apart"
 
 
 def panel_faults(panel, metrics, variables):
@@ -118,6 +175,9 @@ def panel_faults(panel, metrics, variables):
         headings = list(step["options"].get("renameByName", {}).values())
         for heading in {heading for heading in headings if headings.count(heading) > 1}:
             yield f"two columns are called {heading}"
+    reads_range = any("$__range" in query["expr"] for query in panel["targets"])
+    if panel["type"] in ONE_MOMENT and reads_range == ("timeFrom" in panel):
+        yield "it ignores the time range" if reads_range else "it is empty for a range that ends in the future"
     if not panel["targets"]:
         yield "it asks nothing"
     for query in panel["targets"]:
@@ -165,6 +225,39 @@ def link_faults(board):
             yield f"the links {link['title']} drop the variables or the time range"
 
 
+def length_faults(board, longest_bytes=LONGEST_QUERY_BYTES):
+    """Reports queries that are too long, as written or with the dashboard's constants."""
+    constants = {one["name"]: one["query"] for one in board["templating"]["list"] if one["type"] == "constant"}
+    for panel in board["panels"]:
+        for query in panel.get("targets", []):
+            if len(query["expr"]) > longest_bytes:
+                yield f"{panel['title']}: {query['refId']}: it has {len(query['expr'])} bytes, more than {longest_bytes}"
+            if len(VARIABLE.sub(lambda found: constants.get(found[1], found[0]), query["expr"])) > LONGEST_REQUEST_BYTES:
+                yield f"{panel['title']}: {query['refId']}: its request has more than {LONGEST_REQUEST_BYTES} bytes"
+
+
+def evaluations(node, steps):
+    """Returns how often Prometheus evaluates the parts of an expression, whose variables must be substituted."""
+    if isinstance(node, Literal):
+        return 0
+    if isinstance(node, Shifted):
+        subquery = re.match(r"\[(\w+):(\w+)\]", node.suffix)
+        return evaluations(node.inner, steps * (looks.seconds_of(subquery[1]) // looks.seconds_of(subquery[2]) if subquery else 1))
+    parts = (node.left, node.right) if isinstance(node, Binary) else () if isinstance(node, Selector) else node.arguments
+    return steps + sum(evaluations(part, steps) for part in parts)
+
+
+def work_faults(board):
+    for span in (looks.span_of(board), 7 * 86400, 365 * 86400):
+        total = 0
+        for panel, query in looks.queries_of(board):
+            step = looks.step_of(panel, span, query)
+            with contextlib.suppress(ValueError):  # Prometheus reports a syntax error.
+                total += evaluations(parse(looks.asked(query, span, span, step)), 1 if query.get("instant") else span // step)
+        if total > MOST_EVALUATIONS:
+            yield f"a load for {span // 3600} h takes {total} evaluations, more than {MOST_EVALUATIONS}"
+
+
 def size_faults(board):
     """`kubectl apply` copies the chart's ConfigMap into an annotation, as JSON in which <, > and & are escaped too."""
     limit_bytes = 255 * 1024  # This leaves 1 KiB for the metadata.
@@ -196,12 +289,17 @@ def faults(board):
         yield f"{name}: no alert links to this uid"
     if board["schemaVersion"] != 39:
         yield f"{name}: Grafana 10 reads schemaVersion 39"
+    if not board["editable"]:
+        yield f"{name}: its panels cannot be edited"
+    for mark in board["annotations"]["list"]:
+        yield from (f"{name}: {mark['name']}: {fault}" for fault in cost_faults(parse(mark["expr"]), is_repeated=True))
     asked = {v["name"]: v["definition"].partition("(")[2] for v in board["templating"]["list"] if "definition" in v}
     asked.update({mark["name"]: mark["target"]["expr"] for mark in board["annotations"]["list"]})
     for place, text in asked.items():
         if unknown := metrics_of(flat(text.rpartition(",")[0] if place in variables else text)) - OTHERS - metrics.keys():
             yield f"{name}: {place}: no exporter has {unknown.pop()}"
-    for fault in (*variable_faults(board["templating"]["list"]), *link_faults(board), *size_faults(board)):
+    for fault in (*variable_faults(board["templating"]["list"]), *link_faults(board), *size_faults(board), *length_faults(board),
+                  *work_faults(board)):
         yield f"{name}: {fault}"
     for missing in {"datasource", "scope", *KEPT_LABELS} - variables:
         yield f"{name}: it lacks the variable {missing}"

@@ -34,11 +34,13 @@ class Viewer:
     def __init__(self, process):
         self.process = process
 
-    def show(self, prometheus, board, part, at, span=None, chosen=None, width=looks.WIDTH, with_frames=False):
+    def show(self, prometheus, board, part, at, span=None, chosen=None, width=looks.WIDTH, with_frames=False, ahead=0, is_absolute=False):
         """Maps each version to what it shows of a panel or annotation: `rows` of texts such as "DOWN<red>", the `columns`
-        of a table, and `nothing` without data or `error` after a failure. `chosen` has the variables that are not All."""
+        of a table, and `nothing` without data or `error` after a failure. `chosen` has the variables that are not All.
+        The range ends `ahead` seconds after the moment `at`."""
         is_panel = "gridPos" in part
-        request = {"url": prometheus.url, "from": at - (span or looks.span_of(board)), "to": at,
+        request = {"url": prometheus.url, "from": at + ahead - (span or looks.span_of(board)), "to": at + ahead,
+                   "now": at, "isAbsolute": is_absolute,
                    "variables": board["templating"]["list"], "chosen": chosen or {}, "withFrames": with_frames,
                    "pixels": width * part["gridPos"]["w"] // 24 if is_panel else width,
                    "panel" if is_panel else "annotation": part}

@@ -15,6 +15,8 @@ export function connect(send) {
 
 // A request that names no number of points gets this many.
 const DEFAULT_POINTS = 100;
+// A data source assumes this scrape interval, unless its settings have another.
+const SCRAPE_SECONDS = 15;
 
 function frameOf(query, series, meta, stepMs) {
   const points = series.values ?? [series.value];
@@ -33,7 +35,8 @@ async function framesOf(query, range, points = DEFAULT_POINTS) {
   const { intervalMs } = rangeUtil.calculateInterval(range, points, query.interval || '15s');
   const step = intervalMs / 1000;
   const [start, end] = [range.from.unix(), range.to.unix()];
-  const values = { __interval_ms: intervalMs, __interval: `${step}s`, __range_s: end - start, __range: `${end - start}s` };
+  const values = { __interval_ms: intervalMs, __interval: `${step}s`, __range_s: end - start, __range: `${end - start}s`,
+    __rate_interval: `${Math.max(step + SCRAPE_SECONDS, 4 * SCRAPE_SECONDS)}s` };
   const expr = query.expr.replace(/\$(\w+)/g, (text, name) => values[name] ?? text);
   const response = await (query.instant
     ? prometheus('query', { query: expr, time: end })

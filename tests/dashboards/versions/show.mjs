@@ -81,7 +81,7 @@ const timeline = (frames, panel, range) => series(frames, panel, (frame) => (
 const PANELS = { stat: tiles, bargauge: tiles, table, timeseries: graph, 'state-timeline': timeline };
 
 async function showPanel(source, { panel, pixels, withFrames }, range) {
-  const response = await query(source, panel.targets, range, pixels);
+  const response = await query(source, panel.targets, range, panel.maxDataPoints ?? pixels);
   const frames = withFrames && structuredClone(response.map(data.toDataFrameDTO));
   return { frames, ...PANELS[panel.type](await prepare(panel, response, theme, timeZone), panel, range) };
 }
@@ -103,7 +103,10 @@ async function showAnnotation(source, { annotation, pixels }, range) {
 
 export async function show(request, prometheus) {
   connect(prometheus);
-  const [from, to] = [data.dateTime(request.from * 1000), data.dateTime(request.to * 1000)];
+  // A panel's own relative time replaces the dashboard's range, unless that is absolute.
+  const own = !request.isAbsolute && request.panel?.timeFrom;
+  const ends = own ? [request.now - data.rangeUtil.intervalToSeconds(own), request.now] : [request.from, request.to];
+  const [from, to] = ends.map((seconds) => data.dateTime(seconds * 1000));
   const range = { from, to, raw: { from, to } };
   return (request.panel ? showPanel : showAnnotation)(sourceFor(request, range), request, range);
 }
