@@ -4,7 +4,7 @@
 # - Each sum is carried from one evaluation to the next. A month therefore needs no month of stored samples. Prometheus may be
 #   down for up to a day without loss, because the exporters keep counting.
 # - Exporters see an outage at different moments, and one may be cut off. Each outage counts with the shortest duration reported
-#   by an exporter that observed all of it. That duration is final five minutes after the outage.
+#   by an exporter that observed all of it, or else with the longest. That duration is final five minutes after the outage.
 #
 # sentinel-rules wrote this file. Change its settings instead of editing the file: see alerts/README.md.
 groups:
@@ -62,8 +62,13 @@ groups:
           + (
             0
             * (
-              ha_unavailable_seconds_total{service=~"postgres|postgres_clients|redis",exported_service=""}
-              or ha_unavailable_seconds_total{service=~"site|dns",scope="all",exported_service=""}
+              (
+                ha_service_up{service=~"postgres|postgres_clients|redis",exported_service=""}
+                and present_over_time(ha_service_up[89s])
+              )
+              or (
+                ha_service_up{service=~"site|dns",scope="all",exported_service=""} and present_over_time(ha_service_up[89s])
+              )
             )
           )
 
@@ -121,8 +126,8 @@ groups:
 
       # The downtime since the last evaluation. A counter that fell was reset. A database behind a broken link is down only
       # from the loss of its site, unless it has failed over. The outages that are too young to tell from a broken link. They
-      # are counted at the next evaluation. How much longer another exporter was scraped. It has already counted the downtime
-      # of that period. Thresholds: month:link_check_seconds = 45.
+      # are counted at the next evaluation. How much longer another exporter knew the state. It has already counted the
+      # downtime of that period. Thresholds: month:link_check_seconds = 45, month:freshness_seconds = 90.
       - record: month:growth_seconds
         expr: >-
           (
@@ -254,7 +259,7 @@ groups:
                 )
                 - on (namespace, env, environment, team, service, scope) group_right ()
                   last_over_time(month:counted_timestamp_seconds[1d] offset 1s)
-              ) > 0
+              ) > 90
             ),
             0
           )
@@ -323,9 +328,30 @@ groups:
             )
             or (ha_service_up{service=~"site|dns",scope="all",exported_service=""} and present_over_time(ha_service_up[89s]))
           )
+          unless (
+            count_over_time(ha_service_up{exported_service=""}[90s])
+            < count_over_time(ha_service_up{exported_service=""}[90s] offset 90s) - 1
+          )
           unless on (namespace, env, environment, team, job, instance) (
             changes(sentinel_exporter_start_time_seconds[4m]) > 0
             or changes(process_start_time_seconds{job=~"postgres-ha|redis-sentinel|pihole|backup-status|site-probe"}[4m]) > 0
+          )
+
+      # The sum according to each exporter, also if it was blind or out of reach. A new exporter continues the merged sum.
+      - record: month:candidate_seconds
+        expr: >-
+          (
+            sum_over_time(month:growth_seconds[270s])
+            + on (namespace, env, environment, team, service, scope) group_left ()
+              max by (namespace, env, environment, team, service, scope) (
+                month:down_seconds offset 1m == month:down_seconds offset 6m
+              )
+          )
+          or month:growth_seconds + last_over_time(month:candidate_seconds[1d] offset 1s)
+          or (
+            month:growth_seconds
+            + on (namespace, env, environment, team, service, scope) group_left ()
+              max by (namespace, env, environment, team, service, scope) (last_over_time(month:down_seconds[1d] offset 1s))
           )
 
       - record: month:settled_seconds
@@ -333,24 +359,15 @@ groups:
           month:down_seconds offset 1m == month:down_seconds offset 6m or last_over_time(month:settled_seconds[1d] offset 1s)
 
       # All downtime since these rules were loaded. The lowest count applies. If every exporter missed a part of an outage,
-      # their average applies. A service that is no longer exported remains until the end of the month.
+      # the highest count applies. A service that is no longer exported remains until the end of the month.
       - record: month:down_seconds
         expr: >-
           month:settled_seconds + min by (namespace, env, environment, team, service, scope) (month:unsettled_seconds)
-          or (
-            last_over_time(month:down_seconds[1d] offset 1s)
-            + avg by (namespace, env, environment, team, service, scope) (
-              month:growth_seconds
-              and (
-                (
-                  ha_service_up{service=~"postgres|postgres_clients|redis",exported_service=""}
-                  and present_over_time(ha_service_up[89s])
-                )
-                or (
-                  ha_service_up{service=~"site|dns",scope="all",exported_service=""}
-                  and present_over_time(ha_service_up[89s])
-                )
-              )
+          or max by (namespace, env, environment, team, service, scope) (
+            month:candidate_seconds
+            or (
+              last_over_time(month:down_seconds[1d] offset 1s)
+              and on (namespace, env, environment, team, service, scope) month:candidate_seconds
             )
           )
           or (
@@ -536,6 +553,6 @@ groups:
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/MonthBudgetBurning.md{{ end }}
           dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover?var-scope={{ $labels.scope }}{{ end }}
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover{{ if match "postgres|redis" $labels.service }}?var-scope={{ $labels.scope }}{{ end }}{{ end }}
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}

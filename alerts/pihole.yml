@@ -199,7 +199,7 @@ groups:
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/ServiceFailsOften.md{{ end }}
           dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover?var-scope={{ $labels.scope }}{{ end }}
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover{{ end }}
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
@@ -508,42 +508,68 @@ groups:
   - name: pihole-2
     interval: 15s
     rules:
-      # The lowest lower bound of all exporters. An exporter that reports no outage counts as 0 if it started before the
-      # outage. Thresholds: pihole:event_window_seconds = 3600.
-      - record: pihole:last_outage_low_seconds
+      # What the exporters report that were there when the last one saw the service fail. An exporter that joins later was
+      # blind, and would shorten the outage.
+      - record: pihole:witnessed_outage_seconds
+        expr: >-
+          ha_open_outage_seconds{service="dns",scope="all",exported_service=""}
+          and present_over_time(ha_open_outage_seconds[89s])
+          and (
+            pihole:witnessed_outage_seconds
+            or on (namespace, env, environment, team, service, scope) ha_open_outage_seconds{exported_service=""}
+          )
+          and on (namespace, env, environment, team, service, scope) (
+            max by (namespace, env, environment, team, service, scope) (
+              ha_service_up{service="dns",scope="all",exported_service=""} and present_over_time(ha_service_up[89s])
+            ) == 0
+          )
+
+      - record: pihole:end_timestamp_seconds
+        expr: >-
+          (
+            ha_last_outage_end_timestamp_seconds{service="dns",scope="all",exported_service=""}
+            - on (namespace, env, environment, team, job, instance) group_left ()
+              max by (namespace, env, environment, team, job, instance) (
+                sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
+              )
+          )
+          or ha_last_outage_end_timestamp_seconds{service="dns",scope="all",exported_service=""}
+
+      # How long the last outage can have been: the lowest sum of an upper bound and the width of its range. An exporter that
+      # was blind for a part of it has a wide range or no upper bound, and so limits nothing.
+      - record: pihole:outage_limit_seconds
         expr: >-
           min by (namespace, env, environment, team, service, scope) (
             (
-              ha_last_outage_low_seconds{service="dns",scope="all",exported_service=""}
+              (
+                2 * ha_last_outage_high_seconds{exported_service=""} - ha_last_outage_low_seconds{exported_service=""}
+                or ha_last_outage_low_seconds{exported_service=""} + 1e9
+              )
               and (
-                (
-                  time()
-                  - (
-                    (
-                      ha_last_outage_end_timestamp_seconds{exported_service=""}
-                      - on (namespace, env, environment, team, job, instance) group_left ()
-                        max by (namespace, env, environment, team, job, instance) (
-                          sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
-                        )
-                    )
-                    or ha_last_outage_end_timestamp_seconds{exported_service=""}
+                (pihole:end_timestamp_seconds and present_over_time(pihole:end_timestamp_seconds[89s]))
+                >= on (namespace, env, environment, team, service, scope) group_left ()
+                  max by (namespace, env, environment, team, service, scope) (
+                    (pihole:end_timestamp_seconds and present_over_time(pihole:end_timestamp_seconds[89s]))
+                    - ha_last_outage_low_seconds{exported_service=""}
                   )
-                ) < 3600
               )
             )
             or (
               0
               * (
                 (
-                  0 * ha_look_interval_seconds{service="dns",scope="all",exported_service=""}
+                  (
+                    0
+                    * (
+                      count_over_time(ha_service_up{service="dns",scope="all",exported_service=""}[5m])
+                      >= count_over_time(ha_look_interval_seconds{exported_service=""}[5m])
+                    )
+                  )
                   + on (namespace, env, environment, team, job, instance) group_left ()
                     max by (namespace, env, environment, team, job, instance) (
                       (
-                        (sentinel_exporter_start_time_seconds or process_start_time_seconds{job="pihole"})
-                        - on (namespace, env, environment, team, job, instance) group_left ()
-                          max by (namespace, env, environment, team, job, instance) (
-                            sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
-                          )
+                        sentinel_exporter_start_time_seconds - sentinel_exporter_time_seconds
+                        + timestamp(sentinel_exporter_time_seconds)
                       )
                       or sentinel_exporter_start_time_seconds
                       or process_start_time_seconds{job="pihole"}
@@ -551,38 +577,39 @@ groups:
                 )
                 < on (namespace, env, environment, team, service, scope) group_left ()
                   max by (namespace, env, environment, team, service, scope) (
-                    (
-                      ha_last_outage_start_timestamp_seconds{exported_service=""}
-                      - on (namespace, env, environment, team, job, instance) group_left ()
-                        max by (namespace, env, environment, team, job, instance) (
-                          sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
-                        )
-                    )
-                    or ha_last_outage_start_timestamp_seconds{exported_service=""}
+                    (pihole:end_timestamp_seconds and present_over_time(pihole:end_timestamp_seconds[89s]))
+                    - ha_last_outage_low_seconds{exported_service=""}
                   )
               )
             )
           )
 
-      - record: pihole:outage_end_timestamp_seconds
+      # The highest lower bound within that limit. An exporter with a broken network path reports more. Thresholds:
+      # pihole:event_window_seconds = 3600.
+      - record: pihole:last_outage_low_seconds
         expr: >-
           max by (namespace, env, environment, team, service, scope) (
-            (
-              ha_last_outage_end_timestamp_seconds{service="dns",scope="all",exported_service=""}
-              - on (namespace, env, environment, team, job, instance) group_left ()
-                max by (namespace, env, environment, team, job, instance) (
-                  sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
-                )
+            ha_last_outage_low_seconds{exported_service=""}
+            and time() - (pihole:end_timestamp_seconds and present_over_time(pihole:end_timestamp_seconds[89s])) < 3600
+            unless (
+              ha_last_outage_low_seconds{exported_service=""}
+              > on (namespace, env, environment, team, service, scope) group_left () (
+                pihole:outage_limit_seconds and present_over_time(pihole:outage_limit_seconds[89s])
+              )
             )
-            or ha_last_outage_end_timestamp_seconds{service="dns",scope="all",exported_service=""}
           )
 
       # The end of the last outage, if that was within the objective. The rule waits until all exporters were scraped.
       - record: pihole:acceptable_outage_end_timestamp_seconds
         expr: >-
-          (pihole:outage_end_timestamp_seconds and present_over_time(pihole:outage_end_timestamp_seconds[89s])) < time() - 90
+          (
+            max by (namespace, env, environment, team, service, scope) (
+              pihole:end_timestamp_seconds and present_over_time(pihole:end_timestamp_seconds[89s])
+            )
+            < time() - 90
+          )
           and (
-            (pihole:last_outage_low_seconds and present_over_time(pihole:last_outage_low_seconds[89s]))
+            (pihole:outage_limit_seconds and present_over_time(pihole:outage_limit_seconds[89s]))
             <= max by (namespace, env, environment, team, service, scope) (
               ha_rto_objective_seconds{service="dns",scope="all",exported_service=""}
             )
@@ -594,7 +621,9 @@ groups:
         expr: >-
           pihole:last_outage_low_seconds and present_over_time(pihole:last_outage_low_seconds[89s])
           unless (
-            (pihole:outage_end_timestamp_seconds and present_over_time(pihole:outage_end_timestamp_seconds[89s]))
+            max by (namespace, env, environment, team, service, scope) (
+              pihole:end_timestamp_seconds and present_over_time(pihole:end_timestamp_seconds[89s])
+            )
             < max_over_time(pihole:acceptable_outage_end_timestamp_seconds[65m]) + 5
           )
 
@@ -602,7 +631,9 @@ groups:
       # exporters' series.
       - record: pihole:missed_outage_end_timestamp_seconds
         expr: >-
-          pihole:outage_end_timestamp_seconds and present_over_time(pihole:outage_end_timestamp_seconds[89s])
+          max by (namespace, env, environment, team, service, scope) (
+            pihole:end_timestamp_seconds and present_over_time(pihole:end_timestamp_seconds[89s])
+          )
           and (
             (pihole:reportable_outage_seconds and present_over_time(pihole:reportable_outage_seconds[89s]))
             > max by (namespace, env, environment, team, service, scope) (
@@ -644,16 +675,8 @@ groups:
         expr: >-
           (
             (
-              (
-                min by (namespace, env, environment, team, service, scope) (
-                  ha_open_outage_seconds{service="dns",scope="all",exported_service=""}
-                  and present_over_time(ha_open_outage_seconds[89s])
-                )
-                and (
-                  max by (namespace, env, environment, team, service, scope) (
-                    ha_service_up{service="dns",scope="all",exported_service=""} and present_over_time(ha_service_up[89s])
-                  ) == 0
-                )
+              min by (namespace, env, environment, team, service, scope) (
+                pihole:witnessed_outage_seconds and present_over_time(pihole:witnessed_outage_seconds[89s])
               )
               > max by (namespace, env, environment, team, service, scope) (
                 ha_rto_objective_seconds{service="dns",scope="all",exported_service=""}
@@ -1371,7 +1394,7 @@ groups:
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PiholeNeedsAttention.md{{ end }}
           dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-ha-overview?var-scope={{ $labels.scope }}{{ end }}
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-ha-overview{{ end }}
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
@@ -1470,22 +1493,22 @@ groups:
             )
           )
 
+      - record: ha_last_outage_high_seconds
+        expr: >-
+          max without (exported_service) (
+            label_join(
+              ha_last_outage_high_seconds{exported_service=~"dns|dns_route|dns_redundancy"}
+              and present_over_time(ha_last_outage_high_seconds{exported_service!=""}[89s]),
+              "service", "", "exported_service"
+            )
+          )
+
       - record: ha_last_outage_low_seconds
         expr: >-
           max without (exported_service) (
             label_join(
               ha_last_outage_low_seconds{exported_service=~"dns|dns_route|dns_redundancy"}
               and present_over_time(ha_last_outage_low_seconds{exported_service!=""}[89s]),
-              "service", "", "exported_service"
-            )
-          )
-
-      - record: ha_last_outage_start_timestamp_seconds
-        expr: >-
-          max without (exported_service) (
-            label_join(
-              ha_last_outage_start_timestamp_seconds{exported_service=~"dns|dns_route|dns_redundancy"}
-              and present_over_time(ha_last_outage_start_timestamp_seconds{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
           )

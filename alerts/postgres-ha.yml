@@ -802,53 +802,39 @@ groups:
           )
           or last_over_time(postgres:site_lost_timestamp_seconds[5m]) > time() - 86400
 
-      # An outage that already exceeds the objective. Only writes have an objective. The read port is down after every
-      # failover in a cluster of two, which PostgresReadRouteDown reports. Thresholds: postgres:same_failure_seconds = 15.
-      - record: postgres:overdue_outage_seconds
+      # What the exporters report that were there when the last one saw the service fail. An exporter that joins later was
+      # blind, and would shorten the outage. Thresholds: postgres:same_failure_seconds = 15.
+      - record: postgres:witnessed_outage_seconds
         expr: >-
           (
             (
-              min by (namespace, env, environment, team, service, scope) (
+              (
+                timestamp(ha_open_outage_seconds)
+                - on (namespace, env, environment, team, scope) group_left ()
+                  max by (namespace, env, environment, team, scope) (
+                    postgres:site_lost_timestamp_seconds and present_over_time(postgres:site_lost_timestamp_seconds[89s])
+                  )
+              ) >= 0
+              < (
                 (
-                  (
-                    (
-                      ha_open_outage_seconds{service=~"postgres.*",exported_service=""}
-                      and present_over_time(ha_open_outage_seconds[89s])
-                    )
-                    - (
-                      (
-                        max by (namespace, env, environment, team, scope) (
-                          postgres:site_lost_timestamp_seconds
-                          and present_over_time(postgres:site_lost_timestamp_seconds[89s])
-                        )
-                        - on (namespace, env, environment, team, scope) group_right () (
-                          (
-                            ha_open_outage_start_timestamp_seconds{exported_service=""}
-                            - on (namespace, env, environment, team, job, instance) group_left ()
-                              max by (namespace, env, environment, team, job, instance) (
-                                sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
-                              )
-                          )
-                          or ha_open_outage_start_timestamp_seconds{exported_service=""}
-                        )
-                      ) > 15
-                    )
-                  ) >= 0
-                )
-                or (
                   ha_open_outage_seconds{service=~"postgres.*",exported_service=""}
                   and present_over_time(ha_open_outage_seconds[89s])
-                )
-              )
-              and (
-                max by (namespace, env, environment, team, service, scope) (
-                  ha_service_up{service=~"postgres.*",exported_service=""} and present_over_time(ha_service_up[89s])
-                ) == 0
+                ) - 15
               )
             )
-            > max by (namespace, env, environment, team, service, scope) (
-              ha_rto_objective_seconds{service=~"postgres|postgres_rw",exported_service=""}
+            or (
+              ha_open_outage_seconds{service=~"postgres.*",exported_service=""}
+              and present_over_time(ha_open_outage_seconds[89s])
             )
+          )
+          and (
+            postgres:witnessed_outage_seconds
+            or on (namespace, env, environment, team, service, scope) ha_open_outage_seconds{exported_service=""}
+          )
+          and on (namespace, env, environment, team, service, scope) (
+            max by (namespace, env, environment, team, service, scope) (
+              ha_service_up{service=~"postgres.*",exported_service=""} and present_over_time(ha_service_up[89s])
+            ) == 0
           )
           unless on (namespace, env, environment, team, scope) (
             postgres:behind_link and present_over_time(postgres:behind_link[89s])
@@ -2606,67 +2592,52 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # The lowest lower bound of all exporters. An exporter that reports no outage counts as 0 if it started before the
-      # outage. Thresholds: postgres:same_failure_seconds = 15, postgres:event_window_seconds = 3600,
-      # postgres:freshness_seconds = 90.
-      - record: postgres:last_outage_low_seconds
+      - record: postgres:end_timestamp_seconds
+        expr: >-
+          (
+            ha_last_outage_end_timestamp_seconds{service=~"postgres.*",exported_service=""}
+            - on (namespace, env, environment, team, job, instance) group_left ()
+              max by (namespace, env, environment, team, job, instance) (
+                sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
+              )
+          )
+          or ha_last_outage_end_timestamp_seconds{service=~"postgres.*",exported_service=""}
+
+      # How long the last outage can have been: the lowest sum of an upper bound and the width of its range. An exporter that
+      # was blind for a part of it has a wide range or no upper bound, and so limits nothing.
+      - record: postgres:outage_limit_seconds
         expr: >-
           min by (namespace, env, environment, team, service, scope) (
             (
               (
-                (
-                  (
-                    ha_last_outage_low_seconds{service=~"postgres.*",exported_service=""}
-                    - (
-                      (
-                        max by (namespace, env, environment, team, scope) (
-                          last_over_time(postgres:site_lost_timestamp_seconds[1m])
-                        )
-                        - on (namespace, env, environment, team, scope) group_right () (
-                          (
-                            ha_last_outage_start_timestamp_seconds{exported_service=""}
-                            - on (namespace, env, environment, team, job, instance) group_left ()
-                              max by (namespace, env, environment, team, job, instance) (
-                                sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
-                              )
-                          )
-                          or ha_last_outage_start_timestamp_seconds{exported_service=""}
-                        )
-                      ) > 15
-                    )
-                  ) >= 0
-                )
-                or ha_last_outage_low_seconds{service=~"postgres.*",exported_service=""}
+                2 * ha_last_outage_high_seconds{exported_service=""} - ha_last_outage_low_seconds{exported_service=""}
+                or ha_last_outage_low_seconds{exported_service=""} + 1e9
               )
               and (
-                (
-                  time()
-                  - (
-                    (
-                      ha_last_outage_end_timestamp_seconds{exported_service=""}
-                      - on (namespace, env, environment, team, job, instance) group_left ()
-                        max by (namespace, env, environment, team, job, instance) (
-                          sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
-                        )
-                    )
-                    or ha_last_outage_end_timestamp_seconds{exported_service=""}
+                (postgres:end_timestamp_seconds and present_over_time(postgres:end_timestamp_seconds[89s]))
+                >= on (namespace, env, environment, team, service, scope) group_left ()
+                  max by (namespace, env, environment, team, service, scope) (
+                    (postgres:end_timestamp_seconds and present_over_time(postgres:end_timestamp_seconds[89s]))
+                    - ha_last_outage_low_seconds{exported_service=""}
                   )
-                ) < 3600
               )
             )
             or (
               0
               * (
                 (
-                  0 * ha_look_interval_seconds{service=~"postgres.*",exported_service=""}
+                  (
+                    0
+                    * (
+                      count_over_time(ha_service_up{service=~"postgres.*",exported_service=""}[5m])
+                      >= count_over_time(ha_look_interval_seconds{exported_service=""}[5m])
+                    )
+                  )
                   + on (namespace, env, environment, team, job, instance) group_left ()
                     max by (namespace, env, environment, team, job, instance) (
                       (
-                        (sentinel_exporter_start_time_seconds or process_start_time_seconds{job="postgres-ha"})
-                        - on (namespace, env, environment, team, job, instance) group_left ()
-                          max by (namespace, env, environment, team, job, instance) (
-                            sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
-                          )
+                        sentinel_exporter_start_time_seconds - sentinel_exporter_time_seconds
+                        + timestamp(sentinel_exporter_time_seconds)
                       )
                       or sentinel_exporter_start_time_seconds
                       or process_start_time_seconds{job="postgres-ha"}
@@ -2674,31 +2645,43 @@ groups:
                 )
                 < on (namespace, env, environment, team, service, scope) group_left ()
                   max by (namespace, env, environment, team, service, scope) (
-                    (
-                      ha_last_outage_start_timestamp_seconds{exported_service=""}
-                      - on (namespace, env, environment, team, job, instance) group_left ()
-                        max by (namespace, env, environment, team, job, instance) (
-                          sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
-                        )
-                    )
-                    or ha_last_outage_start_timestamp_seconds{exported_service=""}
+                    (postgres:end_timestamp_seconds and present_over_time(postgres:end_timestamp_seconds[89s]))
+                    - ha_last_outage_low_seconds{exported_service=""}
                   )
+              )
+            )
+          )
+
+      # The highest lower bound within that limit. An exporter with a broken network path reports more. Thresholds:
+      # postgres:same_failure_seconds = 15, postgres:event_window_seconds = 3600, postgres:freshness_seconds = 90.
+      - record: postgres:last_outage_low_seconds
+        expr: >-
+          max by (namespace, env, environment, team, service, scope) (
+            (
+              (
+                (
+                  (postgres:end_timestamp_seconds and present_over_time(postgres:end_timestamp_seconds[89s]))
+                  - on (namespace, env, environment, team, scope) group_left ()
+                    max by (namespace, env, environment, team, scope) (
+                      last_over_time(postgres:site_lost_timestamp_seconds[1m])
+                    )
+                ) >= 0
+                < ha_last_outage_low_seconds{exported_service=""} - 15
+              )
+              or ha_last_outage_low_seconds{exported_service=""}
+            )
+            and time() - (postgres:end_timestamp_seconds and present_over_time(postgres:end_timestamp_seconds[89s])) < 3600
+            unless (
+              ha_last_outage_low_seconds{exported_service=""}
+              > on (namespace, env, environment, team, service, scope) group_left () (
+                postgres:outage_limit_seconds and present_over_time(postgres:outage_limit_seconds[89s])
               )
             )
           )
           unless on (namespace, env, environment, team, service, scope) (
             (
               (
-                (
-                  (
-                    ha_last_outage_end_timestamp_seconds{service=~"postgres.*",exported_service=""}
-                    - on (namespace, env, environment, team, job, instance) group_left ()
-                      max by (namespace, env, environment, team, job, instance) (
-                        sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
-                      )
-                  )
-                  or ha_last_outage_end_timestamp_seconds{service=~"postgres.*",exported_service=""}
-                )
+                (postgres:end_timestamp_seconds and present_over_time(postgres:end_timestamp_seconds[89s]))
                 <= on (namespace, env, environment, team, scope) group_left ()
                   max by (namespace, env, environment, team, scope) (
                     (
@@ -2725,30 +2708,19 @@ groups:
             )
           )
 
-      - record: postgres:outage_end_timestamp_seconds
-        expr: >-
-          max by (namespace, env, environment, team, service, scope) (
-            (
-              ha_last_outage_end_timestamp_seconds{service=~"postgres.*",exported_service=""}
-              - on (namespace, env, environment, team, job, instance) group_left ()
-                max by (namespace, env, environment, team, job, instance) (
-                  sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
-                )
-            )
-            or ha_last_outage_end_timestamp_seconds{service=~"postgres.*",exported_service=""}
-          )
-
       # The end of the last outage, if that was within the objective. The rule waits until all exporters were scraped. Only
       # writes have an objective. The read port is down after every failover in a cluster of two, which PostgresReadRouteDown
       # reports.
       - record: postgres:acceptable_outage_end_timestamp_seconds
         expr: >-
           (
-            (postgres:outage_end_timestamp_seconds and present_over_time(postgres:outage_end_timestamp_seconds[89s]))
+            max by (namespace, env, environment, team, service, scope) (
+              postgres:end_timestamp_seconds and present_over_time(postgres:end_timestamp_seconds[89s])
+            )
             < time() - 90
           )
           and (
-            (postgres:last_outage_low_seconds and present_over_time(postgres:last_outage_low_seconds[89s]))
+            (postgres:outage_limit_seconds and present_over_time(postgres:outage_limit_seconds[89s]))
             <= max by (namespace, env, environment, team, service, scope) (
               ha_rto_objective_seconds{service=~"postgres|postgres_rw",exported_service=""}
             )
@@ -2760,7 +2732,9 @@ groups:
         expr: >-
           postgres:last_outage_low_seconds and present_over_time(postgres:last_outage_low_seconds[89s])
           unless (
-            (postgres:outage_end_timestamp_seconds and present_over_time(postgres:outage_end_timestamp_seconds[89s]))
+            max by (namespace, env, environment, team, service, scope) (
+              postgres:end_timestamp_seconds and present_over_time(postgres:end_timestamp_seconds[89s])
+            )
             < max_over_time(postgres:acceptable_outage_end_timestamp_seconds[65m]) + 5
           )
 
@@ -2769,7 +2743,9 @@ groups:
       # which PostgresReadRouteDown reports.
       - record: postgres:missed_outage_end_timestamp_seconds
         expr: >-
-          postgres:outage_end_timestamp_seconds and present_over_time(postgres:outage_end_timestamp_seconds[89s])
+          max by (namespace, env, environment, team, service, scope) (
+            postgres:end_timestamp_seconds and present_over_time(postgres:end_timestamp_seconds[89s])
+          )
           and (
             (postgres:reportable_outage_seconds and present_over_time(postgres:reportable_outage_seconds[89s]))
             > max by (namespace, env, environment, team, service, scope) (
@@ -2788,7 +2764,14 @@ groups:
       - alert: PostgresRtoMissed
         expr: >-
           max by (namespace, env, environment, team, scope) (
-            (postgres:overdue_outage_seconds and present_over_time(postgres:overdue_outage_seconds[89s]))
+            (
+              min by (namespace, env, environment, team, service, scope) (
+                postgres:witnessed_outage_seconds and present_over_time(postgres:witnessed_outage_seconds[89s])
+              )
+              > max by (namespace, env, environment, team, service, scope) (
+                ha_rto_objective_seconds{service=~"postgres|postgres_rw",exported_service=""}
+              )
+            )
             or (
               (postgres:reportable_outage_seconds and present_over_time(postgres:reportable_outage_seconds[89s]))
               > max by (namespace, env, environment, team, service, scope) (
@@ -4444,22 +4427,22 @@ groups:
             )
           )
 
+      - record: ha_last_outage_high_seconds
+        expr: >-
+          max without (exported_service) (
+            label_join(
+              ha_last_outage_high_seconds{exported_service=~"postgres.*"}
+              and present_over_time(ha_last_outage_high_seconds{exported_service!=""}[89s]),
+              "service", "", "exported_service"
+            )
+          )
+
       - record: ha_last_outage_low_seconds
         expr: >-
           max without (exported_service) (
             label_join(
               ha_last_outage_low_seconds{exported_service=~"postgres.*"}
               and present_over_time(ha_last_outage_low_seconds{exported_service!=""}[89s]),
-              "service", "", "exported_service"
-            )
-          )
-
-      - record: ha_last_outage_start_timestamp_seconds
-        expr: >-
-          max without (exported_service) (
-            label_join(
-              ha_last_outage_start_timestamp_seconds{exported_service=~"postgres.*"}
-              and present_over_time(ha_last_outage_start_timestamp_seconds{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
           )

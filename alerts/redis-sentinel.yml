@@ -782,51 +782,38 @@ groups:
           )
           or last_over_time(redis:site_lost_timestamp_seconds[5m]) > time() - 86400
 
-      # An outage that already exceeds the objective. Thresholds: redis:same_failure_seconds = 15.
-      - record: redis:overdue_outage_seconds
+      # What the exporters report that were there when the last one saw the service fail. An exporter that joins later was
+      # blind, and would shorten the outage. Thresholds: redis:same_failure_seconds = 15.
+      - record: redis:witnessed_outage_seconds
         expr: >-
           (
             (
-              min by (namespace, env, environment, team, service, scope) (
+              (
+                timestamp(ha_open_outage_seconds)
+                - on (namespace, env, environment, team, scope) group_left ()
+                  max by (namespace, env, environment, team, scope) (
+                    redis:site_lost_timestamp_seconds and present_over_time(redis:site_lost_timestamp_seconds[89s])
+                  )
+              ) >= 0
+              < (
                 (
-                  (
-                    (
-                      ha_open_outage_seconds{service="redis",exported_service=""}
-                      and present_over_time(ha_open_outage_seconds[89s])
-                    )
-                    - (
-                      (
-                        max by (namespace, env, environment, team, scope) (
-                          redis:site_lost_timestamp_seconds and present_over_time(redis:site_lost_timestamp_seconds[89s])
-                        )
-                        - on (namespace, env, environment, team, scope) group_right () (
-                          (
-                            ha_open_outage_start_timestamp_seconds{exported_service=""}
-                            - on (namespace, env, environment, team, job, instance) group_left ()
-                              max by (namespace, env, environment, team, job, instance) (
-                                sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
-                              )
-                          )
-                          or ha_open_outage_start_timestamp_seconds{exported_service=""}
-                        )
-                      ) > 15
-                    )
-                  ) >= 0
-                )
-                or (
                   ha_open_outage_seconds{service="redis",exported_service=""}
                   and present_over_time(ha_open_outage_seconds[89s])
-                )
-              )
-              and (
-                max by (namespace, env, environment, team, service, scope) (
-                  ha_service_up{service="redis",exported_service=""} and present_over_time(ha_service_up[89s])
-                ) == 0
+                ) - 15
               )
             )
-            > max by (namespace, env, environment, team, service, scope) (
-              ha_rto_objective_seconds{service="redis",exported_service=""}
+            or (
+              ha_open_outage_seconds{service="redis",exported_service=""} and present_over_time(ha_open_outage_seconds[89s])
             )
+          )
+          and (
+            redis:witnessed_outage_seconds
+            or on (namespace, env, environment, team, service, scope) ha_open_outage_seconds{exported_service=""}
+          )
+          and on (namespace, env, environment, team, service, scope) (
+            max by (namespace, env, environment, team, service, scope) (
+              ha_service_up{service="redis",exported_service=""} and present_over_time(ha_service_up[89s])
+            ) == 0
           )
           unless on (namespace, env, environment, team, scope) (
             redis:behind_link and present_over_time(redis:behind_link[89s])
@@ -2417,66 +2404,52 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # The lowest lower bound of all exporters. An exporter that reports no outage counts as 0 if it started before the
-      # outage. Thresholds: redis:same_failure_seconds = 15, redis:event_window_seconds = 3600, redis:freshness_seconds = 90.
-      - record: redis:last_outage_low_seconds
+      - record: redis:end_timestamp_seconds
+        expr: >-
+          (
+            ha_last_outage_end_timestamp_seconds{service="redis",exported_service=""}
+            - on (namespace, env, environment, team, job, instance) group_left ()
+              max by (namespace, env, environment, team, job, instance) (
+                sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
+              )
+          )
+          or ha_last_outage_end_timestamp_seconds{service="redis",exported_service=""}
+
+      # How long the last outage can have been: the lowest sum of an upper bound and the width of its range. An exporter that
+      # was blind for a part of it has a wide range or no upper bound, and so limits nothing.
+      - record: redis:outage_limit_seconds
         expr: >-
           min by (namespace, env, environment, team, service, scope) (
             (
               (
-                (
-                  (
-                    ha_last_outage_low_seconds{service="redis",exported_service=""}
-                    - (
-                      (
-                        max by (namespace, env, environment, team, scope) (
-                          last_over_time(redis:site_lost_timestamp_seconds[1m])
-                        )
-                        - on (namespace, env, environment, team, scope) group_right () (
-                          (
-                            ha_last_outage_start_timestamp_seconds{exported_service=""}
-                            - on (namespace, env, environment, team, job, instance) group_left ()
-                              max by (namespace, env, environment, team, job, instance) (
-                                sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
-                              )
-                          )
-                          or ha_last_outage_start_timestamp_seconds{exported_service=""}
-                        )
-                      ) > 15
-                    )
-                  ) >= 0
-                )
-                or ha_last_outage_low_seconds{service="redis",exported_service=""}
+                2 * ha_last_outage_high_seconds{exported_service=""} - ha_last_outage_low_seconds{exported_service=""}
+                or ha_last_outage_low_seconds{exported_service=""} + 1e9
               )
               and (
-                (
-                  time()
-                  - (
-                    (
-                      ha_last_outage_end_timestamp_seconds{exported_service=""}
-                      - on (namespace, env, environment, team, job, instance) group_left ()
-                        max by (namespace, env, environment, team, job, instance) (
-                          sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
-                        )
-                    )
-                    or ha_last_outage_end_timestamp_seconds{exported_service=""}
+                (redis:end_timestamp_seconds and present_over_time(redis:end_timestamp_seconds[89s]))
+                >= on (namespace, env, environment, team, service, scope) group_left ()
+                  max by (namespace, env, environment, team, service, scope) (
+                    (redis:end_timestamp_seconds and present_over_time(redis:end_timestamp_seconds[89s]))
+                    - ha_last_outage_low_seconds{exported_service=""}
                   )
-                ) < 3600
               )
             )
             or (
               0
               * (
                 (
-                  0 * ha_look_interval_seconds{service="redis",exported_service=""}
+                  (
+                    0
+                    * (
+                      count_over_time(ha_service_up{service="redis",exported_service=""}[5m])
+                      >= count_over_time(ha_look_interval_seconds{exported_service=""}[5m])
+                    )
+                  )
                   + on (namespace, env, environment, team, job, instance) group_left ()
                     max by (namespace, env, environment, team, job, instance) (
                       (
-                        (sentinel_exporter_start_time_seconds or process_start_time_seconds{job="redis-sentinel"})
-                        - on (namespace, env, environment, team, job, instance) group_left ()
-                          max by (namespace, env, environment, team, job, instance) (
-                            sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
-                          )
+                        sentinel_exporter_start_time_seconds - sentinel_exporter_time_seconds
+                        + timestamp(sentinel_exporter_time_seconds)
                       )
                       or sentinel_exporter_start_time_seconds
                       or process_start_time_seconds{job="redis-sentinel"}
@@ -2484,31 +2457,41 @@ groups:
                 )
                 < on (namespace, env, environment, team, service, scope) group_left ()
                   max by (namespace, env, environment, team, service, scope) (
-                    (
-                      ha_last_outage_start_timestamp_seconds{exported_service=""}
-                      - on (namespace, env, environment, team, job, instance) group_left ()
-                        max by (namespace, env, environment, team, job, instance) (
-                          sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
-                        )
-                    )
-                    or ha_last_outage_start_timestamp_seconds{exported_service=""}
+                    (redis:end_timestamp_seconds and present_over_time(redis:end_timestamp_seconds[89s]))
+                    - ha_last_outage_low_seconds{exported_service=""}
                   )
+              )
+            )
+          )
+
+      # The highest lower bound within that limit. An exporter with a broken network path reports more. Thresholds:
+      # redis:same_failure_seconds = 15, redis:event_window_seconds = 3600, redis:freshness_seconds = 90.
+      - record: redis:last_outage_low_seconds
+        expr: >-
+          max by (namespace, env, environment, team, service, scope) (
+            (
+              (
+                (
+                  (redis:end_timestamp_seconds and present_over_time(redis:end_timestamp_seconds[89s]))
+                  - on (namespace, env, environment, team, scope) group_left ()
+                    max by (namespace, env, environment, team, scope) (last_over_time(redis:site_lost_timestamp_seconds[1m]))
+                ) >= 0
+                < ha_last_outage_low_seconds{exported_service=""} - 15
+              )
+              or ha_last_outage_low_seconds{exported_service=""}
+            )
+            and time() - (redis:end_timestamp_seconds and present_over_time(redis:end_timestamp_seconds[89s])) < 3600
+            unless (
+              ha_last_outage_low_seconds{exported_service=""}
+              > on (namespace, env, environment, team, service, scope) group_left () (
+                redis:outage_limit_seconds and present_over_time(redis:outage_limit_seconds[89s])
               )
             )
           )
           unless on (namespace, env, environment, team, service, scope) (
             (
               (
-                (
-                  (
-                    ha_last_outage_end_timestamp_seconds{service="redis",exported_service=""}
-                    - on (namespace, env, environment, team, job, instance) group_left ()
-                      max by (namespace, env, environment, team, job, instance) (
-                        sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
-                      )
-                  )
-                  or ha_last_outage_end_timestamp_seconds{service="redis",exported_service=""}
-                )
+                (redis:end_timestamp_seconds and present_over_time(redis:end_timestamp_seconds[89s]))
                 <= on (namespace, env, environment, team, scope) group_left ()
                   max by (namespace, env, environment, team, scope) (
                     (
@@ -2534,25 +2517,17 @@ groups:
             )
           )
 
-      - record: redis:outage_end_timestamp_seconds
-        expr: >-
-          max by (namespace, env, environment, team, service, scope) (
-            (
-              ha_last_outage_end_timestamp_seconds{service="redis",exported_service=""}
-              - on (namespace, env, environment, team, job, instance) group_left ()
-                max by (namespace, env, environment, team, job, instance) (
-                  sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
-                )
-            )
-            or ha_last_outage_end_timestamp_seconds{service="redis",exported_service=""}
-          )
-
       # The end of the last outage, if that was within the objective. The rule waits until all exporters were scraped.
       - record: redis:acceptable_outage_end_timestamp_seconds
         expr: >-
-          (redis:outage_end_timestamp_seconds and present_over_time(redis:outage_end_timestamp_seconds[89s])) < time() - 90
+          (
+            max by (namespace, env, environment, team, service, scope) (
+              redis:end_timestamp_seconds and present_over_time(redis:end_timestamp_seconds[89s])
+            )
+            < time() - 90
+          )
           and (
-            (redis:last_outage_low_seconds and present_over_time(redis:last_outage_low_seconds[89s]))
+            (redis:outage_limit_seconds and present_over_time(redis:outage_limit_seconds[89s]))
             <= max by (namespace, env, environment, team, service, scope) (
               ha_rto_objective_seconds{service="redis",exported_service=""}
             )
@@ -2564,7 +2539,9 @@ groups:
         expr: >-
           redis:last_outage_low_seconds and present_over_time(redis:last_outage_low_seconds[89s])
           unless (
-            (redis:outage_end_timestamp_seconds and present_over_time(redis:outage_end_timestamp_seconds[89s]))
+            max by (namespace, env, environment, team, service, scope) (
+              redis:end_timestamp_seconds and present_over_time(redis:end_timestamp_seconds[89s])
+            )
             < max_over_time(redis:acceptable_outage_end_timestamp_seconds[65m]) + 5
           )
 
@@ -2572,7 +2549,9 @@ groups:
       # exporters' series.
       - record: redis:missed_outage_end_timestamp_seconds
         expr: >-
-          redis:outage_end_timestamp_seconds and present_over_time(redis:outage_end_timestamp_seconds[89s])
+          max by (namespace, env, environment, team, service, scope) (
+            redis:end_timestamp_seconds and present_over_time(redis:end_timestamp_seconds[89s])
+          )
           and (
             (redis:reportable_outage_seconds and present_over_time(redis:reportable_outage_seconds[89s]))
             > max by (namespace, env, environment, team, service, scope) (
@@ -2591,7 +2570,14 @@ groups:
         expr: >-
           (
             (
-              (redis:overdue_outage_seconds and present_over_time(redis:overdue_outage_seconds[89s]))
+              (
+                min by (namespace, env, environment, team, service, scope) (
+                  redis:witnessed_outage_seconds and present_over_time(redis:witnessed_outage_seconds[89s])
+                )
+                > max by (namespace, env, environment, team, service, scope) (
+                  ha_rto_objective_seconds{service="redis",exported_service=""}
+                )
+              )
               or (
                 (redis:reportable_outage_seconds and present_over_time(redis:reportable_outage_seconds[89s]))
                 > max by (namespace, env, environment, team, service, scope) (
@@ -2639,6 +2625,9 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
+  - name: redis-sentinel-normal-4
+    interval: 15s
+    rules:
       # The counters of an exporter that has just started began at 0, so their first sample is new, too. Older exporters have
       # only process_start_time_seconds. Thresholds: redis:counter_window_seconds = 300.
       - alert: RedisFailoverAborted
@@ -3988,22 +3977,22 @@ groups:
             )
           )
 
+      - record: ha_last_outage_high_seconds
+        expr: >-
+          max without (exported_service) (
+            label_join(
+              ha_last_outage_high_seconds{exported_service=~"redis|redis_rw"}
+              and present_over_time(ha_last_outage_high_seconds{exported_service!=""}[89s]),
+              "service", "", "exported_service"
+            )
+          )
+
       - record: ha_last_outage_low_seconds
         expr: >-
           max without (exported_service) (
             label_join(
               ha_last_outage_low_seconds{exported_service=~"redis|redis_rw"}
               and present_over_time(ha_last_outage_low_seconds{exported_service!=""}[89s]),
-              "service", "", "exported_service"
-            )
-          )
-
-      - record: ha_last_outage_start_timestamp_seconds
-        expr: >-
-          max without (exported_service) (
-            label_join(
-              ha_last_outage_start_timestamp_seconds{exported_service=~"redis|redis_rw"}
-              and present_over_time(ha_last_outage_start_timestamp_seconds{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
           )

@@ -1567,7 +1567,7 @@ groups:
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/ServiceFailsOften.md{{ end }}
           dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover?var-scope={{ $labels.scope }}{{ end }}
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover{{ end }}
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
@@ -2001,47 +2001,78 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # Thresholds: site:event_window_seconds = 3600.
-      - record: site:last_outage_low_seconds
+      # What the exporters report that were there when the last one saw the service fail. An exporter that joins later was
+      # blind, and would shorten the outage.
+      - record: site:witnessed_outage_seconds
+        expr: >-
+          ha_open_outage_seconds{service="site",scope="all",exported_service=""}
+          and present_over_time(ha_open_outage_seconds[89s])
+          and (
+            site:witnessed_outage_seconds
+            or on (namespace, env, environment, team, service, scope) ha_open_outage_seconds{exported_service=""}
+          )
+          and on (namespace, env, environment, team, service, scope) (
+            max by (namespace, env, environment, team, service, scope) (
+              ha_service_up{service="site",scope="all",exported_service=""} and present_over_time(ha_service_up[89s])
+            ) == 0
+          )
+
+      - record: site:end_timestamp_seconds
+        expr: >-
+          (
+            ha_last_outage_end_timestamp_seconds{service="site",scope="all",exported_service=""}
+            - on (namespace, env, environment, team, job, instance) group_left ()
+              max by (namespace, env, environment, team, job, instance) (
+                sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
+              )
+          )
+          or ha_last_outage_end_timestamp_seconds{service="site",scope="all",exported_service=""}
+
+      # How long the last outage can have been: the lowest sum of an upper bound and the width of its range. An exporter that
+      # was blind for a part of it has a wide range or no upper bound, and so limits nothing.
+      - record: site:outage_limit_seconds
         expr: >-
           min by (namespace, env, environment, team, service, scope) (
-            ha_last_outage_low_seconds{service="site",scope="all",exported_service=""}
+            (
+              2 * ha_last_outage_high_seconds{exported_service=""} - ha_last_outage_low_seconds{exported_service=""}
+              or ha_last_outage_low_seconds{exported_service=""} + 1e9
+            )
             and (
-              (
-                time()
-                - (
-                  (
-                    ha_last_outage_end_timestamp_seconds{exported_service=""}
-                    - on (namespace, env, environment, team, job, instance) group_left ()
-                      max by (namespace, env, environment, team, job, instance) (
-                        sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
-                      )
-                  )
-                  or ha_last_outage_end_timestamp_seconds{exported_service=""}
+              (site:end_timestamp_seconds and present_over_time(site:end_timestamp_seconds[89s]))
+              >= on (namespace, env, environment, team, service, scope) group_left ()
+                max by (namespace, env, environment, team, service, scope) (
+                  (site:end_timestamp_seconds and present_over_time(site:end_timestamp_seconds[89s]))
+                  - ha_last_outage_low_seconds{exported_service=""}
                 )
-              ) < 3600
             )
           )
 
-      - record: site:outage_end_timestamp_seconds
+      # The highest lower bound within that limit. An exporter with a broken network path reports more. Thresholds:
+      # site:event_window_seconds = 3600.
+      - record: site:last_outage_low_seconds
         expr: >-
           max by (namespace, env, environment, team, service, scope) (
-            (
-              ha_last_outage_end_timestamp_seconds{service="site",scope="all",exported_service=""}
-              - on (namespace, env, environment, team, job, instance) group_left ()
-                max by (namespace, env, environment, team, job, instance) (
-                  sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
-                )
+            ha_last_outage_low_seconds{exported_service=""}
+            and time() - (site:end_timestamp_seconds and present_over_time(site:end_timestamp_seconds[89s])) < 3600
+            unless (
+              ha_last_outage_low_seconds{exported_service=""}
+              > on (namespace, env, environment, team, service, scope) group_left () (
+                site:outage_limit_seconds and present_over_time(site:outage_limit_seconds[89s])
+              )
             )
-            or ha_last_outage_end_timestamp_seconds{service="site",scope="all",exported_service=""}
           )
 
       # The end of the last outage, if that was within the objective. The rule waits until all exporters were scraped.
       - record: site:acceptable_outage_end_timestamp_seconds
         expr: >-
-          (site:outage_end_timestamp_seconds and present_over_time(site:outage_end_timestamp_seconds[89s])) < time() - 90
+          (
+            max by (namespace, env, environment, team, service, scope) (
+              site:end_timestamp_seconds and present_over_time(site:end_timestamp_seconds[89s])
+            )
+            < time() - 90
+          )
           and (
-            (site:last_outage_low_seconds and present_over_time(site:last_outage_low_seconds[89s]))
+            (site:outage_limit_seconds and present_over_time(site:outage_limit_seconds[89s]))
             <= on (namespace, env, environment, team) group_left ()
               max by (namespace, env, environment, team) (ha_rto_objective_seconds{service="site",exported_service=""})
           )
@@ -2052,23 +2083,17 @@ groups:
         expr: >-
           site:last_outage_low_seconds and present_over_time(site:last_outage_low_seconds[89s])
           unless (
-            (site:outage_end_timestamp_seconds and present_over_time(site:outage_end_timestamp_seconds[89s]))
+            max by (namespace, env, environment, team, service, scope) (
+              site:end_timestamp_seconds and present_over_time(site:end_timestamp_seconds[89s])
+            )
             < max_over_time(site:acceptable_outage_end_timestamp_seconds[65m]) + 5
           )
 
       - alert: SiteRtoMissed
         expr: >-
           max by (namespace, env, environment, team, scope) (
-            (
-              min by (namespace, env, environment, team, service, scope) (
-                ha_open_outage_seconds{service="site",scope="all",exported_service=""}
-                and present_over_time(ha_open_outage_seconds[89s])
-              )
-              and (
-                max by (namespace, env, environment, team, service, scope) (
-                  ha_service_up{service="site",scope="all",exported_service=""} and present_over_time(ha_service_up[89s])
-                ) == 0
-              )
+            min by (namespace, env, environment, team, service, scope) (
+              site:witnessed_outage_seconds and present_over_time(site:witnessed_outage_seconds[89s])
             )
             or (site:reportable_outage_seconds and present_over_time(site:reportable_outage_seconds[89s]))
           )
@@ -2929,7 +2954,7 @@ groups:
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/SiteNeedsAttention.md{{ end }}
           dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-ha-overview?var-scope={{ $labels.scope }}{{ end }}
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-ha-overview{{ end }}
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
@@ -3108,6 +3133,16 @@ groups:
             label_join(
               ha_last_outage_end_timestamp_seconds{exported_service=~"site|site_path"}
               and present_over_time(ha_last_outage_end_timestamp_seconds{exported_service!=""}[89s]),
+              "service", "", "exported_service"
+            )
+          )
+
+      - record: ha_last_outage_high_seconds
+        expr: >-
+          max without (exported_service) (
+            label_join(
+              ha_last_outage_high_seconds{exported_service=~"site|site_path"}
+              and present_over_time(ha_last_outage_high_seconds{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
           )

@@ -192,10 +192,9 @@ def site_loss(service: str) -> list[Rule]:
             or last_over_time({name}[5m]) > time() - 86400""")]
 
 
-def since_site_loss(service: str, seconds: str, start: str, lost: str) -> str:
-    """Shortens each exporter's outage to the time since `lost`, if that lies within it."""
-    hidden = f"({lost} - on (scope) group_right () true_time({start}) > scalar({service}:same_failure_seconds))"
-    return f"({seconds} - {hidden} >= 0 or {seconds})"
+def since_site_loss(service: str, seconds: str, end: str, lost: str) -> str:
+    """Shortens each exporter's outage of `seconds` until `end` to the time since `lost`, if that lies within it."""
+    return f"({end} - on (scope) group_left () {lost} >= 0 < {seconds} - scalar({service}:same_failure_seconds) or {seconds})"
 
 
 def hidden_until(service: str, window: str) -> str:
@@ -211,7 +210,7 @@ def last_outage_behind_link(service: str, match: str) -> str:
     The Prometheus beside that exporter has seen which part of it was downtime."""
     return f"""(
         (
-          true_time(ha_last_outage_end_timestamp_seconds{{{match}}})
+          {service}:end_timestamp_seconds
           <= on (scope) group_left () {hidden_until(service, "65m")} + scalar({service}:freshness_seconds)
           and on () last_over_time({LINK_DOWN}[65m])
         )

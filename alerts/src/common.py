@@ -253,7 +253,9 @@ def name_conflict(expr: str, name: str, why: str, of: str = "") -> Alert:
 def start_time(prefix: str, job: str) -> Named:
     return define(
         f"{prefix}:start_time_seconds",
-        expr=f'true_time(sentinel_exporter_start_time_seconds or process_start_time_seconds{{job="{job}"}})')
+        expr=f"""
+            sentinel_exporter_start_time_seconds - sentinel_exporter_time_seconds + timestamp(sentinel_exporter_time_seconds)
+            or sentinel_exporter_start_time_seconds or process_start_time_seconds{{job="{job}"}}""")
 
 
 def young_exporters(prefix: str, job: str, window: str) -> Named:
@@ -294,72 +296,90 @@ def open_outage(prefix: str, match: str) -> list[Rule]:
                 and on (service, scope) {prefix}:service_up:fresh == 0""")]
 
 
-def reported_outage(prefix: str, match: str, seconds: str = "") -> Named:
+def reported_outage(prefix: str, match: str, seconds: str = "", unless: str = "") -> list[Rule]:
     """As `open_outage`, for alerts that can wait until an older exporter reports the end of the outage."""
     seconds = seconds or f"fresh(ha_open_outage_seconds{{{match}}})"
-    return define(
-        f"{prefix}:reported_outage_seconds:fresh",
-        expr=f"""
-            min by (service, scope) ({seconds})
-            and on (service, scope) max by (service, scope) (fresh(ha_service_up{{{match}}})) == 0""")
-
-
-def reportable_outage(prefix: str, match: str, within_objective: str) -> list[Rule]:
-    """Records PREFIX:reportable_outage_seconds from PREFIX:last_outage_low_seconds, which `within_objective` compares."""
-    low, acceptable = f"{prefix}:last_outage_low_seconds", f"{prefix}:acceptable_outage_end_timestamp_seconds"
-    end = f"{prefix}:outage_end_timestamp_seconds"
+    witnessed = f"{prefix}:witnessed_outage_seconds"
     return [
-        record(end, f"max by (service, scope) (true_time(ha_last_outage_end_timestamp_seconds{{{match}}}))"),
+        record(
+            witnessed, stays_true=True,
+            why="""
+                What the exporters report that were there when the last one saw the service fail. An exporter that joins later was
+                blind, and would shorten the outage.""",
+            expr=f"""
+                {seconds}
+                and ({witnessed} or on (service, scope) ha_open_outage_seconds)
+                and on (service, scope) max by (service, scope) (fresh(ha_service_up{{{match}}})) == 0
+                {unless}"""),
+        define(f"{prefix}:reported_outage_seconds:fresh", f"min by (service, scope) ({witnessed})")]
+
+
+def reportable_outage(prefix: str, match: str, within_objective: str, low: str = "", witnesses: str = "", unless: str = "") -> list[Rule]:
+    """Records PREFIX:reportable_outage_seconds.
+
+    low: each exporter's lower bound. witnesses: the exporters that disprove an outage by not reporting it."""
+    acceptable, limit = f"{prefix}:acceptable_outage_end_timestamp_seconds", f"{prefix}:outage_limit_seconds"
+    ends, end = f"{prefix}:end_timestamp_seconds", f"{prefix}:outage_end_timestamp_seconds"
+    lowest = "ha_last_outage_low_seconds"
+    return [
+        record(ends, f"true_time(ha_last_outage_end_timestamp_seconds{{{match}}})"),
+        define(end, f"max by (service, scope) ({ends})"),
+        define(f"{prefix}:outage_start_timestamp_seconds", f"max by (service, scope) ({ends} - {lowest})"),
+        record(
+            limit,
+            why="""
+                How long the last outage can have been: the lowest sum of an upper bound and the width of its range. An exporter that
+                was blind for a part of it has a wide range or no upper bound, and so limits nothing.""",
+            expr=f"""
+                min by (service, scope) (
+                  (2 * ha_last_outage_high_seconds - {lowest} or {lowest} + 1e9)
+                  and {ends} >= on (service, scope) group_left () {prefix}:outage_start_timestamp_seconds
+                  {witnesses and f"or 0 * ({witnesses})"})"""),
+        record(
+            f"{prefix}:last_outage_low_seconds",
+            why="The highest lower bound within that limit. An exporter with a broken network path reports more.",
+            expr=f"""
+                max by (service, scope) (
+                  {low or lowest}
+                  and time() - {ends} < scalar({prefix}:event_window_seconds)
+                  unless {lowest} > on (service, scope) group_left () {limit})
+                {unless}"""),
         record(
             acceptable, stays_true=True,
             why="The end of the last outage, if that was within the objective. The rule waits until all exporters were scraped.",
-            expr=f"{end} < time() - 90 and on (service, scope) {low} {within_objective}"),
+            expr=f"{end} < time() - 90 and on (service, scope) {limit} {within_objective}"),
         record(
             f"{prefix}:reportable_outage_seconds",
             why="""
                 The last outage, unless it has proved to be within the objective. The exporter that proved this may restart or be
                 removed, and the remaining one may have been cut off from the service for longer.""",
-            expr=f"{low} unless on (service, scope) {end} < max_over_time({acceptable}[65m]) + {_CLOCK_JITTER_SECONDS}")]
+            expr=f"""
+                {prefix}:last_outage_low_seconds
+                unless on (service, scope) {end} < max_over_time({acceptable}[65m]) + {_CLOCK_JITTER_SECONDS}""")]
 
 
 def last_outage(prefix: str, job: str, match: str, spans_sites: bool = False) -> list[Rule]:
     """What `rto_missed` compares with PREFIX:rto_objective_seconds. spans_sites: the file has the rules of `behind_link`."""
-    unless_behind_link = f"unless on (service, scope) {last_outage_behind_link(prefix, match)}" if spans_sites else ""
     too_long = f"{prefix}:reportable_outage_seconds%s > on (service, scope) {prefix}:rto_objective_seconds"
-    overdue = f"{prefix}:overdue_outage_seconds"
-    open_too_long = f"{prefix}:reported_outage_seconds:fresh > on (service, scope) {prefix}:rto_objective_seconds"
-    low, open_seconds = f"ha_last_outage_low_seconds{{{match}}}", f"fresh(ha_open_outage_seconds{{{match}}})"
+    low = open_seconds = last_behind_link = open_behind_link = ""
     if spans_sites:
         lost = f"{prefix}:site_lost_timestamp_seconds"
-        low = since_site_loss(prefix, low, "ha_last_outage_start_timestamp_seconds", f"last_over_time({lost}[1m])")
-        open_seconds = since_site_loss(prefix, open_seconds, "ha_open_outage_start_timestamp_seconds", lost)
+        low = since_site_loss(prefix, "ha_last_outage_low_seconds", f"{prefix}:end_timestamp_seconds", f"last_over_time({lost}[1m])")
+        open_seconds = since_site_loss(prefix, f"fresh(ha_open_outage_seconds{{{match}}})", "timestamp(ha_open_outage_seconds)", lost)
+        last_behind_link = f"unless on (service, scope) {last_outage_behind_link(prefix, match)}"
+        open_behind_link = f"unless on (scope) {prefix}:behind_link"
+    # Those that started before the outage, and have known the state in each scrape of the last five minutes.
+    witnesses = f"""
+        0 * (count_over_time(ha_service_up{{{match}}}[5m]) >= count_over_time(ha_look_interval_seconds[5m]))
+        + on (job, instance) group_left () {prefix}:start_time_seconds
+        < on (service, scope) group_left () {prefix}:outage_start_timestamp_seconds"""
     return [
         start_time(prefix, job),
         *(site_loss(prefix) if spans_sites else []),
-        reported_outage(prefix, match, open_seconds),
-        record(overdue, f"{open_too_long} unless on (scope) {prefix}:behind_link", stays_true=True,
-               why="An outage that already exceeds the objective.") if spans_sites else define(overdue, open_too_long),
-        record(
-            f"{prefix}:last_outage_low_seconds",
-            why="""
-                The lowest lower bound of all exporters. An exporter that reports no outage counts as 0 if it started before
-                the outage.""",
-            expr=f"""
-                min by (service, scope) (
-                  (
-                    {low}
-                    and time() - true_time(ha_last_outage_end_timestamp_seconds)
-                      < scalar({prefix}:event_window_seconds)
-                  )
-                  or 0 * (
-                    0 * ha_look_interval_seconds{{{match}}}
-                    + on (job, instance) group_left () {prefix}:start_time_seconds
-                    < on (service, scope) group_left ()
-                    max by (service, scope) (true_time(ha_last_outage_start_timestamp_seconds))
-                  )
-                )
-                {unless_behind_link}"""),
-        *reportable_outage(prefix, match, f"<= on (service, scope) {prefix}:rto_objective_seconds"),
+        *reported_outage(prefix, match, open_seconds, open_behind_link),
+        define(f"{prefix}:overdue_outage_seconds",
+               f"{prefix}:reported_outage_seconds:fresh > on (service, scope) {prefix}:rto_objective_seconds"),
+        *reportable_outage(prefix, match, f"<= on (service, scope) {prefix}:rto_objective_seconds", low, witnesses, last_behind_link),
         record(
             f"{prefix}:missed_outage_end_timestamp_seconds",
             why="""

@@ -11,7 +11,7 @@ exporters. It records about 60 samples a minute. README.md explains the conventi
 - Each sum is carried from one evaluation to the next. A month therefore needs no month of stored samples. Prometheus may be
   down for up to a day without loss, because the exporters keep counting.
 - Exporters see an outage at different moments, and one may be cut off. Each outage counts with the shortest duration reported
-  by an exporter that observed all of it. That duration is final five minutes after the outage.
+  by an exporter that observed all of it, or else with the longest. That duration is final five minutes after the outage.
 """)
 
 
@@ -71,10 +71,10 @@ RULES: list[Rule] = [
             and on () ha_service_up{service="site"}"""),
     define(
         "month:counted_seconds", f"{before('month:counted_seconds')} and month:undecided or month:reported_seconds", recorded=True),
-    record("month:counted_timestamp_seconds", "time() + 0 * month:reported_seconds"),
+    record("month:counted_timestamp_seconds", "time() + 0 * month:watching"),
     define(
         "month:absent_seconds",
-        why="How much longer another exporter was scraped. It has already counted the downtime of that period.",
+        why="How much longer another exporter knew the state. It has already counted the downtime of that period.",
         expr=f"""
             max {BY} ({before("month:counted_timestamp_seconds")})
             - {SAME} group_right () {before("month:counted_timestamp_seconds")}"""),
@@ -123,7 +123,7 @@ RULES: list[Rule] = [
                 month:cut_off unless on (target_site) {of_site('min_over_time(ha_service_up{service="site"}[2m]) == 0')})
               unless {SAME} ha_failovers_total{{kind!="unseen",exported_kind!="unseen"}} > ha_failovers_total offset 1m
             )
-            or clamp_min(month:reported_seconds - {before("month:counted_seconds")} - (month:absent_seconds > 0), 0)
+            or clamp_min(month:reported_seconds - {before("month:counted_seconds")} - (month:absent_seconds > scalar(month:freshness_seconds)), 0)
             or (month:counted_seconds - {before("month:counted_seconds")} >= 0)
             or (month:reported_seconds and {before("month:counted_seconds")})
             or 0 * month:reported_seconds"""),
@@ -152,9 +152,18 @@ RULES: list[Rule] = [
               )
             )
             and month:watching
+            unless count_over_time(ha_service_up[90s]) < count_over_time(ha_service_up[90s] offset 90s) - 1
             unless on (job, instance) (
               changes(sentinel_exporter_start_time_seconds[4m]) > 0 or changes(process_start_time_seconds{{job=~"JOBS"}}[4m]) > 0
             )"""),
+
+    record(
+        "month:candidate_seconds",
+        why="The sum according to each exporter, also if it was blind or out of reach. A new exporter continues the merged sum.",
+        expr=f"""
+            sum_over_time(month:growth_seconds[270s]) + {SAME} group_left () month:calm_seconds
+            or month:growth_seconds + {before("month:candidate_seconds")}
+            or month:growth_seconds + {SAME} group_left () {before("month:down_seconds")}"""),
 
     # The merged sums.
 
@@ -164,10 +173,10 @@ RULES: list[Rule] = [
         "month:down_seconds",
         why="""
             All downtime since these rules were loaded. The lowest count applies. If every exporter missed a part of an
-            outage, their average applies. A service that is no longer exported remains until the end of the month.""",
+            outage, the highest count applies. A service that is no longer exported remains until the end of the month.""",
         expr=f"""
             (month:settled_seconds + min {BY} (month:unsettled_seconds))
-            or ({before("month:down_seconds")} + avg {BY} (month:growth_seconds and month:watching))
+            or max {BY} (month:candidate_seconds or {before("month:down_seconds")} and {SAME} month:candidate_seconds)
             or (
               {before("month:down_seconds")}
               and on () month:number == {before("month:number")}

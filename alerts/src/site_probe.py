@@ -893,14 +893,7 @@ RULES: list[Rule] = [
             passed the DNS provider's check, the record was changed manually, or the provider gets other results than the exporter.""",
         dashboard=FAILOVER),
 
-    reported_outage("site", 'service="site",scope="all"'),
-    record(
-        "site:last_outage_low_seconds",
-        expr="""
-            min by (service, scope) (
-              ha_last_outage_low_seconds{service="site",scope="all"}
-              and time() - true_time(ha_last_outage_end_timestamp_seconds) < scalar(site:event_window_seconds)
-            )"""),
+    *reported_outage("site", 'service="site",scope="all"'),
     *reportable_outage("site", 'service="site",scope="all"', '<= on () group_left () max(ha_rto_objective_seconds{service="site"})'),
     alert(
         "SiteRtoMissed", P2,

@@ -171,6 +171,8 @@ tests:
         values: 999x80
       - series: 'ha_last_outage_end_timestamp_seconds{service="postgres",scope="f",instance="x",job="j"}'
         values: -3600x80
+      - {series: 'ha_last_outage_high_seconds{service="postgres",scope="c",instance="y",job="j"}', values: 25x80}
+      - {series: 'ha_service_up{service="postgres",scope="d",instance="y",job="j"}', values: 1x80}
     alert_rule_test:
       - {eval_time: 0m, alertname: PostgresRtoMissed}
       - eval_time: 1m
@@ -220,6 +222,7 @@ tests:
       - {series: 'ha_rto_objective_seconds{service="postgres_ro",scope="e"}', values: 120x20}
       - {series: 'ha_last_outage_low_seconds{service="postgres_ro",scope="e"}', values: 130x20}
       - {series: 'ha_last_outage_end_timestamp_seconds{service="postgres_ro",scope="e"}', values: 0x20}
+      - {series: 'ha_service_up{service="postgres",scope="c",instance="y"}', values: 1x20}
     promql_expr_test:
       - eval_time: 0m
         expr: 'count by (scope) (ALERTS{alertname="PostgresRtoMissed",alertstate="firing"})'
@@ -233,6 +236,44 @@ tests:
           - {labels: '{scope="a"}', value: 1}
           - {labels: '{scope="b"}', value: 1}
           - {labels: '{scope="c"}', value: 1}
+
+  - name: "PostgresRtoMissed: an exporter that was blind shortens no outage. It saw the end only (a), was restarted (b), saw
+      nothing (c), or returns while the outage lasts (d)"
+    interval: 1m
+    input_series:
+      - {series: 'ha_rto_objective_seconds{service="postgres",scope="db",env="a",instance="x"}', values: 300x10}
+      - {series: 'ha_rto_objective_seconds{service="postgres",scope="db",env="b",instance="x"}', values: 300x10}
+      - {series: 'ha_rto_objective_seconds{service="postgres",scope="db",env="c",instance="x"}', values: 300x10}
+      - {series: 'ha_rto_objective_seconds{service="postgres",scope="db",env="d",instance="x"}', values: 300x10}
+      - {series: 'ha_last_outage_low_seconds{service="postgres",scope="db",env="a",instance="x"}', values: _x6 328x4}
+      - {series: 'ha_last_outage_high_seconds{service="postgres",scope="db",env="a",instance="x"}', values: _x6 340x4}
+      - {series: 'ha_last_outage_end_timestamp_seconds{service="postgres",scope="db",env="a",instance="x"}', values: _x6 335x4}
+      - {series: 'ha_last_outage_low_seconds{service="postgres",scope="db",env="a",instance="y"}', values: _x6 90x4}
+      - {series: 'ha_last_outage_high_seconds{service="postgres",scope="db",env="a",instance="y"}', values: _x6 326x4}
+      - {series: 'ha_last_outage_end_timestamp_seconds{service="postgres",scope="db",env="a",instance="y"}', values: _x6 335x4}
+      - {series: 'ha_last_outage_low_seconds{service="postgres",scope="db",env="b",instance="x"}', values: _x6 328x4}
+      - {series: 'ha_last_outage_high_seconds{service="postgres",scope="db",env="b",instance="x"}', values: _x6 340x4}
+      - {series: 'ha_last_outage_end_timestamp_seconds{service="postgres",scope="db",env="b",instance="x"}', values: _x6 335x4}
+      - {series: 'ha_last_outage_low_seconds{service="postgres",scope="db",env="b",instance="y"}', values: _x6 113x4}
+      - {series: 'ha_last_outage_end_timestamp_seconds{service="postgres",scope="db",env="b",instance="y"}', values: _x6 335x4}
+      - {series: 'ha_last_outage_low_seconds{service="postgres",scope="db",env="c",instance="x"}', values: _x6 328x4}
+      - {series: 'ha_last_outage_high_seconds{service="postgres",scope="db",env="c",instance="x"}', values: _x6 340x4}
+      - {series: 'ha_last_outage_end_timestamp_seconds{service="postgres",scope="db",env="c",instance="x"}', values: _x6 335x4}
+      - {series: 'ha_last_outage_low_seconds{service="postgres",scope="db",env="c",instance="y"}', values: _x6 19x4}
+      - {series: 'ha_last_outage_high_seconds{service="postgres",scope="db",env="c",instance="y"}', values: _x6 25x4}
+      - {series: 'ha_last_outage_end_timestamp_seconds{service="postgres",scope="db",env="c",instance="y"}', values: _x6 -600x4}
+      - {series: 'ha_look_interval_seconds{service="postgres",scope="db",env="c",instance="y"}', values: 1x10}
+      - {series: 'ha_service_up{service="postgres",scope="db",env="c",instance="y"}', values: 1 stale _x4 1x4}
+      - {series: 'sentinel_exporter_start_time_seconds{env="c",instance="y"}', values: -9000x10}
+      - {series: 'ha_service_up{service="postgres",scope="db",env="d",instance="x"}', values: 0x10}
+      - {series: 'ha_open_outage_seconds{service="postgres",scope="db",env="d",instance="x"}', values: 0+60x10}
+      - {series: 'ha_service_up{service="postgres",scope="db",env="d",instance="y"}', values: _x4 0x6}
+      - {series: 'ha_open_outage_seconds{service="postgres",scope="db",env="d",instance="y"}', values: _x4 0+60x6}
+    promql_expr_test:
+      - eval_time: 7m
+        expr: 'group by (env) (ALERTS{alertname="PostgresRtoMissed",alertstate="firing"})'
+        exp_samples: [{labels: '{env="a"}', value: 1}, {labels: '{env="b"}', value: 1},
+                      {labels: '{env="c"}', value: 1}, {labels: '{env="d"}', value: 1}]
 
   - name: "PostgresRtoMissed: an outage stays acceptable after its witness restarts (a) or is removed (b). The alert fires
       for a later long outage (c), and if the second exporter is merely scraped later (d)"
@@ -257,6 +298,12 @@ tests:
       - {series: 'ha_last_outage_end_timestamp_seconds{service="postgres",scope="d",instance="x"}', values: 0x30}
       - {series: 'ha_last_outage_low_seconds{service="postgres",scope="d",instance="y"}', values: 20 290x29}
       - {series: 'ha_last_outage_end_timestamp_seconds{service="postgres",scope="d",instance="y"}', values: -900 0x29}
+      - {series: 'ha_service_up{service="postgres",scope="a",instance="y",job="j"}', values: 1x30}
+      - {series: 'ha_last_outage_high_seconds{service="postgres",scope="b",instance="y"}', values: 21x4 stale}
+      - {series: 'ha_last_outage_high_seconds{service="postgres",scope="c",instance="x"}', values: 21x2 126x27}
+      - {series: 'ha_look_interval_seconds{service="postgres",scope="d",instance="y"}', values: 0.25x30}
+      - {series: 'ha_service_up{service="postgres",scope="d",instance="y"}', values: 1x30}
+      - {series: 'sentinel_exporter_start_time_seconds{instance="y"}', values: -9000x30}
     promql_expr_test:
       - eval_time: 30m
         expr: 'group by (scope) (last_over_time(ALERTS{alertname="PostgresRtoMissed"}[30m]))'

@@ -425,6 +425,7 @@ tests:
       - {series: 'ha_last_outage_low_seconds{service="postgres",scope="a",instance="y"}', values: _x2 24x80}
       - series: 'ha_last_outage_end_timestamp_seconds{service="postgres",scope="a",instance="y"}'
         values: _x2 30x80
+      - {series: 'ha_last_outage_high_seconds{service="postgres",scope="a",instance="y"}', values: _x2 25x80}
     promql_expr_test:
       - {eval_time: 5m, expr: 'ALERTS{alertname="PostgresRtoMissed",alertstate="firing"}'}
 

@@ -309,13 +309,19 @@
    old: "postgres:overdue_outage_seconds or (postgres:reportable_outage_seconds >", new: "((min by (service, scope) (ha_open_outage_seconds) or postgres:reportable_outage_seconds) >"}
 - {rule: "postgres:rto_objective_seconds", alert: PostgresRtoMissed, name: reading counts, too,
    old: "postgres|postgres_rw", new: "postgres.*"}
-- {rule: "postgres:last_outage_low_seconds", alert: PostgresRtoMissed, name: maximum over observers,
-   old: min by, new: max by}
+- {rule: "postgres:outage_limit_seconds", alert: PostgresRtoMissed, name: maximum over observers,
+   old: "2 * ha_last_outage_high", new: "999 * ha_last_outage_high"}
 - {rule: "postgres:last_outage_low_seconds", alert: PostgresRtoMissed, name: an outage of long ago,
-   old: "and time() - true_time(ha_last_outage_end_timestamp_seconds) < scalar(postgres:event_window_seconds)", new: ""}
-- {rule: "postgres:last_outage_low_seconds", alert: PostgresRtoMissed, name: who has just started is a witness,
-   old: "< on (service, scope) group_left ()\n                max by (service, scope) (true_time(ha_last_outage_start_timestamp_seconds))",
-   new: "< 1e12"}
+   old: "and time() - postgres:end_timestamp_seconds < scalar(postgres:event_window_seconds)", new: ""}
+- {rule: "postgres:outage_limit_seconds", alert: PostgresRtoMissed, name: who has just started is a witness,
+   old: "< on (service, scope) group_left () postgres:outage_start_timestamp_seconds", new: "< 1e12"}
+- {rule: "postgres:outage_limit_seconds", alert: PostgresRtoMissed, name: a wide range is a limit,
+   old: "2 * ha_last_outage_high_seconds - ha_last_outage_low_seconds", new: "ha_last_outage_high_seconds + 0"}
+- {rule: "postgres:outage_limit_seconds", alert: PostgresRtoMissed, name: a lower bound is a limit, old: "+ 1e9", new: "+ 0"}
+- {rule: "postgres:outage_limit_seconds", alert: PostgresRtoMissed, name: a blind exporter is a witness,
+   old: ">= count_over_time(ha_look_interval_seconds[5m])", new: ">= 0"}
+- {rule: "postgres:witnessed_outage_seconds", alert: PostgresRtoMissed, name: an exporter that joins late counts,
+   old: "or on (service, scope) ha_open", new: "or ha_open"}
 - {rule: "postgres:reportable_outage_seconds", alert: PostgresRtoMissed, name: an acceptable outage is forgotten in a gap,
    old: "acceptable_outage_end_timestamp_seconds[65m]", new: "acceptable_outage_end_timestamp_seconds[5m]"}
 - {rule: "postgres:reportable_outage_seconds", alert: PostgresRtoMissed, name: the end of an outage is the same in each scrape,
@@ -598,11 +604,11 @@
    new: "> scalar(redis:repeated_restarts)"}
 - {rule: RedisFailover, name: also switchovers, old: '{kind!="switchover"}', new: ""}
 - {rule: RedisFailover, name: for ever, old: "< scalar(redis:event_window_seconds)", new: ">= 0"}
-- {rule: "redis:last_outage_low_seconds", alert: RedisRtoMissed, name: the highest of the bounds, old: min by, new: max by}
+- {rule: "redis:outage_limit_seconds", alert: RedisRtoMissed, name: the highest of the bounds, old: "2 * ha_last_outage_high", new: "999 * ha_last_outage_high"}
 - {rule: "redis:last_outage_low_seconds", alert: RedisRtoMissed, name: for ever,
-   old: "and time() - true_time(ha_last_outage_end_timestamp_seconds) < scalar(redis:event_window_seconds)", new: ""}
-- {rule: "redis:last_outage_low_seconds", alert: RedisRtoMissed, name: who saw nothing is not heard,
-   old: "0 * ha_look_interval_seconds", new: "9999 * ha_look_interval_seconds"}
+   old: "and time() - redis:end_timestamp_seconds < scalar(redis:event_window_seconds)", new: ""}
+- {rule: "redis:outage_limit_seconds", alert: RedisRtoMissed, name: who saw nothing is not heard,
+   old: "or 0 * (", new: "or 9999 + 0 * ("}
 - {rule: RedisRtoMissed, name: boundary, old: "(redis:reportable_outage_seconds > on", new: "(redis:reportable_outage_seconds >= on"}
 - {rule: RedisRtoMissed, name: not while it is open,
    old: "redis:overdue_outage_seconds or", new: ""}
@@ -734,16 +740,15 @@
 - {rule: PiholeReloadFailed, name: taken, old: "== 0", new: ">= 0"}
 - {rule: "pihole:reported_outage_seconds:fresh", alert: PiholeRtoMissed, name: the earliest of the beginnings,
    old: "min by", new: "max by"}
-- {rule: "pihole:reported_outage_seconds:fresh", alert: PiholeRtoMissed, name: an outage that only one observer sees counts,
+- {rule: "pihole:witnessed_outage_seconds", alert: PiholeRtoMissed, name: an outage that only one observer sees counts,
    old: "and on (service, scope) max", new: "and on (service, scope) min"}
-- {rule: "pihole:last_outage_low_seconds", alert: PiholeRtoMissed, name: the highest of the bounds, old: min by, new: max by}
+- {rule: "pihole:outage_limit_seconds", alert: PiholeRtoMissed, name: the highest of the bounds, old: "2 * ha_last_outage_high", new: "999 * ha_last_outage_high"}
 - {rule: "pihole:last_outage_low_seconds", alert: PiholeRtoMissed, name: for ever,
-   old: "and time() - true_time(ha_last_outage_end_timestamp_seconds) < scalar(pihole:event_window_seconds)", new: ""}
-- {rule: "pihole:last_outage_low_seconds", alert: PiholeRtoMissed, name: who saw nothing is not heard,
-   old: "0 * ha_look_interval_seconds", new: "9999 * ha_look_interval_seconds"}
-- {rule: "pihole:last_outage_low_seconds", alert: PiholeRtoMissed, name: who is too young is heard,
-   old: "< on (service, scope) group_left ()\n                max by (service, scope) (true_time(ha_last_outage_start_timestamp_seconds))",
-   new: "< 1e12"}
+   old: "and time() - pihole:end_timestamp_seconds < scalar(pihole:event_window_seconds)", new: ""}
+- {rule: "pihole:outage_limit_seconds", alert: PiholeRtoMissed, name: who saw nothing is not heard,
+   old: "or 0 * (", new: "or 9999 + 0 * ("}
+- {rule: "pihole:outage_limit_seconds", alert: PiholeRtoMissed, name: who is too young is heard,
+   old: "< on (service, scope) group_left () pihole:outage_start_timestamp_seconds", new: "< 1e12"}
 - {rule: PiholeRtoMissed, name: a short outage ends it,
    old: "max_over_time(pihole:missed_outage_end_timestamp_seconds[1h])",
    new: "pihole:missed_outage_end_timestamp_seconds"}
@@ -965,7 +970,7 @@
 - {rule: "site:reported_outage_seconds:fresh", alert: SiteRtoMissed, name: the longest outage,
    old: "min by", new: "max by"}
 - {rule: "site:last_outage_low_seconds", alert: SiteRtoMissed, name: for ever,
-   old: "and time() - true_time(ha_last_outage_end_timestamp_seconds) < scalar(site:event_window_seconds)", new: ""}
+   old: "and time() - site:end_timestamp_seconds < scalar(site:event_window_seconds)", new: ""}
 
 # ---- Machines, and what needs the metrics of both sites
 - {rule: "node:disk_used:ratio", alert: NodeDiskNearLimit, name: what is reserved counts as free,

@@ -77,7 +77,7 @@ tests:
         expr: 'count by (scope) (ALERTS{alertname="PiholeRtoMissed",alertstate="firing"})'
         exp_samples: [{labels: '{scope="all"}', value: 1}]
 
-  - name: "PiholeRtoMissed: an outage that is over stays for an hour, by the lowest low bound of two
+  - name: "PiholeRtoMissed: an outage that is over stays for an hour, by the shorter report of two
       observers; boundary; resolves"
     interval: 1m
     input_series:
@@ -96,6 +96,7 @@ tests:
         values: _x8 390x92
       - series: 'ha_last_outage_end_timestamp_seconds{service="dns",scope="all",job="pihole",instance="y"}'
         values: _x8 420x92
+      - {series: 'ha_last_outage_high_seconds{service="dns",scope="all",job="pihole",instance="y"}', values: _x8 391x92}
     alert_rule_test:
       - {eval_time: 7m, alertname: PiholeRtoMissed}
       - eval_time: 8m
@@ -128,6 +129,7 @@ tests:
         values: 15x30
       - {series: 'process_start_time_seconds{job="pihole",instance="y"}', values: -9000x30}
       - {series: 'pihole_resolving{job="pihole",instance="x"}', values: 0x25 3x5}
+      - {series: 'ha_service_up{service="dns",scope="all",job="pihole",instance="y"}', values: 1x30}
     promql_expr_test:
       - eval_time: 330s
         expr: 'count by (scope) (ALERTS{alertname="PiholeRtoMissed",alertstate="firing"})'
@@ -135,6 +137,48 @@ tests:
       - eval_time: 7m
         expr: 'count by (scope) (ALERTS{alertname="PiholeRtoMissed",alertstate="firing"})'
         exp_samples: []
+
+  - name: "PiholeRtoMissed: an exporter that was blind shortens no outage. It saw the end only (a), was restarted (b), saw
+      nothing (c), or returns while the outage lasts (d)"
+    interval: 1m
+    input_series:
+      - {series: 'ha_rto_objective_seconds{service="dns",scope="all",env="a",instance="x"}', values: 300x10}
+      - {series: 'pihole_resolving{env="a",instance="x"}', values: 0x10}
+      - {series: 'ha_rto_objective_seconds{service="dns",scope="all",env="b",instance="x"}', values: 300x10}
+      - {series: 'pihole_resolving{env="b",instance="x"}', values: 0x10}
+      - {series: 'ha_rto_objective_seconds{service="dns",scope="all",env="c",instance="x"}', values: 300x10}
+      - {series: 'pihole_resolving{env="c",instance="x"}', values: 0x10}
+      - {series: 'ha_rto_objective_seconds{service="dns",scope="all",env="d",instance="x"}', values: 300x10}
+      - {series: 'pihole_resolving{env="d",instance="x"}', values: 0x10}
+      - {series: 'ha_last_outage_low_seconds{service="dns",scope="all",env="a",instance="x"}', values: _x6 328x4}
+      - {series: 'ha_last_outage_high_seconds{service="dns",scope="all",env="a",instance="x"}', values: _x6 340x4}
+      - {series: 'ha_last_outage_end_timestamp_seconds{service="dns",scope="all",env="a",instance="x"}', values: _x6 335x4}
+      - {series: 'ha_last_outage_low_seconds{service="dns",scope="all",env="a",instance="y"}', values: _x6 90x4}
+      - {series: 'ha_last_outage_high_seconds{service="dns",scope="all",env="a",instance="y"}', values: _x6 326x4}
+      - {series: 'ha_last_outage_end_timestamp_seconds{service="dns",scope="all",env="a",instance="y"}', values: _x6 335x4}
+      - {series: 'ha_last_outage_low_seconds{service="dns",scope="all",env="b",instance="x"}', values: _x6 328x4}
+      - {series: 'ha_last_outage_high_seconds{service="dns",scope="all",env="b",instance="x"}', values: _x6 340x4}
+      - {series: 'ha_last_outage_end_timestamp_seconds{service="dns",scope="all",env="b",instance="x"}', values: _x6 335x4}
+      - {series: 'ha_last_outage_low_seconds{service="dns",scope="all",env="b",instance="y"}', values: _x6 113x4}
+      - {series: 'ha_last_outage_end_timestamp_seconds{service="dns",scope="all",env="b",instance="y"}', values: _x6 335x4}
+      - {series: 'ha_last_outage_low_seconds{service="dns",scope="all",env="c",instance="x"}', values: _x6 328x4}
+      - {series: 'ha_last_outage_high_seconds{service="dns",scope="all",env="c",instance="x"}', values: _x6 340x4}
+      - {series: 'ha_last_outage_end_timestamp_seconds{service="dns",scope="all",env="c",instance="x"}', values: _x6 335x4}
+      - {series: 'ha_last_outage_low_seconds{service="dns",scope="all",env="c",instance="y"}', values: _x6 19x4}
+      - {series: 'ha_last_outage_high_seconds{service="dns",scope="all",env="c",instance="y"}', values: _x6 25x4}
+      - {series: 'ha_last_outage_end_timestamp_seconds{service="dns",scope="all",env="c",instance="y"}', values: _x6 -600x4}
+      - {series: 'ha_look_interval_seconds{service="dns",scope="all",env="c",instance="y"}', values: 1x10}
+      - {series: 'ha_service_up{service="dns",scope="all",env="c",instance="y"}', values: 1 stale _x4 1x4}
+      - {series: 'sentinel_exporter_start_time_seconds{env="c",instance="y"}', values: -9000x10}
+      - {series: 'ha_service_up{service="dns",scope="all",env="d",instance="x"}', values: 0x10}
+      - {series: 'ha_open_outage_seconds{service="dns",scope="all",env="d",instance="x"}', values: 0+60x10}
+      - {series: 'ha_service_up{service="dns",scope="all",env="d",instance="y"}', values: _x4 0x6}
+      - {series: 'ha_open_outage_seconds{service="dns",scope="all",env="d",instance="y"}', values: _x4 0+60x6}
+    promql_expr_test:
+      - eval_time: 7m
+        expr: 'group by (env) (ALERTS{alertname="PiholeRtoMissed",alertstate="firing"})'
+        exp_samples: [{labels: '{env="a"}', value: 1}, {labels: '{env="b"}', value: 1},
+                      {labels: '{env="c"}', value: 1}, {labels: '{env="d"}', value: 1}]
 
   - name: "PiholeRtoMissed: but not because of an observer that is too young to know"
     interval: 15s
@@ -152,6 +196,7 @@ tests:
         values: 15x30
       - {series: 'process_start_time_seconds{job="pihole",instance="y"}', values: -100x30}
       - {series: 'pihole_resolving{job="pihole",instance="x"}', values: 0x25 3x5}
+      - {series: 'ha_service_up{service="dns",scope="all",job="pihole",instance="y"}', values: 1x30}
     promql_expr_test:
       - eval_time: 330s
         expr: 'count by (scope) (ALERTS{alertname="PiholeRtoMissed",alertstate="firing"})'

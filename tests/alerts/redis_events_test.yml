@@ -189,6 +189,44 @@ tests:
         expr: 'count by (from, to, kind) (ALERTS{alertname="RedisFailover",alertstate="firing"})'
         exp_samples: [{labels: '{from="unknown",to="m1",kind="unseen"}', value: 1}]
 
+  - name: "RedisRtoMissed: an exporter that was blind shortens no outage. It saw the end only (a), was restarted (b), saw
+      nothing (c), or returns while the outage lasts (d)"
+    interval: 1m
+    input_series:
+      - {series: 'ha_rto_objective_seconds{service="redis",scope="db",env="a",instance="x"}', values: 300x10}
+      - {series: 'ha_rto_objective_seconds{service="redis",scope="db",env="b",instance="x"}', values: 300x10}
+      - {series: 'ha_rto_objective_seconds{service="redis",scope="db",env="c",instance="x"}', values: 300x10}
+      - {series: 'ha_rto_objective_seconds{service="redis",scope="db",env="d",instance="x"}', values: 300x10}
+      - {series: 'ha_last_outage_low_seconds{service="redis",scope="db",env="a",instance="x"}', values: _x6 328x4}
+      - {series: 'ha_last_outage_high_seconds{service="redis",scope="db",env="a",instance="x"}', values: _x6 340x4}
+      - {series: 'ha_last_outage_end_timestamp_seconds{service="redis",scope="db",env="a",instance="x"}', values: _x6 335x4}
+      - {series: 'ha_last_outage_low_seconds{service="redis",scope="db",env="a",instance="y"}', values: _x6 90x4}
+      - {series: 'ha_last_outage_high_seconds{service="redis",scope="db",env="a",instance="y"}', values: _x6 326x4}
+      - {series: 'ha_last_outage_end_timestamp_seconds{service="redis",scope="db",env="a",instance="y"}', values: _x6 335x4}
+      - {series: 'ha_last_outage_low_seconds{service="redis",scope="db",env="b",instance="x"}', values: _x6 328x4}
+      - {series: 'ha_last_outage_high_seconds{service="redis",scope="db",env="b",instance="x"}', values: _x6 340x4}
+      - {series: 'ha_last_outage_end_timestamp_seconds{service="redis",scope="db",env="b",instance="x"}', values: _x6 335x4}
+      - {series: 'ha_last_outage_low_seconds{service="redis",scope="db",env="b",instance="y"}', values: _x6 113x4}
+      - {series: 'ha_last_outage_end_timestamp_seconds{service="redis",scope="db",env="b",instance="y"}', values: _x6 335x4}
+      - {series: 'ha_last_outage_low_seconds{service="redis",scope="db",env="c",instance="x"}', values: _x6 328x4}
+      - {series: 'ha_last_outage_high_seconds{service="redis",scope="db",env="c",instance="x"}', values: _x6 340x4}
+      - {series: 'ha_last_outage_end_timestamp_seconds{service="redis",scope="db",env="c",instance="x"}', values: _x6 335x4}
+      - {series: 'ha_last_outage_low_seconds{service="redis",scope="db",env="c",instance="y"}', values: _x6 19x4}
+      - {series: 'ha_last_outage_high_seconds{service="redis",scope="db",env="c",instance="y"}', values: _x6 25x4}
+      - {series: 'ha_last_outage_end_timestamp_seconds{service="redis",scope="db",env="c",instance="y"}', values: _x6 -600x4}
+      - {series: 'ha_look_interval_seconds{service="redis",scope="db",env="c",instance="y"}', values: 1x10}
+      - {series: 'ha_service_up{service="redis",scope="db",env="c",instance="y"}', values: 1 stale _x4 1x4}
+      - {series: 'sentinel_exporter_start_time_seconds{env="c",instance="y"}', values: -9000x10}
+      - {series: 'ha_service_up{service="redis",scope="db",env="d",instance="x"}', values: 0x10}
+      - {series: 'ha_open_outage_seconds{service="redis",scope="db",env="d",instance="x"}', values: 0+60x10}
+      - {series: 'ha_service_up{service="redis",scope="db",env="d",instance="y"}', values: _x4 0x6}
+      - {series: 'ha_open_outage_seconds{service="redis",scope="db",env="d",instance="y"}', values: _x4 0+60x6}
+    promql_expr_test:
+      - eval_time: 7m
+        expr: 'group by (env) (ALERTS{alertname="RedisRtoMissed",alertstate="firing"})'
+        exp_samples: [{labels: '{env="a"}', value: 1}, {labels: '{env="b"}', value: 1},
+                      {labels: '{env="c"}', value: 1}, {labels: '{env="d"}', value: 1}]
+
   - name: "RedisRtoMissed: a closed outage, for an hour; b boundary, c another of two observers saw
       less, d one that looked all the time saw none, e missing objective, f long ago are
       quiet; resolves"
@@ -237,6 +275,8 @@ tests:
         values: 99x80
       - series: 'ha_last_outage_end_timestamp_seconds{service="redis",scope="e",job="redis-sentinel",instance="x"}'
         values: 0x80
+      - {series: 'ha_last_outage_high_seconds{service="redis",scope="c",job="redis-sentinel",instance="y"}', values: 5x80}
+      - {series: 'ha_service_up{service="redis",scope="d",job="redis-sentinel",instance="y"}', values: 1x80}
     alert_rule_test:
       - {eval_time: 0m, alertname: RedisRtoMissed}
       - eval_time: 1m

@@ -169,6 +169,44 @@ tests:
                 all sites: some users were without the service for at least 6m 40s, longer than the objective
       - {eval_time: 65m, alertname: SiteRtoMissed}
 
+  - name: "SiteRtoMissed: an exporter that was blind shortens no outage. It saw the end only (a), was restarted (b), saw
+      nothing (c), or returns while the outage lasts (d)"
+    interval: 1m
+    input_series:
+      - {series: 'ha_rto_objective_seconds{service="site",scope="all",env="a",instance="x"}', values: 300x10}
+      - {series: 'ha_rto_objective_seconds{service="site",scope="all",env="b",instance="x"}', values: 300x10}
+      - {series: 'ha_rto_objective_seconds{service="site",scope="all",env="c",instance="x"}', values: 300x10}
+      - {series: 'ha_rto_objective_seconds{service="site",scope="all",env="d",instance="x"}', values: 300x10}
+      - {series: 'ha_last_outage_low_seconds{service="site",scope="all",env="a",instance="x"}', values: _x6 328x4}
+      - {series: 'ha_last_outage_high_seconds{service="site",scope="all",env="a",instance="x"}', values: _x6 340x4}
+      - {series: 'ha_last_outage_end_timestamp_seconds{service="site",scope="all",env="a",instance="x"}', values: _x6 335x4}
+      - {series: 'ha_last_outage_low_seconds{service="site",scope="all",env="a",instance="y"}', values: _x6 90x4}
+      - {series: 'ha_last_outage_high_seconds{service="site",scope="all",env="a",instance="y"}', values: _x6 326x4}
+      - {series: 'ha_last_outage_end_timestamp_seconds{service="site",scope="all",env="a",instance="y"}', values: _x6 335x4}
+      - {series: 'ha_last_outage_low_seconds{service="site",scope="all",env="b",instance="x"}', values: _x6 328x4}
+      - {series: 'ha_last_outage_high_seconds{service="site",scope="all",env="b",instance="x"}', values: _x6 340x4}
+      - {series: 'ha_last_outage_end_timestamp_seconds{service="site",scope="all",env="b",instance="x"}', values: _x6 335x4}
+      - {series: 'ha_last_outage_low_seconds{service="site",scope="all",env="b",instance="y"}', values: _x6 113x4}
+      - {series: 'ha_last_outage_end_timestamp_seconds{service="site",scope="all",env="b",instance="y"}', values: _x6 335x4}
+      - {series: 'ha_last_outage_low_seconds{service="site",scope="all",env="c",instance="x"}', values: _x6 328x4}
+      - {series: 'ha_last_outage_high_seconds{service="site",scope="all",env="c",instance="x"}', values: _x6 340x4}
+      - {series: 'ha_last_outage_end_timestamp_seconds{service="site",scope="all",env="c",instance="x"}', values: _x6 335x4}
+      - {series: 'ha_last_outage_low_seconds{service="site",scope="all",env="c",instance="y"}', values: _x6 19x4}
+      - {series: 'ha_last_outage_high_seconds{service="site",scope="all",env="c",instance="y"}', values: _x6 25x4}
+      - {series: 'ha_last_outage_end_timestamp_seconds{service="site",scope="all",env="c",instance="y"}', values: _x6 -600x4}
+      - {series: 'ha_look_interval_seconds{service="site",scope="all",env="c",instance="y"}', values: 1x10}
+      - {series: 'ha_service_up{service="site",scope="all",env="c",instance="y"}', values: 1 stale _x4 1x4}
+      - {series: 'sentinel_exporter_start_time_seconds{env="c",instance="y"}', values: -9000x10}
+      - {series: 'ha_service_up{service="site",scope="all",env="d",instance="x"}', values: 0x10}
+      - {series: 'ha_open_outage_seconds{service="site",scope="all",env="d",instance="x"}', values: 0+60x10}
+      - {series: 'ha_service_up{service="site",scope="all",env="d",instance="y"}', values: _x4 0x6}
+      - {series: 'ha_open_outage_seconds{service="site",scope="all",env="d",instance="y"}', values: _x4 0+60x6}
+    promql_expr_test:
+      - eval_time: 7m
+        expr: 'group by (env) (ALERTS{alertname="SiteRtoMissed",alertstate="firing"})'
+        exp_samples: [{labels: '{env="a"}', value: 1}, {labels: '{env="b"}', value: 1},
+                      {labels: '{env="c"}', value: 1}, {labels: '{env="d"}', value: 1}]
+
   - name: "SiteRtoMissed: quiet after the exporter that saw a short outage has gone"
     interval: 1m
     input_series:
@@ -177,6 +215,7 @@ tests:
       - {series: 'ha_last_outage_end_timestamp_seconds{service="site",scope="all",instance="x"}', values: 0x15}
       - {series: 'ha_last_outage_low_seconds{service="site",scope="all",instance="y"}', values: 60x4 stale}
       - {series: 'ha_last_outage_end_timestamp_seconds{service="site",scope="all",instance="y"}', values: -340x4 stale}
+      - {series: 'ha_last_outage_high_seconds{service="site",scope="all",instance="y"}', values: 61x4 stale}
     alert_rule_test:
       - {eval_time: 15m, alertname: SiteRtoMissed}
 

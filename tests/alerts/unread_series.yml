@@ -5,7 +5,6 @@
 explained:
   ha_{outages,short_failures}_total: Rules read the outages themselves. A short failure is too short to act on.
   ha_{change,last_failover}_{lost,outage}_*: Alerts read the lower bounds, which cannot be wrong. Reports use these.
-  ha_last_outage_high_seconds: Alerts read the lower bound.
   ha_last_look_timestamp_seconds: An old poll makes ha_service_up absent, which the NobodyLooking alerts report.
   ha_without_{seconds,lost_seconds}: sentinelctl whatif compares them with the objectives.
   process_{open,max}_fds: Without descriptors, polls prove nothing, and the NobodyLooking alerts fire.
