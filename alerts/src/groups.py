@@ -82,7 +82,7 @@ class Compiler:
                   "site": alert.site} | {name: self._template(text, queried) for name, text in alert.labels.items()}
         if "job" in labels:
             labels["job"] = self.settings.jobs[labels["job"]]
-        shown = f"?var-scope={{{{ $labels.{alert.of} }}}}" if alert.of else ""
+        shown = self._chosen_database(alert, labels["component"])
         annotations = {"summary": self._template(alert.summary, queried),
                        "description": self._template(alert.description, queried) + self._runbook_in_text(alert),
                        "runbook_url": self._link("runbooks", f"runbooks/{alert.name}.md"),
@@ -93,6 +93,14 @@ class Compiler:
         return Compiled("alert", alert.name, self._expression(alert), self._comment(alert),
                         {key: value for key, value in durations.items() if value},
                         {key: value for key, value in labels.items() if value}, annotations, frozenset(queried))
+
+    def _chosen_database(self, alert: Alert, component: str) -> str:
+        """The dashboards' variable `scope` selects databases. Any other value would hide all of them."""
+        parameter = f"?var-scope={{{{ $labels.{alert.of} }}}}" if alert.of else ""
+        if not parameter or component in ("postgres", "redis"):
+            return parameter
+        is_of_any_service = self.file.group not in EXPORTERS
+        return f'{{{{ if match "postgres|redis" $labels.service }}}}{parameter}{{{{ end }}}}' if is_of_any_service else ""
 
     def _runbook_in_text(self, alert: Alert) -> str:
         """Some receivers, such as ntfy, show only the summary and the description. Only a page is worth a second query of links.yml."""

@@ -107,6 +107,8 @@ def annotations_of(alert: str, labels: dict[str, str]) -> dict[str, str]:
         raise SystemExit(f"{alert}: there is no such alert with the component {labels.get('component')}")
     description = without_link(committed["description"])
     dashboard = committed["dashboard_url"].partition("/d/")[2].removesuffix("{{ end }}")
+    dashboard = re.sub(r'{{ if match "(.*)" \$labels\.service }}(.*){{ end }}',
+                       lambda choice: choice[2] if re.search(choice[1], labels.get("service", "")) else "", dashboard)
     # A link that selects by a label which the alert lacks keeps its template here, so the test fails.
     dashboard = re.sub(r"{{ \$labels\.(\w+) }}", lambda label: labels.get(label[1], label[0]), dashboard)
     return {"description": usual_descriptions().get(alert, "") if "{{" in description else description,
