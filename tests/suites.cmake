@@ -96,6 +96,7 @@ checks(moved lab COMMAND ${tests}/common/moved_test ${PROJECT_BINARY_DIR} PROPER
 checks(understood programs COMMAND ${tests}/common/understood_test ${PROJECT_BINARY_DIR})
 checks(secrets programs COMMAND ${tests}/common/secrets_test ${PROJECT_BINARY_DIR})
 checks(month_reports exporters/sentinelctl tests/month COMMAND ${tests}/month/reports ${PROJECT_BINARY_DIR})
+checks(month_totals alerts exporters/sentinelctl tests/month COMMAND ${idle} ${tests}/month/totals ${PROJECT_BINARY_DIR})
 checks(lint always COMMAND ${idle} ${tests}/lint)
 checks(odr always COMMAND ${tests}/tools/check-odr ${PROJECT_BINARY_DIR})
 checks(released programs COMMAND ${tests}/released/check ${PROJECT_BINARY_DIR})
@@ -127,6 +128,10 @@ set_property(TEST alerts alerts_all alerts_and_metrics alerts_and_causes PROPERT
 # What has a subject of its own.
 checks(dashboards dashboards tests/dashboards tests/golden COMMAND ${tests}/dashboards/run)
 checks(dashboards_all_versions release COMMAND ${idle} ${tests}/dashboards/run --all-versions)
+checks(dashboards_victoria_metrics release COMMAND ${idle} ${tests}/dashboards/run --victoria-metrics ${PROJECT_BINARY_DIR}/newer-programs)
+checks(dashboards_demo release COMMAND ${tests}/dashboards/demo_test ${PROJECT_BINARY_DIR})
+set_tests_properties(dashboards_demo PROPERTIES RUN_SERIAL ON TIMEOUT 1800)
+checks(entry_point basic COMMAND ${tests}/packaging/entry_point_test)
 checks(install packaging CMakeLists.txt COMMAND ${tests}/packaging/install_test ${PROJECT_BINARY_DIR})
 checks(quickstart servers packaging/QUICKSTART.md alerts/src/patching.py alerts/src/wiring.py tests/packaging/quickstart_test
   COMMAND ${tests}/packaging/quickstart_test ${PROJECT_BINARY_DIR})
@@ -154,6 +159,9 @@ checks(site-probe_blackbox servers tests/exporters/site-probe/blackbox_setups ex
 checks(postgres-ha_trace servers exporters/postgres-ha/eyes exporters/postgres-ha/probe
   tests/exporters/postgres-ha/trace_test
   COMMAND ${tests}/exporters/postgres-ha/trace_test $<TARGET_FILE:postgres-ha-exporter>)
+checks(postgres-ha_logins servers exporters/postgres-ha/eyes exporters/postgres-ha/verdict/login_pace.cc
+  tests/exporters/postgres-ha/logins_test
+  COMMAND ${tests}/exporters/postgres-ha/logins_test $<TARGET_FILE:postgres-ha-exporter> AnyVersion)
 checks(postgres-ha_wait_events servers exporters/postgres-ha/eyes/activity.cc tests/exporters/postgres-ha/wait_events_test
   COMMAND ${tests}/exporters/postgres-ha/wait_events_test $<TARGET_FILE:postgres-ha-exporter>)
 checks(postgres-ha_drop_in servers exporters/postgres-ha/probe exporters/postgres-ha/usual_exporter.cc

@@ -53,14 +53,15 @@ def overall_status() -> list[Json]:
                   ('alertstate="firing", priority="P2"', P2), (f'alertstate="pending", {WAKES}', DEGRADED))
     alerts = of_ours(" or ".join(f"ALERTS{{{match}}} * {rank}" for match, rank in priorities))
     states = " or ".join((state_rank('service=~"postgres|postgres_rw|redis|redis_rw"', DOWN), state_rank(PUBLIC, DOWN)))
+    # Only the rules can give OK, because no operator would be paged without them.
+    faults = (states, dns_route_rank(), state_rank('service!~"site_path|postgres_clients"', DEGRADED),
+              cause_rank('service=~"(postgres|redis|dns).*"', DOWN), cause_rank(USERS, DOWN), cause_rank('service!=""', DEGRADED))
     return [
         worst_of_each(tiles(
             "Overall status", """The most urgent alert. P0 or P1: an operator has been paged; open the runbook under
             Active alerts. DOWN, DEGRADED or ATTENTION: the fault is too recent for an alert. UNKNOWN: an exporter is down,
             so an outage would go unnoticed; see Component Health.""", (6, 5),
-            tile("worst alert", f"{alerts} or {rules_run()} * {OK}", states, dns_route_rank(),
-                 state_rank('service!~"site_path|postgres_clients"', DEGRADED),
-                 cause_rank('service=~"(postgres|redis|dns).*"', DOWN), cause_rank(USERS, DOWN), cause_rank('service!=""', DEGRADED)),
+            tile("worst alert", f"{alerts} or {rules_run()} * {OK}", *(f"({one}) > {OK}" for one in faults)),
             "NO RULES", name=False, letters=40, mappings=words({str(rank): shown for rank, shown in RANKS.items()}), links=[TO_COMPONENTS])),
     ]
 

@@ -39,7 +39,7 @@ def just_ended(match: str) -> str:
     longest = f"max_over_time({seconds}[$__interval]) != ({seconds} offset $__interval or 0 * {state}) or {seconds}"
     complete = f"({longest}) and {end} {IN_RANGE} and {upper_bound} and {state} == 1"
     has_no_gap = f"abs(count_over_time({state}[$__interval]) - count_over_time({state}[$__interval] offset $__interval)) <= 1"
-    is_new = f"{_latest(end)} {IN_RANGE} unless {end} == {end} offset $__interval"
+    is_new = f"{_latest(end)} {IN_RANGE} unless {_latest(end)} == {end} offset $__interval"
     return f"min by ({SERVICE}) (({saw_none} or {complete}) and {has_no_gap}) or {once(f'{_latest(seconds)} and ({is_new})', SERVICE)}"
 
 

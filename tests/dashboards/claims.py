@@ -45,6 +45,7 @@ NO_FILTER, NO_BACKUP, LAG = "a Pi-hole does not filter", "a backup has failed", 
 HIDDEN = "hidden faults"
 UP = "UP<green> *"
 TODAY = {"span": 86400, "ahead": 86400 - 43800}  # A situation's moment is 12:10.
+LONG_RANGES = [{"span": days * 86400, "ahead": 2 * 86400} for days in (7, 31, 365)]  # Like This week, month and year.
 
 
 def outages_appear_once(postgres, redis):
@@ -69,7 +70,7 @@ OVERVIEW = {
         only("", "often down", "* | DOWN<red>"), only("", "routes often down", "* | DOWN<red>"),
         only("", "often down, disputed", "* | OK<green>"), only("", "failing often", "* | P2<yellow>"),
         only("", "sent to the standby", "* | DOWN<red>"), only("", "blind peer", "* | DOWN<red>"),
-        only("", FAULTS, "* | P2<yellow>", **TODAY),
+        only("", FAULTS, "* | P2<yellow>", **TODAY), only("", "no rules"),
         only("UNKNOWN: an exporter is down", "dead exporter", "* | UNKNOWN<purple>"),
         only("", "environments", "* | DOWN<red>"), only("", "environments", "* | OK<green>", chosen={"namespace": ["staging"]})],
     "Active alerts": [
@@ -158,11 +159,15 @@ FAILOVER = {
         has("", "early outages", "Redis sessions | DOWN<red> | 1 min | 600%<red> | ...", "Users | DOWN<red> | 1 min | 20% | ..."),
         has("", "early outages", "Redis sessions | - | 1 min | 600%<red> | ...", **TODAY),
         has("", "brief outages", "Redis sessions | - | 45 s | 450%<red> | - | - | 9*% | 100%", span=4200, ahead=3600),
+        *(has("", "late in the evening", "PostgreSQL billing | - | 4 min | 200%<red> | 2.10 s | ...", "Users | - | 2.83 min | ...", **view)
+          for view in LONG_RANGES),
         has("in the time range", "old failovers", "PostgreSQL billing | UP | - | - | 2 s | ..."),
         has("", "old failovers", "PostgreSQL billing | UP | - | - | - | - | ...", span=3600)],
     "Failover events": [
         only("within the time range / Switchover", "old failovers", "* 10:10:00 | PostgreSQL | billing | bob | ada | switchover<blue> | 20 s | 2 s"),
         only("", "old failovers", span=3600),
+        *(only("", "late in the evening", "* 21:00:00 | Redis | ... | - | 6.67 min", *["..."] * 6, "* 12:21:20 | ... | 1.33 min | 400 ms", **view)
+          for view in LONG_RANGES),
         only("", "change without outage", "* 12:00:00 | * | * | ada | bob | unobserved<purple> | - | -", "* 11:10:00 | ... | 9 s | 900 ms"),
         only("Failover: the old leader failed", "fresh failover", "* 12:09:40 | PostgreSQL | billing | ada | bob | failover<orange> | 2 s | *",
              "* 11:10:00 | PostgreSQL | billing | cleo | ada | failover<orange> | 9 s | *"),

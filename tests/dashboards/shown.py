@@ -24,14 +24,15 @@ def without_colour(text):
     return re.sub(r"<\w+>$", "", text)
 
 
-def false_claims(grafana, prometheus, boards):
-    """Reports the claims that a panel does not fulfil, and the panels that have none."""
+def false_claims(grafana, prometheus, boards, left_out=()):
+    """Reports the claims that a panel does not fulfil, and the panels that have none. `left_out` has pairs of a title
+    and a moment."""
     for board in boards:
         for title, part in viewer.parts_of(board).items():
             own = claims.CLAIMS.get(board["uid"], {}).get(title, [])
             if part.get("description") and not own:
                 yield f"{board['uid']}: {title}: no claim tests it"
-            for claim in own:
+            for claim in (claim for claim in own if (title, claim.moment) not in left_out):
                 for where, view in views(grafana, prometheus, board, title, claim.moment, **claim.view()):
                     rows = [" | ".join(row) for row in view["rows"]]
                     if "error" in view or not claim.holds(rows):

@@ -236,6 +236,12 @@ def change_without_outage():
     return [one]
 
 
+def no_rules():
+    one = Situation()
+    one.set("sentinel:links", None)
+    return [one]
+
+
 def expiring_certificate():
     one = Situation()
     for server, days in (("ada:5432", 3), ("bob:5432", 80)):
@@ -404,7 +410,7 @@ SITUATIONS = {
     "often down": often_down, "often down, disputed": lambda: often_down(Situation(NORTH)), "failing often": failing_often,
     "routes often down": lambda: between_outages("outage", RedisOftenDown=[REDIS_ROUTE], PiholesOftenDown=[DNS_ROUTE]),
     "early outages": early_outages, "sent to the standby": sent_to_standby, "blind peer": blind_peer, "rebooted witness": rebooted_witness,
-    "two outages in a step": two_outages_in_a_step, "change without outage": change_without_outage,
+    "two outages in a step": two_outages_in_a_step, "change without outage": change_without_outage, "no rules": no_rules,
 }
 # The queries look back one day, so the situations lie two days apart.
 TIMES = {name: scenario.BASE + (4 + 2 * index) * DAY + 12 * HOUR + 600 for index, name in enumerate(SITUATIONS)}
