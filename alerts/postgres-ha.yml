@@ -2759,8 +2759,9 @@ groups:
             )
           )
 
-      # Only writes have an objective. The read port is down after every failover in a cluster of two, which
-      # PostgresReadRouteDown reports. Thresholds: postgres:event_window_seconds = 3600.
+      # It waits while a promotion is asked for, because a site that returns may prove that its leader never stopped. Only
+      # writes have an objective. The read port is down after every failover in a cluster of two, which PostgresReadRouteDown
+      # reports. Thresholds: postgres:event_window_seconds = 3600.
       - alert: PostgresRtoMissed
         expr: >-
           max by (namespace, env, environment, team, scope) (
@@ -2782,6 +2783,10 @@ groups:
               max_over_time(postgres:reportable_outage_seconds[1h])
               and time() - max_over_time(postgres:missed_outage_end_timestamp_seconds[1h]) < 3600
             )
+          )
+          unless on (namespace, env, environment, team, scope) (
+            ALERTS{alertname="PostgresPromoteByHand",alertstate="firing"}
+            unless on (namespace, env, environment, team, scope) ALERTS{alertname="PostgresRtoMissed",alertstate="firing"}
           )
         keep_firing_for: 2m
         labels:

@@ -1293,6 +1293,7 @@ RULES: list[Rule] = [
     *last_outage("postgres", "postgres-ha", 'service=~"postgres.*"', spans_sites=True),
     alert(
         "PostgresRtoMissed", P2, labels={"pg_cluster": "{{ $labels.scope }}"},
+        why="It waits while a promotion is asked for, because a site that returns may prove that its leader never stopped.",
         expr=f"max by (scope) {rto_missed('postgres')}",
         summary="""
             {{ $labels.scope }}: clients could not write for at least {{ $value | humanizeDuration }}, longer than
@@ -1300,7 +1301,7 @@ RULES: list[Rule] = [
         description="""
             An outage that is ongoing, or ended within the last hour, exceeded the recovery time objective. If it is
             ongoing, follow PostgresNoLeader or the alert on the route. This alert is for reporting.""",
-        dashboard=FAILOVER, of="scope"),
+        dashboard=FAILOVER, of="scope", covered_by={"PostgresPromoteByHand": "scope"}),
 
     record(
         "postgres:lost_bytes:low",

@@ -237,6 +237,25 @@ tests:
           - {labels: '{scope="b"}', value: 1}
           - {labels: '{scope="c"}', value: 1}
 
+  - name: "PostgresRtoMissed: waits while a promotion is asked for. The site of a returns with a working leader, and b is promoted"
+    interval: 1m
+    input_series:
+      - {series: 'ALERTS{alertname="PostgresPromoteByHand",alertstate="firing",scope="a"}', values: 1x6 stale}
+      - {series: 'ha_rto_objective_seconds{service="postgres",scope="a"}', values: 120x20}
+      - {series: 'ha_service_up{service="postgres",scope="a"}', values: 0x4 1x15}
+      - {series: 'ha_open_outage_seconds{service="postgres",scope="a"}', values: 0+60x4 stale}
+      - {series: 'ALERTS{alertname="PostgresPromoteByHand",alertstate="firing",scope="b"}', values: 1x6 stale}
+      - {series: 'ha_rto_objective_seconds{service="postgres",scope="b"}', values: 120x20}
+      - {series: 'ha_service_up{service="postgres",scope="b"}', values: 0x4 1x15}
+      - {series: 'ha_open_outage_seconds{service="postgres",scope="b"}', values: 0+60x4 stale}
+      - {series: 'ha_last_outage_low_seconds{service="postgres",scope="b"}', values: _x5 280x15}
+      - {series: 'ha_last_outage_end_timestamp_seconds{service="postgres",scope="b"}', values: _x5 280x15}
+    promql_expr_test:
+      - {eval_time: 6m, expr: 'count_over_time(ALERTS{alertname="PostgresRtoMissed"}[1h])', exp_samples: []}
+      - eval_time: 15m
+        expr: 'group by (scope) (count_over_time(ALERTS{alertname="PostgresRtoMissed"}[1h]))'
+        exp_samples: [{labels: '{scope="b"}', value: 1}]
+
   - name: "PostgresRtoMissed: an exporter that was blind shortens no outage. It saw the end only (a), was restarted (b), saw
       nothing (c), or returns while the outage lasts (d)"
     interval: 1m

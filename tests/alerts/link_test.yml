@@ -130,7 +130,7 @@ tests:
         expr: 'count by (env) (ALERTS{alertname="PostgresNoLeader",alertstate="firing"})'
       - {eval_time: 6m, expr: 'ALERTS{alertname="PostgresRtoMissed",env="a"}'}
       - {eval_time: 11m, expr: 'ALERTS{alertname="PostgresRtoMissed",env="a"}'}
-      - eval_time: 5m
+      - eval_time: 8m
         expr: 'count by (env) (ALERTS{alertname="PostgresRtoMissed",alertstate="firing"})'
         exp_samples: [{labels: '{env="b"}', value: 1}, {labels: '{env="c"}', value: 1}, {labels: '{env="d"}', value: 1}]
       - eval_time: 6m
