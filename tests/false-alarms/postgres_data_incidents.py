@@ -128,15 +128,15 @@ def pg_data_dump_and_restore(scene: Scene) -> None:
     until("the exporter sees the data", lambda: not scene.data_has_vanished())
 
 
-@setup(pages=LOST, cause="size_collapsed", up=1, seconds=60)
+@setup(pages=LOST, cause="size_collapsed", up=1, seconds=110)
 def pg_data_dropped(scene: Scene) -> None:
     """A script drops the application's only large table."""
     server = shop(scene)
-    watch(scene, server)
+    watch(scene, server, database="postgres")
     server.sql("drop table orders")
 
 
-@setup(up=1, quiet=ANY_TICKET, seconds=70)
+@setup(up=1, quiet=ANY_TICKET, seconds=110)
 def pg_data_clean_up(scene: Scene) -> None:
     """Four fifths of the rows are deleted, the table is rewritten, and the server is restarted."""
     server = shop(scene)

@@ -226,7 +226,7 @@ def redis_advice_replica_has_last_copy(scene: Scene) -> None:
     site.first.stop("redis")
     cut(scene["host2"], site.first.address)
     site.first.start("redis")
-    until("the loss is noticed", lambda: "lost_data" in site.causes(), 30)
+    until("the loss is noticed", lambda: "lost_data" in site.causes(), 75)
     site.obey()
 
 

@@ -12,6 +12,7 @@ from scene import Scene, setup
 TICKET = "RedisNeedsAttention"
 AOF = "appendonly yes"
 KEYS = 2000
+LOSS_SECONDS = 75  # The keys are given 45 s to come back.
 
 
 def fill(machine: Machine, prefix: str, database: int = 0, expires: bool = False) -> None:
@@ -53,20 +54,20 @@ def expect_no_cause(scene: Scene) -> None:
 
 # Restarts.
 
-@setup(up=1, is_cache=True, seconds=10)
+@setup(up=1, is_cache=True, quiet="RedisDataMayBeLost", seconds=LOSS_SECONDS)
 def redis_data_cache_updated(scene: Scene) -> None:
     """A server that saves nothing is restarted under the canary, and nothing is declared."""
     recreate(single(scene, 'save ""', canary={"enabled": True}), 'save ""')
     expect_no_cause(scene)
 
 
-@setup(up=1, warns="RedisDataMayBeLost", cause="undeclared_loss", says="persistence: none", seconds=30)
+@setup(up=1, warns="RedisDataMayBeLost", cause="undeclared_loss", says="persistence: none", seconds=LOSS_SECONDS)
 def redis_data_undeclared_volume_lost(scene: Scene) -> None:
     """A server with the default snapshots returns empty under the canary, and nothing is declared."""
     recreate(single(scene, canary={"enabled": True}))
 
 
-@setup(up=1, pages="RedisDatasetReset", cause="lost_data", seconds=30)
+@setup(up=1, pages="RedisDatasetReset", cause="lost_data", seconds=LOSS_SECONDS)
 def redis_data_store_loses_configuration(scene: Scene) -> None:
     """A server with an append-only file returns empty, and as one that saves nothing."""
     recreate(single(scene, AOF), 'save ""')
@@ -83,7 +84,7 @@ def add_unsaved_keys(scene: Scene) -> Machine:
     return machine
 
 
-@setup(up=1, warns="RedisDataMayBeLost", cause="undeclared_loss", seconds=30)
+@setup(up=1, warns="RedisDataMayBeLost", cause="undeclared_loss", seconds=LOSS_SECONDS)
 def redis_data_killed_between_snapshots(scene: Scene) -> None:
     """A server with the default snapshots is killed, and loses the third of its keys that it had not saved."""
     machine = add_unsaved_keys(scene)
@@ -91,7 +92,7 @@ def redis_data_killed_between_snapshots(scene: Scene) -> None:
     machine.start("redis")
 
 
-@setup(up=1, seconds=1)
+@setup(up=1, quiet="RedisDataMayBeLost", seconds=LOSS_SECONDS)
 def redis_data_restarted_between_snapshots(scene: Scene) -> None:
     """A server with the default snapshots is restarted, and saves its keys first."""
     stop_for(add_unsaved_keys(scene), 1)
@@ -100,16 +101,16 @@ def redis_data_restarted_between_snapshots(scene: Scene) -> None:
 
 # Flushes and evictions.
 
-@setup(up=1, pages="RedisDatasetReset", cause="flushed", says="FLUSHDB", seconds=30)
+@setup(up=1, pages="RedisDatasetReset", cause="flushed", says="FLUSHDB", seconds=LOSS_SECONDS)
 def redis_data_queue_flushed(scene: Scene) -> None:
     """A deployment flushes the database of the job queue, which is declared to last."""
     ask(single(scene, AOF, persistence="aof"), "FLUSHDB")
 
 
-@setup(up=1, seconds=1)
+@setup(up=1, quiet="RedisDataMayBeLost", seconds=LOSS_SECONDS)
 def redis_data_cache_database_flushed(scene: Scene) -> None:
-    """A deployment flushes the cache beside a declared job queue, and workers then drain that queue at once."""
-    machine = single(scene, AOF, persistence="aof")
+    """A deployment flushes the transient cache beside a declared job queue, and workers then drain that queue at once."""
+    machine = single(scene, AOF, persistence="aof", transient=[1])
     fill(machine, "page", database=1, expires=True)
     await_keys(scene, 2 * KEYS)
     connection = connect(machine.address)

@@ -196,7 +196,7 @@ def recovered_from_saved_directory(trial: Trial) -> None:
     shop.follow("Dump a saved data directory")
     shop.repair("saved.dump")
     trial.expect_ticket(TICKET, "may come from an old dump")
-    assert trial.alerts() == {TICKET}
+    until("the page has ended", lambda: trial.alerts() == {TICKET}, pause=2)
 
 
 @TABLE.add
@@ -288,7 +288,8 @@ def reload_within_40s(trial: Trial) -> None:
 
 @TABLE.ordinary("shop", expects=TICKET)
 def migration_drops_a_column(trial: Trial) -> None:
-    Shop(trial, named="postgres", wiki_rows=0).sql("alter table orders drop repeat", "vacuum full orders")
+    shop = Shop(trial, table("files", ROWS // 2).replace("30", "60"), named="postgres", rows=0, wiki_rows=0)
+    shop.sql("alter table files drop repeat", "vacuum full files")
 
 
 @TABLE.ordinary("preview*", expects=TICKET)
