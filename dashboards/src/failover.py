@@ -65,7 +65,8 @@ def costs() -> list[Json]:
 
 def events() -> list[Json]:
     def by_change(series: str, labels: str = "") -> Query:
-        return Query(once(f'label_join({series}, "change", " ", "service", "scope", "job", "instance", "seq")', "change" + labels), min_step="1m")
+        return Query(once(f'label_join({series}, "change", " ", "service", "scope", "job", "instance", "seq")', "change" + labels),
+                     min_step="5m")
 
     def phases(title: str, about: str, series: str, service: str, label: str, names: tuple[str, ...]) -> Json:
         """A bar for each phase, in the order of time. Of several services, the one that failed over last is shown."""

@@ -54,7 +54,7 @@ def overall_status() -> list[Json]:
     alerts = of_ours(" or ".join(f"ALERTS{{{match}}} * {rank}" for match, rank in priorities))
     states = " or ".join((state_rank('service=~"postgres|postgres_rw|redis|redis_rw"', DOWN), state_rank(PUBLIC, DOWN)))
     # Only the rules can give OK, because no operator would be paged without them.
-    faults = (states, dns_route_rank(), state_rank('service!~"site_path|postgres_clients"', DEGRADED),
+    faults = (states, dns_route_rank(), state_rank('service!~"site_path|postgres_clients"', ATTENTION),
               cause_rank('service=~"(postgres|redis|dns).*"', DOWN), cause_rank(USERS, DOWN), cause_rank('service!=""', DEGRADED))
     return [
         worst_of_each(tiles(
@@ -129,7 +129,7 @@ def services() -> list[Json]:
     queries = [
         *tile("Users", f"{state_rank(USERS, DOWN)} or {paged(USERS_SUFFER)}", cause_rank(USERS, DOWN)),
         *tile("Sites", " or ".join((state_rank(SITES, DEGRADED), paged('component="site"'))), cause_rank('service=~"site.*"', DEGRADED)),
-        *tile("DNS", " or ".join((state_rank(DNS, DOWN), f"(1 - {up(dns_parts, SERVICE)}) * {DEGRADED}", paged('component="dns"'))),
+        *tile("DNS", " or ".join((state_rank(DNS, DOWN), f"(1 - {up(dns_parts, SERVICE)}) * {ATTENTION}", paged('component="dns"'))),
               dns_route_rank(), cause_rank(dns_parts, DOWN)),
         *database("PostgreSQL", "postgres", "pg_cluster"), *database("Redis", "redis", "master_name"),
         *tile("Backups", " or ".join((f"(1 - {last_backup_run()}) * {DEGRADED}", unseen_backups(UNSEEN), paged('component="backup"'))),
@@ -138,8 +138,9 @@ def services() -> list[Json]:
     return [
         worst_of_each(tiles(
             "Service status", """The worst service of each kind. DOWN: writes, lookups or the public page fail now, or again
-            and again. DEGRADED: a part is down, or the next failure would cause an outage; see the tables below and Active alerts.
-            ATTENTION: a defect can wait for the next working day. UNKNOWN: its exporter is down; see Component Health.""", (24, 4),
+            and again. DEGRADED: a site is down, data are at risk, or the next failure would cause an outage;
+            see the tables below and Active alerts. ATTENTION: a defect can wait for the next working day. UNKNOWN: its exporter
+            is down; see Component Health.""", (24, 4),
             queries, "none", letters=28, mappings=words(shown), links=[TO_COMPONENTS])),
     ]
 

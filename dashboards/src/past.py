@@ -111,10 +111,13 @@ def changes() -> str:
 
 def of_changes(name: str) -> str:
     """Returns the value that each exporter last reported for each number of a change. A number without one must not keep that
-    of an earlier change, whose series remains for minutes after federation."""
+    of an earlier change, whose series remains for minutes after federation. If the range ends in the future or the exporter is
+    gone, a value therefore counts only if it existed throughout the last step."""
     series, by = f"{name}{{{SCOPE}}}", f"{EXPORTER}, seq"
     in_last_scrape = f"{series} and timestamp({series}) + 1 > on ({EXPORTER}) group_left () {once(f'timestamp({_TIMES})', EXPORTER)}"
-    at_step = once(f"{_latest(series)} or {_latest(_TIMES)} * -1", by)
+    scrapes = f"sum by ({by}) (count_over_time({_TIMES}[$__interval]))"
+    throughout = f"count_over_time({series}[$__interval]) + 1 >= on ({by}) group_left () {scrapes}"
+    at_step = once(f"{_latest(series)} and {throughout} or {_latest(_TIMES)} * -1", by)
     return f"({once(f'{in_last_scrape} or {fresh(_TIMES)} * -1', by)} or last_over_time({at_step}{STEPS})) >= 0"
 
 
