@@ -66,6 +66,7 @@ enum Row {
   kRouterLimited,
   kIgnoresExporter,
   kEngineDead,
+  kEngineFailed,
   kHung,
   kStopped,
   kNotFound,
@@ -197,14 +198,16 @@ const PiholeCause kCauses[] = {
       FaultLevel::kDefect},
      kAds},
     {{"lists_unreadable", "it cannot read its lists",
-      "Stop any sync from it. If gravity.db is missing, copy the newest backup there. Then run pihole -g.",
+      "Stop any sync from it. If gravity.db is missing, copy the newest backup there. Then run pihole -g and "
+      "pihole reloadlists.",
       "PiholeGravityUnreadable", FaultLevel::kDefect},
      kAds},
     {{"default_group_off", "its group Default is disabled",
       "Find out why that group was disabled, then enable it again.", "PiholeFilteringBroken", FaultLevel::kDefect},
      kAds},
     {{"not_blocking", "it resolves names, but does not block ads",
-      "If its gravity.db is missing, copy the newest backup there. Then run pihole -g on that Pi-hole.",
+      "If its gravity.db is missing, copy the newest backup there. Then run pihole -g and pihole reloadlists on that "
+      "Pi-hole.",
       "PiholeFilteringBroken", FaultLevel::kDefect},
      kAds},
     {{"blocking_off", "blocking is disabled", "Find out why it was disabled, then run pihole enable on that Pi-hole.",
@@ -247,8 +250,14 @@ const PiholeCause kCauses[] = {
       FaultLevel::kDefect},
      kWaits},
     {{"dns_engine_dead", "its DNS server is silent or fails, although its API responds",
-      "It may ignore this network (dns.listeningMode), a firewall may block port 53, or another process may hold that "
-      "port. Its diagnosis page reports an ignored network and a port conflict.",
+      "Look for CRIT in FTL.log. If there is none, it may ignore this network (dns.listeningMode), a firewall may "
+      "block "
+      "port 53, or another process may hold that port.",
+      "PiholeDnsEngineFailed", FaultLevel::kDefect, "PiholeDown"},
+     kWaits},
+    {{"dns_engine_dead", "its API reports that its DNS server has failed to start",
+      "Look for CRIT in FTL.log. That line names a missing interface, a port that another process holds, or a wrong "
+      "setting. Once that is corrected, restart pihole-FTL.",
       "PiholeDnsEngineFailed", FaultLevel::kDefect, "PiholeDown"},
      kWaits},
     {{"hung", "it accepts connections, but never responds", kKillIfHung, "PiholeDown", FaultLevel::kDefect}, kWaits},
@@ -336,7 +345,7 @@ Row RowOf(const CauseFacts& f) {
       return OfUpstream(f);
     case PiholeState::kDnsDeadApiAlive:
       if (f.never_responded) return kNeverResponded;
-      if (!f.resolves.IsNo() && f.known.blocking == Blocking::kFailure) return kOtherServerResponds;
+      if (f.known.blocking == Blocking::kFailure) return f.resolves.IsNo() ? kEngineFailed : kOtherServerResponds;
       return f.degradation.ignored_clients.empty() ? kEngineDead : kIgnoresExporter;
     case PiholeState::kHung:
       return kHung;
@@ -354,8 +363,7 @@ Diagnosis OfState(Row row, const CauseFacts& f) {
   Diagnosis diagnosis{&kCauses[row]};
   if (f.state == PiholeState::kUpstreamDead) diagnosis.subjects = f.upstreams;
   if (f.state == PiholeState::kRateLimited) diagnosis.subjects = f.refused_routers;
-  if (row == kSwitchedOff && f.is_paused && f.known.blocked == ProbeOutcome::kNotBlocked)
-    diagnosis.judged_as = &kPaused;
+  if (row == kSwitchedOff && f.is_paused) diagnosis.judged_as = &kPaused;
   // PiholeUpstreamDead reads the state, which remains blocking_off.
   if (f.state == PiholeState::kBlockingOff && row != kSwitchedOff) diagnosis.judged_as = &kCauses[kDnsFails];
   return diagnosis;

@@ -111,7 +111,8 @@ std::optional<PiholeState> StateOf(const StateFacts& f) {
     return failed ? PiholeState::kDnsDeadApiAlive : off ? PiholeState::kBlockingOff : PiholeState::kFilteringBroken;
   // An ad that is not blocked has to be asked for.
   if (Failed(f.uncached)) return PiholeState::kUpstreamDead;
-  if (off && !Passed(f.blocked)) return PiholeState::kBlockingOff;
+  // A blocked ad does not refute the API: FTL passes on what its upstream blocks as if it had blocked that itself.
+  if (off) return PiholeState::kBlockingOff;
   if (!Passed(f.resolve) || (f.blocked && !Passed(f.blocked))) return {};
   return WorkingState(f);
 }

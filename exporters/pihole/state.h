@@ -22,7 +22,7 @@ extern const std::vector<std::string_view> kApiStates;
 //   api_denied            resolves and blocks; the API refuses the login (password, seats, TLS), or redirects
 //   filtering_broken      resolves, and an ad is not blocked although blocking is on
 //   blocking_off          blocking was switched off on purpose, and an ad is not blocked, whatever
-//                         else fails; or it resolves, and the ad has no answer
+//                         else fails; or it resolves, whatever becomes of the ad
 //   upstream_dead         what it knows or has cached works; what it must ask for does not
 //   dns_dead_api_alive    DNS says nothing of use, the API answers: the DNS engine failed, another
 //                         has port 53 (which may resolve, but does not block), or it lets nobody ask from

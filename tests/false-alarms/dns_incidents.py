@@ -241,3 +241,13 @@ def dns_incident_blocking_stays_off(scene: Scene) -> None:
     pihole = Pihole(scene.machine("pi1"))
     scene.watch("pihole", {"piholes": [pihole.entry()], "intervals": QUICK_POLLS, "objectives": {"blocking_off": "15s"}})
     pihole.tell(state="blocking-off")
+
+
+@setup(warns="PiholeBlockingOff", up=0, cause="blocking_off", seconds=60)
+def dns_incident_blocking_off_behind_filter(scene: Scene) -> None:
+    """Blocking stays disabled, and the Pi-hole's upstream blocks the ads that the exporter queries."""
+    pihole = Pihole(scene.machine("pi1"), upstream_filters=True, ads=["ads.google.com", "ad.doubleclick.net", "ib.adnxs.com"])
+    scene.watch("pihole", {"piholes": [pihole.entry()], "intervals": QUICK_POLLS, "objectives": {"blocking_off": "15s"}})
+    pihole.tell(state="blocking-off")
+    await_series(scene, "ha_cause_level_info", cause_alert="PiholeBlockingOff")
+    await_series(scene, "pihole_probe_success", probe="blocked")

@@ -54,6 +54,15 @@ std::string RecentOutageWords(const PiholesSnapshot& snapshot) {
   return words;
 }
 
+// Returns a sentence on the Pi-holes whose API failed while blocking was disabled. Empty if there are none.
+std::string MayBeDisabledWords(const PiholesSnapshot& snapshot) {
+  std::vector<std::string> names;
+  for (const PiholeSnapshot& pihole : snapshot.piholes)
+    if (pihole.may_be_disabled) names.push_back(pihole.name);
+  if (names.empty()) return "";
+  return "Blocking was disabled on " + Joined(names) + " when the API last responded, and may still be.";
+}
+
 // Adds the advice for each cause. The worst cause provides the lead and the runbook.
 void AddAdvice(const PiholesSnapshot& snapshot, bool names_one, ReportCard& card) {
   auto is_worse = [](const PiholeCause* a, const PiholeCause* b) { return a->rank() > b->rank(); };
@@ -61,6 +70,7 @@ void AddAdvice(const PiholesSnapshot& snapshot, bool names_one, ReportCard& card
   for (const PiholeSnapshot* each : snapshot.RoutesAndPiholes())
     for (const Diagnosis& fault : FaultsOf(*each)) by_cause[fault.cause].push_back(each->name);
   const std::string recent_outage = RecentOutageWords(snapshot);
+  const std::string may_be_disabled = MayBeDisabledWords(snapshot);
   std::set<std::string_view> given;
   for (auto& [cause, names] : by_cause) {
     if (given.insert(cause->do_now).second)
@@ -68,6 +78,7 @@ void AddAdvice(const PiholesSnapshot& snapshot, bool names_one, ReportCard& card
     if (!card.lead.empty()) continue;
     card.lead = (names_one ? "Its clients " : "Clients of " + Joined(names) + " ") + std::string(cause->client_impact);
     if (cause->spares_clients() && !recent_outage.empty()) card.lead = recent_outage;
+    if (cause->spares_clients() && !may_be_disabled.empty()) card.lead = may_be_disabled;
     card.runbook = cause->runbook;
   }
 }

@@ -26,6 +26,8 @@ void ApiFacts::Step(const ApiLook& look, Instant end, const Now& now) {
   state_.See(look.state, end, HoldsFor(interval_));
   snapshot_ = look.snapshot;
   error_ = look.error;
+  if (auto& blocking = snapshot_->blocking; blocking.value)
+    blocking_.See(*blocking.value, blocking.at, HoldsFor(blocking.interval));
   TakeTraffic(look.traffic);
   TakeStart(*snapshot_, now);
   for (auto& [path, succeeded] : snapshot_->paths)
@@ -66,8 +68,14 @@ std::optional<ApiState> ApiFacts::state(Instant now) const {
 }
 
 std::optional<Blocking> ApiFacts::blocking(Instant now) const {
+  if (auto* last = blocking_.At(now); last != nullptr && last->blocking == Blocking::kDisabled) return last->blocking;
   auto* answer = snapshot_->blocking.Fresh(now);
   return answer ? std::optional(answer->blocking) : std::nullopt;
+}
+
+bool ApiFacts::TimerHasEnded(Instant now) const {
+  const BlockingAnswer* last = blocking_.Last();
+  return last != nullptr && last->timer_seconds && Seconds(now - blocking_.end()) >= *last->timer_seconds;
 }
 
 bool ApiFacts::ListsAreEmpty(Instant now) const {

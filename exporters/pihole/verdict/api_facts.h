@@ -32,7 +32,10 @@ class ApiFacts {
 
   // For StateFacts: absent when not known now.
   std::optional<ApiState> state(Instant now) const;
+  // "disabled" holds for three intervals even if a poll fails meanwhile, because the probes may be unable to show it.
   std::optional<Blocking> blocking(Instant now) const;
+  // Whether the timer in the last response on blocking has run out, however old that response is.
+  bool TimerHasEnded(Instant now) const;
   // Whether it says that nothing is blocked: it is switched off, or has no lists.
   bool BlocksNothing(Instant now) const;
   bool ListsAreEmpty(Instant now) const;
@@ -61,6 +64,7 @@ class ApiFacts {
   Duration interval_{};
   std::shared_ptr<const ApiSnapshot> snapshot_ = std::make_shared<ApiSnapshot>();
   Seen<ApiState> state_;
+  Seen<BlockingAnswer> blocking_;
   std::string error_;
   std::optional<double> start_unix_seconds_;
   Restarts restarts_{std::chrono::minutes(12)};  // Each sync restarts FTL, and one every 15 minutes is usual.

@@ -92,6 +92,8 @@ PiholeSnapshot Piholes::SnapshotOf(const PiholeOptions& options, const Watched& 
   facts.upkeep = UpkeepOf(options.name, watched.api, now);
   const std::optional<PiholeState> state = facts.state;
   const Tri resolves = facts.resolves;
+  const bool is_off = IsSwitchedOff(watched, now.at);
+  const bool filters = resolves.IsYes() && facts.known.blocked == ProbeOutcome::kPassed && !is_off;
   return {
       .name = options.name,
       .dns_server = options.dns,
@@ -103,8 +105,9 @@ PiholeSnapshot Piholes::SnapshotOf(const PiholeOptions& options, const Watched& 
       .repeated_outages = RepeatedOutagesOf(watched.service, now),
       .error = watched.error,
       .resolves = resolves,
-      .filters = resolves.IsYes() && facts.known.blocked == ProbeOutcome::kPassed,
-      .passes_ads = resolves.IsYes() && facts.known.blocked == ProbeOutcome::kNotBlocked,
+      .filters = filters,
+      .passes_ads = resolves.IsYes() && (facts.known.blocked == ProbeOutcome::kNotBlocked || is_off),
+      .may_be_disabled = filters && watched.blocking_off_unix_seconds && facts.known.api != ApiState::kDisabled,
       .degradation = facts.degradation,
       .lists_incomplete = watched.lists_incomplete_since.has_value(),
       .polled = watched.polled,

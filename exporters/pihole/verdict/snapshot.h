@@ -62,8 +62,9 @@ struct PiholeSnapshot {
   std::optional<Diagnosis> repeated_outages;       // Its service exports this cause.
   std::string error;                               // The error of the last poll, if no query was answered.
   Tri resolves;
-  bool filters = false;     // It is proven to resolve names and to block ads.
-  bool passes_ads = false;  // It is proven to resolve names, and those of ads, too.
+  bool filters = false;          // It is proven to resolve names and to block ads.
+  bool passes_ads = false;       // It is proven to resolve names, and those of ads, too, or its blocking is disabled.
+  bool may_be_disabled = false;  // Its API reported that last, and the ads that are blocked do not refute it.
   Degradation degradation;
   bool lists_incomplete = false;       // This becomes a degradation once it has lasted for objectives.drift.
   std::optional<Instant> polled;       // When the last poll over DNS ended.

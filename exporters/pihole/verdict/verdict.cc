@@ -225,9 +225,12 @@ void Piholes::Step(const PiholeEvidence& e, const DnsLook& seen, Watched& watche
     watched.upstreams.Observe(*look.chaos->upstreams, e.end, options_.intervals.chaos);
   watched.polled = e.end;
   watched.degradation.Observe(look, e.begin, e.end);
-  const Attempt attempt = AsClientsMeetIt({proven, e.begin, e.end}, watched, now);
+  if (watched.dns.Known(now.at).blocked == ProbeOutcome::kNotBlocked) watched.passed_ads = e.end;
+  Attempt attempt = AsClientsMeetIt({proven, e.begin, e.end}, watched, now);
   const auto is_local_error = [](const ProbeSeen& probe) { return probe.outcome == ProbeOutcome::kLocalError; };
   const bool was_sent = !std::ranges::all_of(look.probes, is_local_error);
+  const bool serves = was_sent && attempt.result != Result::kFail && watched.Resolves(now.at).IsYes();
+  if (serves && IsSwitchedOff(watched, now.at)) attempt = WhileSwitchedOff(attempt, watched);
   Record(e.pihole, attempt, was_sent ? ResolvingOf(watched, now.at) : Result::kVoid, watched, now);
   watched.service.Looked(e.end);
   NoteState(watched, now);
@@ -278,6 +281,23 @@ Attempt Piholes::AsClientsMeetIt(Attempt attempt, Watched& watched, const Now& n
   return attempt;
 }
 
+bool Piholes::IsSwitchedOff(const Watched& watched, Instant now) const {
+  if (!watched.route) return StateOfWatched(watched, now) == PiholeState::kBlockingOff;
+  if (const Watched* holder = HolderOf(watched, now)) return IsSwitchedOff(*holder, now);
+  const auto is_off = [&](auto& pihole) { return IsSwitchedOff(pihole.second, now); };
+  const auto cannot_block = [&](auto& pihole) { return is_off(pihole) || pihole.second.Resolves(now).IsNo(); };
+  return std::ranges::any_of(piholes_, is_off) && std::ranges::all_of(piholes_, cannot_block);
+}
+
+Attempt Piholes::WhileSwitchedOff(Attempt attempt, const Watched& watched) const {
+  const Duration api_delay = options_.intervals.fast + options_.intervals.dns;
+  // If ads have only just stopped passing, blocking is probably enabled again, and the API's next poll decides.
+  const bool may_have_ended = watched.passed_ads && attempt.begin - *watched.passed_ads < api_delay;
+  attempt.result = may_have_ended ? Result::kVoid : Result::kFail;
+  attempt.last_ok = attempt.begin - api_delay;  // The probes passed until the API was read.
+  return attempt;
+}
+
 Tri Piholes::Watched::Resolves(Instant now) const {
   return warnings.RefusedRouters(now).empty() ? dns.Resolves(now) : Tri(false);
 }
@@ -318,6 +338,8 @@ std::optional<PiholeState> Piholes::StateOfWatched(const Watched& watched, Insta
   auto silent = watched.dns.silent_since();
   if (!silent || watched.api.LookedSince(*silent)) facts.api = watched.api.state(now);
   facts.blocking = watched.api.blocking(now);
+  // A route has no API of its own, and its probes may be blocked by an upstream.
+  if (watched.route && IsSwitchedOff(watched, now)) facts.blocked = ProbeOutcome::kNotBlocked;
   facts.unsent = watched.unsent;
   facts.useful = facts.useful && !watched.blocks_everything;  // Its upstream is not to blame.
   if (watched.dns.Resolves(now).IsNo() || !watched.Resolves(now).IsNo()) return StateOf(facts);
@@ -326,8 +348,13 @@ std::optional<PiholeState> Piholes::StateOfWatched(const Watched& watched, Insta
 
 void Piholes::NoteBlockingOff(Watched& watched, const Now& now) {
   const bool is_off = watched.state == PiholeState::kBlockingOff;
-  const bool is_on = watched.api.blocking(now.at) == Blocking::kEnabled || watched.dns.Known(now.at).blocked == ProbeOutcome::kPassed;
   std::optional<double>& since = watched.blocking_off_unix_seconds;
+  // Without the API, a blocked ad shows the end only if ads have passed meanwhile. Otherwise the upstream may block it.
+  const bool ads_have_passed = since && watched.passed_ads && now.Unix(*watched.passed_ads) >= *since;
+  const bool blocks_again = watched.dns.Known(now.at).blocked == ProbeOutcome::kPassed &&
+                            (ads_have_passed || watched.api.TimerHasEnded(now.at));
+  const std::optional<Blocking> blocking = watched.api.blocking(now.at);
+  const bool is_on = blocking == Blocking::kEnabled || (blocking != Blocking::kDisabled && blocks_again);
   if (is_off == since.has_value() || (!is_off && !is_on)) return;
   since = is_off ? std::optional(now.unix_seconds) : std::nullopt;
   ++own_saved_revision_;

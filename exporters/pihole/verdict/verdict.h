@@ -29,8 +29,9 @@
 // Pi-holes differ, and since when: drift.h, drift_facts.h. The API and its sessions: eyes/api_answers.h,
 // eyes/api_session.h, eyes/login_pace.h.
 //
-// The API decides that only where it shows that the clients' router is refused. It tells why (see StateOf), and details, which are shown as long as
-// they are fresh: three intervals after the last good answer a detail is gone, not repeated.
+// The API decides that only where it shows that blocking is disabled, or that the clients' router is refused. It tells why
+// (see StateOf), and details, which are shown as long as they are fresh: three intervals after the last good answer a
+// detail is gone, not repeated.
 class Piholes final : public ServiceVerdict {
  public:
   using Evidence = PiholeEvidence;
@@ -77,6 +78,7 @@ class Piholes final : public ServiceVerdict {
     WarningTracker warnings = {};
     std::optional<Instant> lists_incomplete_since = {};  // Also before a restart.
     std::optional<double> blocking_off_unix_seconds = {};  // Since when. Neither an outage nor a restart resets it.
+    std::optional<Instant> passed_ads = {};  // The last poll in which an ad was not blocked.
     // When the API began to fail, until it fails again after a poll over DNS. That poll may have missed a short crash.
     std::optional<Instant> unconfirmed_api_failure = {};
     std::string address = {};        // Of its DNS server.
@@ -92,6 +94,10 @@ class Piholes final : public ServiceVerdict {
   Tri HasIncompleteLists(const std::string& pihole, Instant now) const;
   // Adds what the API shows to what the probes of a look prove.
   Attempt AsClientsMeetIt(Attempt attempt, Watched& watched, const Now& now);
+  // Whether the Pi-hole is in the state blocking_off. For a route, whether the Pi-holes that may serve it are.
+  bool IsSwitchedOff(const Watched& watched, Instant now) const;
+  // What a poll proves that has found no failure while blocking is disabled.
+  Attempt WhileSwitchedOff(Attempt attempt, const Watched& watched) const;
   // Whether it resolves names, for the share of downtime. Blocking that is paused again and again is no fault.
   Result ResolvingOf(const Watched& watched, Instant now) const;
   // The result of a group that fails if `count` of its members do, after a poll of one of them with the result `polled`.

@@ -32,10 +32,12 @@ objectives: {drift: 1m}
 
   void Run(double seconds) {
     for (const double end = at_ + seconds; at_ < end; at_ += 15) {
-      Feed(*piholes_, ApiWith(at_, "a", Responses({})));
+      Feed(*piholes_, ApiWith(at_, "a", Responses(a_)));
       Feed(*piholes_, Dns(at_, "a"));
       Feed(*piholes_, api_ == ApiState::kOk ? ApiWith(at_, "b", Responses(b_)) : Api(at_, "b", api_));
       for (const char* name : {"b", "vip"}) Feed(*piholes_, Dns(at_, name, outcomes_));
+      if (!holder_.empty())
+        Feed(*piholes_, {{"identity", At(at_), At(at_ + 0.1)}, "", IdentityLook{{{holder_, "vip"}}}});
       ASSERT_EQ(Disagreement(*piholes_, at_ + 1), "") << at_;
     }
   }
@@ -55,19 +57,24 @@ objectives: {drift: 1m}
   }
   ReportCard Card() const { return StatusReport(piholes_->Snapshot(NowAt(at_))).now; }
 
+  std::string Up(const std::string& scope, const std::string& service = "dns") const {
+    return ValueOf(*piholes_, at_, "ha_service_up{service=\"" + service + "\",scope=\"" + scope + "\"}");
+  }
+
   struct Contents {
     Blocking blocking = Blocking::kEnabled;
     std::vector<ListAnswer> lists = {};
     std::string dnssec = "false", group = "Default";
     bool config_is_served = true, gravity_failed = false;
     double started_at = -1000;
+    std::optional<double> timer_seconds = {};
   };
   ApiSnapshot Responses(const Contents& contents) const {
     QuerySummary summary;
     summary.gravity_failed = contents.gravity_failed;
     ApiSnapshot api;
     api.summary = PartAt(at_, summary, 15s);
-    api.blocking = PartAt(at_, BlockingAnswer{contents.blocking, {}}, 15s);
+    api.blocking = PartAt(at_, BlockingAnswer{contents.blocking, contents.timer_seconds}, 15s);
     FtlAnswer ftl;
     ftl.uptime_seconds = at_ - contents.started_at;
     api.ftl = PartAt(at_, ftl, 1min);
@@ -93,7 +100,8 @@ objectives: {drift: 1m}
   double at_ = 0;
   Outcomes outcomes_;
   ApiState api_ = ApiState::kOk;
-  Contents b_;
+  Contents a_, b_;
+  std::string holder_;  // Of the route. Empty if it is unknown.
 };
 
 TEST_F(PiholeFaults, ARejectedPasswordHidesNoFailedQueries) {
@@ -170,6 +178,128 @@ TEST_F(PiholeFaults, OnlyEnabledBlockingRestartsTheObjective) {
   DisableBlocking();
   Run(30);
   EXPECT_THAT(Causes(), ElementsAre("b blocking_off"));
+}
+
+// An upstream that filters may respond with a zero address, which passes, or in a way that proves nothing.
+TEST_F(PiholeFaults, DisabledBlockingIsBelievedWhateverTheUpstreamDoesWithAds) {
+  for (const ProbeOutcome ads : {kPassed, kNxdomain, kRefused}) {
+    b_.blocking = Blocking::kDisabled;
+    outcomes_ = {{"blocked", ads}, {"blocked_aaaa", ads}};
+    Run(840);
+    EXPECT_THAT(Causes(), ElementsAre("b blocking_off")) << "a pause is a note";
+    EXPECT_EQ(Up("a") + Up("b") + Up("all"), "101");
+    EXPECT_EQ(Card().lead, "a resolves and blocks.");
+    EXPECT_EQ(ValueOf(*piholes_, at_, R"(ha_outages_total{service="dns",scope="all"})"), "0");
+    EXPECT_THAT(OutcomeWithout(piholes_->Snapshot(NowAt(at_)), "a"), testing::StartsWith("down"));
+    Run(90);
+    EXPECT_THAT(Causes(), ElementsAre("b blocking_off PiholeBlockingOff"));
+    b_ = {};
+    outcomes_ = {};
+    Run(30);
+    EXPECT_THAT(Causes(), IsEmpty());
+    EXPECT_EQ(Up("b"), "1");
+  }
+}
+
+TEST_F(PiholeFaults, AllPiholesDisabledBehindAFilteringUpstreamBlockNothing) {
+  a_.blocking = b_.blocking = Blocking::kDisabled;
+  Run(930);
+  EXPECT_EQ(Up("all") + ValueOf(*piholes_, at_, "pihole_filtering") + ValueOf(*piholes_, at_, "pihole_resolving"),
+            "002");
+  EXPECT_EQ(Card().title, "DNS is up, but nothing is blocked");
+  EXPECT_THAT(Causes(), ElementsAre("a blocking_off PiholeBlockingOff", "b blocking_off PiholeBlockingOff"));
+  a_ = {};
+  Run(30);
+  EXPECT_EQ(Up("all"), "1");
+}
+
+TEST_F(PiholeFaults, ARouteFollowsItsDisabledHolderBehindAFilteringUpstream) {
+  holder_ = "a";
+  Configure("routes: {vip: 10.0.0.53}");
+  b_.blocking = Blocking::kDisabled;
+  Run(60);
+  EXPECT_EQ(Up("vip", "dns_route") + Up("all"), "11");
+  holder_ = "b";
+  Run(90);
+  EXPECT_EQ(Up("vip", "dns_route") + Up("all"), "00");
+  EXPECT_THAT(Causes(), UnorderedElementsAre("b blocking_off", "vip route_not_blocking"));
+  Run(780);
+  EXPECT_THAT(Causes(),
+              UnorderedElementsAre("b blocking_off PiholeBlockingOff", "vip route_not_blocking PiholeBlockingOff"));
+  b_ = {};
+  Run(30);
+  EXPECT_EQ(Up("vip", "dns_route") + Up("all"), "11");
+  EXPECT_THAT(Causes(), IsEmpty());
+}
+
+TEST_F(PiholeFaults, ARouteWithoutAKnownHolderIsDisabledOnlyIfAllPiholesAre) {
+  Configure("routes: {vip: 10.0.0.53}");
+  b_.blocking = Blocking::kDisabled;
+  Run(60);
+  EXPECT_EQ(Up("vip", "dns_route"), "1");
+  a_.blocking = Blocking::kDisabled;
+  Run(60);
+  EXPECT_EQ(Up("vip", "dns_route"), "0");
+}
+
+TEST_F(PiholeFaults, AnApiThatFailsNowAndThenDoesNotHideDisabledBlocking) {
+  b_.blocking = Blocking::kDisabled;
+  for (int i = 0; i < 31; ++i) {
+    api_ = ApiState::kOk;
+    Run(15);
+    api_ = ApiState::kHttpError;
+    Run(15);
+    ASSERT_EQ(Up("b"), "0") << i;
+  }
+  EXPECT_THAT(Causes(), ElementsAre("b blocking_off PiholeBlockingOff"));
+}
+
+TEST_F(PiholeFaults, AFilteringUpstreamDoesNotRestartTheObjectiveWhileTheApiIsDown) {
+  b_.blocking = Blocking::kDisabled;
+  Run(600);
+  api_ = ApiState::kAuthFailed;
+  Run(300);
+  EXPECT_THAT(Causes(), ElementsAre("b api_denied PiholeApiDenied"));
+  EXPECT_EQ(Card().lead, "Blocking was disabled on b when the API last responded, and may still be.");
+  const std::string saved = piholes_->Save(NowAt(at_));
+  ASSERT_TRUE(piholes_.emplace(options_).Restore(saved, NowAt(at_)).ok());
+  Run(30);
+  api_ = ApiState::kOk;
+  Run(15);
+  EXPECT_THAT(Causes(), ElementsAre("b blocking_off PiholeBlockingOff"));
+}
+
+TEST_F(PiholeFaults, ATimerOrAdsThatAreBlockedAgainEndAPauseWhileTheApiIsDown) {
+  for (const bool has_timer : {true, false}) {
+    b_.blocking = Blocking::kDisabled;
+    b_.timer_seconds = has_timer ? std::optional(300.0) : std::nullopt;
+    outcomes_ = has_timer ? Outcomes() : kPassesAds;
+    Run(60);
+    api_ = ApiState::kAuthFailed;
+    outcomes_ = {};
+    Run(900);
+    EXPECT_THAT(Card().lead, HasSubstr("not affected")) << has_timer;
+    api_ = ApiState::kOk;
+    Run(30);
+    EXPECT_THAT(Causes(), ElementsAre("b blocking_off")) << "this is a new pause";
+    b_ = {};
+    Run(30);
+  }
+}
+
+TEST_F(PiholeFaults, AnApiThatLagsBehindTheProbesDoesNotLengthenAPause) {
+  DisableBlocking();
+  Run(60);
+  const double enabled_at = at_;
+  for (const double delay : {0, 2, 4}) Feed(*piholes_, Dns(enabled_at + delay, "b"));
+  EXPECT_EQ(Up("b"), "0");
+  at_ += 5;
+  b_ = {};
+  outcomes_ = {};
+  Run(30);
+  const PiholesSnapshot snapshot = piholes_->Snapshot(NowAt(at_));
+  ASSERT_EQ(snapshot.Find("b")->service.outages().size(), 1u);
+  EXPECT_LT(snapshot.Find("b")->service.outages().back().end_unix_seconds, kOrigin + enabled_at);
 }
 
 TEST_F(PiholeFaults, APauseHidesNoOtherFault) {

@@ -59,6 +59,8 @@ const Row kMatrix[] = {
     {"filtering_broken", {kPassed, kNotBlocked, kPassed, true, true, ApiState::kDisabled, {}}},
     {"filtering_broken", {kPassed, kNotBlocked, kTimeout, true, true, ApiState::kOk, kOn}},
     {"blocking_off", {kPassed, kNotBlocked, kPassed, true, true, ApiState::kOk, kOff}},
+    // The upstream blocks the ad.
+    {"blocking_off", {kPassed, kPassed, kPassed, true, true, ApiState::kOk, kOff}},
     // upstream dead: a warm cache goes on, stale or not
     {"upstream_dead", {kStale, kPassed, kTimeout, true, true, ApiState::kOk, kOn}},
     {"upstream_dead", {kPassed, kPassed, kTimeout, true, true, ApiState::kOk, kOn}},
