@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <functional>
 #include <iterator>
 
 #include "absl/strings/str_format.h"
@@ -19,21 +20,30 @@ std::string WithScope(const std::string& series) {
 }
 
 // Has a result if an exporter shows an outage that it did not show so long ago.
-std::string NewOutage(const char* offset) {
-  constexpr char kEnd[] = "ha_last_outage_end_timestamp_seconds";
-  return absl::StrFormat("(%s unless %s == %s offset %s)", kEnd, kEnd, kEnd, offset);
+std::string NewOutage(double seconds) {
+  return absl::StrFormat("(%1$s unless %1$s == %1$s offset %2$.0fs)", "ha_last_outage_end_timestamp_seconds", seconds);
 }
 
-// Appends the outages that the exporters first show at the steps from `from` to `to`.
-absl::Status ReadCheckOutages(const Prometheus& prometheus, double from, double to, std::vector<Outage>& outages) {
+// Has a result if an outage was ongoing a minute ago, and has vanished without an end, as when its check is removed.
+constexpr char kLostOutage[] =
+    "(ha_open_outage_start_timestamp_seconds offset 1m unless ha_open_outage_start_timestamp_seconds unless "
+    "ha_last_outage_end_timestamp_seconds > ha_open_outage_start_timestamp_seconds offset 1m)";
+
+// Appends the outages that the exporters first show, or no longer show, at the steps from `from` to `to`.
+absl::Status ReadCheckOutages(const Prometheus& prometheus, double from, double to, double step,
+                              std::vector<Outage>& outages) {
   // A short outage may lie between two scrapes, so an exporter that has had one itself contradicts nothing.
-  const std::string contradicted = WithScope("min_over_time(site_check_up[3m]) == 1 and site_check_up offset 3m") +
-                                   " unless on (job, instance, scope) " + NewOutage("5m");
+  const std::string contradicted =
+      WithScope(
+          "min_over_time(site_check_up[3m]) == 1 and site_check_up offset 1m and site_check_up offset 2m"
+          " and site_check_up offset 3m") +
+      " unless on (job, instance, scope) " + NewOutage(300);
   const auto all = prometheus.Between(
-      from, to, kCheckStepSeconds,
-      absl::StrFormat(R"({__name__=~"ha_last_outage_.+"} and on (job, instance, scope) (%s unless on (scope) (%s)))"
-                      " or %s and on (job, instance) %s",
-                      NewOutage("1m"), contradicted, kClockOffsetQuery, NewOutage("1m")));
+      from, to, step,
+      absl::StrFormat(R"(({__name__=~"ha_last_outage_.+"} and on (job, instance, scope) %1$s)"
+                      R"( or {__name__=~"ha_open_outage_.+"} offset 1m and on (job, instance, scope) %2$s))"
+                      " unless on (scope) (%3$s) or %4$s and on (job, instance) %1$s",
+                      NewOutage(step), kLostOutage, contradicted, kClockOffsetQuery));
   if (!all.ok()) return all.status();
   std::map<double, std::vector<std::pair<const Labels*, double>>> steps;
   for (const Series& series : *all)
@@ -51,7 +61,8 @@ absl::Status ReadCheckOutages(const Prometheus& prometheus, double from, double 
 
 }  // namespace
 
-absl::StatusOr<std::vector<Outage>> CheckOutagesBetween(const Prometheus& prometheus, double from, double to) {
+absl::StatusOr<std::vector<Outage>> CheckOutagesBetween(const Prometheus& prometheus, double from, double to,
+                                                        const std::vector<Outage>& current) {
   std::vector<Outage> reported;
   // The last step must be the end, or a recent outage would be missed.
   for (double last = to; last > from; last -= kCheckChunkSeconds) {
@@ -60,19 +71,20 @@ absl::StatusOr<std::vector<Outage>> CheckOutagesBetween(const Prometheus& promet
     // This query is much cheaper than the one for the details, and leaves it only the time that has outages.
     const auto steps =
         prometheus.Between(first, last, kCheckStepSeconds,
-                           "group(" + NewOutage("1m") + " and on (job, instance) site_down_objective_seconds)");
+                           absl::StrFormat("max((changes(ha_last_outage_end_timestamp_seconds[75s]) and %s or 0 * %s)"
+                                           " and on (job, instance) last_over_time(site_down_objective_seconds[7m]))",
+                                           NewOutage(60), kLostOutage));
     if (!steps.ok()) return steps.status();
     if (steps->empty()) continue;
-    const absl::Status status =
-        ReadCheckOutages(prometheus, steps->front().values.front().first, steps->front().last_time(), reported);
+    const auto& counts = steps->front().values;
+    const bool is_crowded = std::ranges::any_of(counts, [](auto& count) { return count.second > 1; });
+    const absl::Status status = ReadCheckOutages(prometheus, counts.front().first - kCheckStepSeconds,
+                                                 counts.back().first, is_crowded ? 15 : kCheckStepSeconds, reported);
     if (!status.ok()) return status;
   }
-  std::map<std::string, std::vector<Outage>> by_scope;
-  for (Outage& outage : reported)
-    if (outage.end >= from && outage.start < to) by_scope[outage.scope].push_back(std::move(outage));
-  std::vector<Outage> outages;
-  for (auto& [scope, own] : by_scope) std::ranges::move(MergeOutages(std::move(own)), std::back_inserter(outages));
-  std::ranges::stable_sort(outages, {}, &Outage::start);
+  std::erase_if(reported, [&](auto& outage) { return outage.end < from || outage.start >= to; });
+  std::vector<Outage> outages = MergeWithOngoing(std::move(reported), current);
+  std::erase_if(outages, std::not_fn(IsOfCheck));
   return outages;
 }
 
@@ -82,14 +94,14 @@ absl::StatusOr<std::vector<Outage>> OngoingCheckOutages(const Prometheus& promet
   constexpr char kOpen[] =
       "(ha_open_outage_start_timestamp_seconds unless "
       "ha_last_outage_end_timestamp_seconds > ha_open_outage_start_timestamp_seconds)";
-  const auto open = prometheus.At(
-      time,
+  const auto open = OutagesAt(
+      prometheus, time,
       absl::StrFormat(R"({__name__=~"ha_open_outage_.+"} and on (job, instance, scope) (%s and on (job, )"
                       "instance, scope) %s) unless on (scope) (%s == 1 unless on (job, instance, scope) %s) or %s",
                       kOpen, up, up, kOpen, kClockOffsetQuery));
   if (!open.ok()) return open.status();
   std::vector<Outage> outages;
-  std::ranges::copy_if(OutagesIn(*open), std::back_inserter(outages), IsOfCheck);
+  std::ranges::copy_if(*open, std::back_inserter(outages), IsOfCheck);
   if (outages.empty()) return outages;
   const auto causes = prometheus.At(
       time, "group by (scope, is) (" +
@@ -102,10 +114,16 @@ absl::StatusOr<std::vector<Outage>> OngoingCheckOutages(const Prometheus& promet
 }
 
 absl::StatusOr<std::optional<double>> EndOfLastCheckOutage(const Prometheus& prometheus, double from, double to) {
-  const auto ends = prometheus.Between(
-      from, to, kCheckChunkSeconds,
-      R"(max(last_over_time(ha_last_outage_end_timestamp_seconds{service="site_check"}[1d]))"
-      R"( or last_over_time(ha_last_outage_end_timestamp_seconds{exported_service="site_check"}[1d])))");
+  // An outage that lasts, or whose check was removed, has no end.
+  const auto of = [&](const char* label) {
+    return absl::StrFormat(
+        R"(label_replace(last_over_time(ha_open_outage_start_timestamp_seconds{%1$s="site_check"}[1d]))"
+        R"( + last_over_time(ha_open_outage_seconds{%1$s="site_check"}[1d]), "is", "open", "", ""))"
+        R"( or last_over_time(ha_last_outage_end_timestamp_seconds{%1$s="site_check"}[1d]))",
+        label);
+  };
+  const auto ends = prometheus.Between(from, to, kCheckChunkSeconds,
+                                       "max(" + of("service") + ") or max(" + of("exported_service") + ")");
   if (!ends.ok()) return ends.status();
   return ends->empty() ? std::nullopt : std::optional(ends->front().last());
 }

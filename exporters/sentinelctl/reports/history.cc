@@ -1,7 +1,7 @@
 #include "exporters/sentinelctl/reports/outages.h"
 
 #include <algorithm>
-#include <cmath>
+#include <functional>
 #include <iterator>
 #include <map>
 #include <set>
@@ -13,92 +13,101 @@
 namespace sentinelctl {
 namespace {
 
-constexpr int kHistoryStepSeconds = 60;
-constexpr double kLossKnownSeconds = 120;  // By then an exporter usually knows what a failover lost.
-constexpr std::size_t kMaxUpdates = 500;
+constexpr double kAroundEventSeconds = 120;  // By then an exporter usually knows an event's cause and phases.
+constexpr std::size_t kMaxEventMinutes = 1000;
 
-// One exporter's series about the last event of one kind.
-struct EventSource {
-  Labels target;
-  std::string service;
-  std::string scope;
-  std::string kind;  // "outage", "change", or the kind of a PostgreSQL incident.
-  bool operator<(const EventSource& other) const {
-    return std::tie(target, service, scope, kind) < std::tie(other.target, other.service, other.scope, other.kind);
-  }
-  bool operator==(const EventSource&) const = default;
-};
-
-// The sources that showed a new event, by the time at which they first did.
-using Updates = std::map<double, std::set<EventSource>>;
-
-EventSource SourceOf(const Outage& outage) {
-  const std::string kind = outage.was_down ? "outage" : outage.change.to.empty() ? outage.change.kind : "change";
-  return {outage.target, outage.service, outage.scope, kind};
-}
-
-// An empty `kind` stands for the series of PostgreSQL incidents, which have it as a label.
-EventSource SourceOf(const Series& series, const std::string& kind) {
-  if (kind.empty()) return {TargetLabels(series), "postgres", series.Label("pg_cluster"), series.Label("kind")};
-  return {TargetLabels(series), series.Label("service"), series.Label("scope"), kind};
-}
-
-absl::StatusOr<Updates> ReadUpdates(const Prometheus& prometheus, double from, double to, bool whole_only) {
-  Updates updates;
-  std::map<EventSource, double> last_values;
-  for (auto& [metric, kind] : {std::pair{"ha_last_outage_end_timestamp_seconds", "outage"},
-                               {"ha_last_failover_timestamp_seconds", "change"},
-                               {"postgres_ha_last_incident_timestamp_seconds", ""}}) {
-    // Only the changed values are requested, which keeps the response for a month small.
-    const std::string own = absl::StrFormat("%s{%s}", metric, kWithoutChecks);
-    const auto changed =
-        prometheus.Between(from, to, kHistoryStepSeconds,
-                           absl::StrFormat("%s unless %s == %s offset %ds", own, own, own, kHistoryStepSeconds));
+// Returns the minutes in which an exporter showed a new event or loss, or stopped showing an ongoing outage.
+absl::StatusOr<std::set<double>> EventMinutes(const Prometheus& prometheus, double from, double to, bool whole_only) {
+  std::vector<std::string> queries = {
+      absl::StrFormat("last_over_time(%1$s{%2$s}[1m] offset 1m) unless last_over_time(%1$s[1m])",
+                      "ha_open_outage_seconds", kWithoutChecks)};
+  for (const char* metric : {"ha_last_outage_end_timestamp_seconds", "ha_last_failover_timestamp_seconds",
+                             "ha_last_failover_lost_high_seconds", "ha_last_failover_lost_low_seconds",
+                             "postgres_ha_last_incident_timestamp_seconds"})
+    queries.push_back(ChangesOf(absl::StrFormat("%s{%s}", metric, kWithoutChecks)));
+  std::set<double> minutes = {to};
+  for (const std::string& query : queries) {
+    const auto changed = prometheus.Between(from, to, 60, query);
     if (!changed.ok()) return changed.status();
     for (const Series& series : *changed) {
-      const EventSource source = SourceOf(series, kind);
-      if (whole_only && !IsWholeService(source.service, source.scope)) continue;
+      const bool is_part =
+          series.labels.contains("scope") && !IsWholeService(series.Label("service"), series.Label("scope"));
+      if (whole_only && is_part) continue;
+      std::optional<double> last;
       for (auto& [time, value] : series.values)
-        if (std::exchange(last_values[source], value) != value) updates[time].insert(source);
+        if (std::exchange(last, value) != value) minutes.insert(time);
     }
   }
-  return updates;
+  return minutes;
 }
 
-// Appends the events that `sources` show at `time`, and removes the sources that had one.
-absl::Status ReadEvents(const Prometheus& prometheus, double time, std::set<EventSource>& sources,
-                        std::vector<Outage>& outages) {
-  if (sources.empty()) return absl::OkStatus();
-  const auto series = prometheus.At(time, kOutageQuery);
-  if (!series.ok()) return series.status();
-  for (const Outage& outage : OutagesByExporter(*series)) {
-    if (outage.ongoing || sources.erase(SourceOf(outage)) == 0) continue;
-    if (outage.was_down && !outage.change.kind.empty())
-      sources.erase({outage.target, outage.service, outage.scope, "change"});
-    outages.push_back(outage);
+// Splits raw samples into scrapes. An instant query would mix them: without a staleness marker, as after a reboot or
+// with federation, the series of an earlier outage remain for minutes. A store that merges replicas may give the
+// samples of one scrape different times, so a scrape lasts until a series repeats.
+std::vector<std::vector<Series>> ScrapesOf(const std::vector<Series>& all) {
+  std::map<Labels, std::map<double, std::map<const Series*, double>>> targets;
+  for (const Series& series : all) {
+    auto& moments = targets[TargetLabels(series)];
+    for (auto& [time, value] : series.values) moments[time][&series] = value;
   }
-  return absl::OkStatus();
+  std::vector<std::vector<Series>> scrapes;
+  for (auto& [target, moments] : targets) {
+    std::set<const Series*> seen;
+    scrapes.emplace_back();
+    for (auto& [time, samples] : moments) {
+      if (std::ranges::any_of(samples, [&](auto& sample) { return seen.contains(sample.first); })) {
+        seen.clear();
+        scrapes.emplace_back();
+      }
+      for (auto& [series, value] : samples) {
+        seen.insert(series);
+        if (series->Label("__name__") != "sentinel_exporter_time_seconds") {
+          scrapes.back().push_back({series->labels, {{time, value}}});
+          continue;
+        }
+        scrapes.back().push_back({target, {{time, value - time}}});
+        scrapes.back().back().labels["__name__"] = "ahead_seconds";
+      }
+    }
+  }
+  return scrapes;
 }
 
-// The loss may be known only once the old master returns, so this reads it as late as the exporter still shows it.
-absl::Status UpdateLosses(const Prometheus& prometheus, double to, std::vector<Outage>& outages) {
-  for (Outage& outage : outages) {
-    Change& change = outage.change;
-    if (change.kind.empty() || outage.service == "site" || (change.lost && change.lost->high_seconds)) continue;
-    double until = to;
-    for (const Outage& other : outages) {
-      const bool same_service = other.service == outage.service && other.scope == outage.scope;
-      if (same_service && !other.change.kind.empty() && other.change.time > change.time)
-        until = std::min(until, other.change.time - 1);
-    }
-    const auto series = prometheus.At(until, kOutageQuery);
-    if (!series.ok()) return series.status();
-    for (const Outage& later : OutagesByExporter(*series)) {
-      const bool same_change = later.change.kind == change.kind && std::abs(later.change.time - change.time) < 1;
-      if (SourceOf(later) == SourceOf(outage) && same_change && later.change.lost) change.lost = later.change.lost;
-    }
+// The times of a finished event stay as first reported, because the exporter's clock may have been set since.
+void UpdateReport(const Outage& later, Outage& known) {
+  if (known.ongoing) known = later;
+  if (!later.causes.empty()) known.causes = later.causes;
+  if (known.change.kind.empty()) known.change = later.change;
+  if (known.change.kind != later.change.kind || known.change.to != later.change.to) return;
+  if (later.change.lost) known.change.lost = later.change.lost;
+  if (!later.change.phases.empty()) known.change.phases = later.change.phases;
+}
+
+// Returns each event once for each exporter. An outage whose end no scrape showed is still `ongoing`.
+absl::StatusOr<std::vector<Outage>> ReportsAround(const Prometheus& prometheus, const std::set<double>& minutes) {
+  std::map<std::tuple<Labels, std::string, std::string, double, bool>, Outage> events;
+  double read_until = 0;
+  for (const double minute : minutes) {
+    const double begin = std::max(read_until, minute - kAroundEventSeconds);
+    read_until = std::min(*minutes.rbegin(), minute + kAroundEventSeconds);
+    if (begin >= read_until) continue;
+    const auto raw = prometheus.At(
+        read_until,
+        absl::StrFormat("%s[%.0fs]", OutageSeries("|sentinel_exporter_time_seconds"), read_until - begin + 1));
+    if (!raw.ok()) return raw.status();
+    for (const std::vector<Series>& scrape : ScrapesOf(*raw))
+      for (const Outage& report : OutagesByExporter(scrape)) {
+        const std::string kind = report.was_down ? "" : report.change.kind;
+        const std::tuple key(report.target, report.Name(), kind, report.stated_start, report.ongoing);
+        UpdateReport(report, events.try_emplace(key, report).first->second);
+      }
   }
-  return absl::OkStatus();
+  // An estimated start moves while the outage lasts, so the earlier reports of an outage may have another key.
+  std::map<std::pair<Labels, std::string>, std::vector<Outage>> sources;
+  for (auto& [key, report] : events) sources[{report.target, report.Name()}].push_back(std::move(report));
+  std::vector<Outage> reports;
+  for (auto& [source, own] : sources) std::ranges::move(MergeOutages(std::move(own)), std::back_inserter(reports));
+  return reports;
 }
 
 // An exporter that returns reports the change that it has missed, however long ago another one observed it.
@@ -117,26 +126,26 @@ void DropRepeatedChanges(std::vector<Outage>& outages) {
 
 }  // namespace
 
-absl::StatusOr<std::vector<Outage>> OutagesBetween(const Prometheus& prometheus, double from, double to,
-                                                   bool whole_only) {
-  auto updates = ReadUpdates(prometheus, from, to, whole_only);
-  if (!updates.ok()) return updates.status();
-  if (updates->size() > kMaxUpdates)
-    return absl::ResourceExhaustedError(absl::StrFormat("more than %d outages; choose a shorter period", kMaxUpdates));
-  std::vector<Outage> outages;
-  for (auto update = updates->begin(); update != updates->end(); ++update) {
-    auto& [time, sources] = *update;
-    const double before_next = std::next(update) == updates->end() ? to : std::next(update)->first - 1;
-    // The loss is known a little later. An exporter that is gone by then has at least reported the duration.
-    for (const double at : {std::max(time, std::min(time + kLossKnownSeconds, before_next)), time})
-      if (const absl::Status status = ReadEvents(prometheus, at, sources, outages); !status.ok()) return status;
+absl::StatusOr<History> OutagesBetween(const Prometheus& prometheus, double from, double to,
+                                       const std::vector<Outage>& current, bool whole_only) {
+  auto minutes = EventMinutes(prometheus, from, to, whole_only);
+  if (!minutes.ok()) return minutes.status();
+  History history;
+  if (minutes->size() > kMaxEventMinutes) {
+    minutes->erase(minutes->begin(), std::prev(minutes->end(), kMaxEventMinutes));
+    history.listed_from = from = *minutes->begin();
   }
-  std::erase_if(outages, [&](auto& outage) { return outage.end < from || outage.start >= to; });
-  outages = MergeOutages(std::move(outages));
-  if (const absl::Status status = DropContradicted(prometheus, outages); !status.ok()) return status;
-  DropRepeatedChanges(outages);
-  if (const absl::Status status = UpdateLosses(prometheus, to, outages); !status.ok()) return status;
-  return outages;
+  const auto reports = ReportsAround(prometheus, *minutes);
+  if (!reports.ok()) return reports.status();
+  const auto is_wanted = [&](const Outage& outage) {
+    return outage.end >= from && outage.start < to && (!whole_only || IsWholeService(outage.service, outage.scope));
+  };
+  std::ranges::copy_if(*reports, std::back_inserter(history.reports), is_wanted);
+  history.outages = MergeWithOngoing(history.reports, current);
+  std::erase_if(history.outages, std::not_fn(is_wanted));
+  if (const absl::Status status = DropContradicted(prometheus, history.outages); !status.ok()) return status;
+  DropRepeatedChanges(history.outages);
+  return history;
 }
 
 }  // namespace sentinelctl

@@ -49,10 +49,10 @@ absl::StatusOr<std::vector<Outage>> LastReportedOutages(const Prometheus& promet
   if (scraped.ok() && scraped->empty()) scraped = prometheus.Between(from, to, step, kAnyExporterQuery);
   if (!scraped.ok()) return scraped.status();
   if (scraped->empty()) return absl::FailedPreconditionError(kNoExporterData);
-  const auto series = prometheus.At(scraped->front().last_time(), kOutageQuery);
-  if (!series.ok()) return series.status();
-  auto outages = OngoingCheckOutages(prometheus, scraped->front().last_time());
-  if (outages.ok()) std::ranges::move(OutagesIn(*series), std::back_inserter(*outages));
+  auto outages = OutagesAt(prometheus, scraped->front().last_time(), kOutageQuery);
+  const auto of_checks = OngoingCheckOutages(prometheus, scraped->front().last_time());
+  if (!of_checks.ok()) return of_checks;
+  if (outages.ok()) outages->insert(outages->end(), of_checks->begin(), of_checks->end());
   return outages;
 }
 
@@ -215,43 +215,46 @@ absl::StatusOr<Incident> FindIncident(const Prometheus& prometheus, std::optiona
   const auto about = at ? *at : LastEventTime(prometheus, since, now);
   if (!about.ok()) return about.status();
   auto [from, to] = IncidentSearchRange(*about, now);
-  auto outages = OutagesBetween(prometheus, from, to, false);
-  if (absl::IsResourceExhausted(outages.status())) {
+  // Alerts can make up an incident even without any exporter.
+  auto latest = LastReportedOutages(prometheus, from, to, 60);
+  if (!latest.ok() && !absl::IsFailedPrecondition(latest.status())) return latest.status();
+  auto history = OutagesBetween(prometheus, from, to, latest.value_or(std::vector<Outage>()), false);
+  if (history.ok() && history->listed_from > *about - kCrowdedSeconds) {
     to = std::min(now, *about + kCrowdedSeconds);
     from = to - 2 * kCrowdedSeconds;
-    outages = OutagesBetween(prometheus, from, to, false);
+    latest = LastReportedOutages(prometheus, from, to, 60);
+    history = OutagesBetween(prometheus, from, to, latest.value_or(std::vector<Outage>()), false);
   }
-  if (!outages.ok()) return outages.status();
+  if (!history.ok()) return history.status();
+  std::vector<Outage>& outages = history->outages;
   auto pages = PagesBetween(prometheus, from, to, now);
   if (!pages.ok()) return pages.status();
-  // Alerts can make up an incident even without any exporter.
-  const auto latest = LastReportedOutages(prometheus, from, to, 60);
-  if (!latest.ok() && !absl::IsFailedPrecondition(latest.status())) return latest.status();
-  for (const Outage& outage : latest.value_or(std::vector<Outage>()))
-    if (outage.ongoing) outages->push_back(outage);
   // Too many outages of checks must not prevent the report on a database.
-  const auto of_checks = CheckOutagesBetween(prometheus, from, to);
-  if (of_checks.ok()) outages->insert(outages->end(), of_checks->begin(), of_checks->end());
-  std::ranges::stable_sort(*outages, {}, &Outage::start);
-  for (Outage& outage : *outages)
+  const auto of_checks = CheckOutagesBetween(prometheus, from, to, latest.value_or(std::vector<Outage>()));
+  if (of_checks.ok()) {
+    std::erase_if(outages, IsOfCheck);
+    outages.insert(outages.end(), of_checks->begin(), of_checks->end());
+  }
+  std::ranges::stable_sort(outages, {}, &Outage::start);
+  for (Outage& outage : outages)
     outage.has_paged =
         IsOfCheck(outage) && std::ranges::any_of(*pages, [&](auto& page) { return IsAlertOf(page, outage); });
-  const auto behind_link = TakeOutagesBehindLinks(prometheus, now, *outages, *pages);
+  const auto behind_link = TakeOutagesBehindLinks(prometheus, now, outages, *pages);
   if (!behind_link.ok()) return behind_link.status();
-  std::erase_if(*outages, [&](const Outage& outage) { return outage.end < since; });
+  std::erase_if(outages, [&](const Outage& outage) { return outage.end < since; });
   std::erase_if(*pages, [&](const Alert& page) { return page.end < since; });
 
-  Incident incident = ChooseIncident(*outages, *pages, at);
+  Incident incident = ChooseIncident(outages, *pages, at);
   if (incident.outages.empty() && incident.pages.empty()) {
     if (!latest.ok()) return latest.status();
     if (!of_checks.ok()) return of_checks.status();
     return absl::NotFoundError(at ? "no incident within a day after " + UtcText(*at, "%F %T UTC") : kNoIncident);
   }
   incident.reported = now;
-  AddEarlierOutages(*outages, incident);
+  AddEarlierOutages(outages, incident);
   for (const Outage& outage : *behind_link)
     if (outage.start <= incident.End() && outage.end >= incident.Begin()) incident.behind_link.push_back(outage);
-  if (const absl::Status status = AddIncidentDetails(prometheus, *outages, incident); !status.ok()) return status;
+  if (const absl::Status status = AddIncidentDetails(prometheus, outages, incident); !status.ok()) return status;
   incident.partial = of_checks.ok() ? prometheus.partial() : std::string(of_checks.status().message());
   return incident;
 }

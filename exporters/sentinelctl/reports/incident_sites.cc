@@ -88,13 +88,15 @@ absl::StatusOr<std::optional<HiddenSite>> HiddenSiteOf(const Prometheus& prometh
 // Prometheus may learn of both outages only after they have ended.
 absl::StatusOr<std::vector<Outage>> SiteOutagesDuring(const Prometheus& prometheus, const std::string& site,
                                                       const Outage& outage) {
-  auto found = OutagesBetween(prometheus, outage.start, outage.reported, false);
-  if (!found.ok()) return found;
-  const auto last = prometheus.At(outage.reported, kOutageQuery);
+  const double until = outage.reported + (outage.ongoing ? 0 : kSameIncidentSeconds);
+  const auto history = OutagesBetween(prometheus, outage.start, until, {}, false);
+  if (!history.ok()) return history.status();
+  std::vector<Outage> found = history->outages;
+  const auto last = prometheus.At(until, kOutageQuery);
   if (!last.ok()) return last.status();
   // The shortest report may be that of the lost site's own exporter, which dates the outage from its boot.
-  std::ranges::move(OutagesByExporter(*last), std::back_inserter(*found));
-  std::erase_if(*found, [&](const Outage& other) {
+  std::ranges::move(OutagesByExporter(*last), std::back_inserter(found));
+  std::erase_if(found, [&](const Outage& other) {
     return other.service != "site" || other.scope != site || !other.was_down || other.start > outage.end ||
            other.end < outage.start;
   });

@@ -1,6 +1,8 @@
 #include "exporters/sentinelctl/reports/month.h"
 
 #include <algorithm>
+#include <cmath>
+#include <iterator>
 #include <set>
 
 #include "absl/strings/str_format.h"
@@ -14,6 +16,18 @@ namespace sentinelctl {
 namespace {
 
 constexpr double kMonthStepSeconds = 300;
+constexpr double kHourSeconds = 3600;
+constexpr double kDaySeconds = 86'400;
+constexpr double kInstantSeconds = 0.001;  // The resolution of timestamps in Prometheus.
+
+// Values by their time, for each series.
+using Readings = std::map<Labels, std::map<double, double>>;
+
+absl::Status AddReadings(const absl::StatusOr<std::vector<Series>>& found, Readings& readings) {
+  if (!found.ok()) return found.status();
+  for (const Series& series : *found) readings[series.labels].insert(series.values.begin(), series.values.end());
+  return absl::OkStatus();
+}
 
 // Adds the service if it is new.
 ServiceMonth& ServiceIn(Month& month, const std::string& service, const std::string& scope) {
@@ -26,62 +40,142 @@ void AddMonitoredSeconds(const Period& period, double seconds, ServiceMonth& ser
   service.monitored_seconds = std::min(period.to - period.from, service.monitored_seconds + seconds);
 }
 
-// Sets `known_from` if the samples begin after the period does.
+// Reads the sums that the dashboards show, at both ends of the period and at the end of each hour, and so of each
+// month.
+absl::Status ReadSums(const Prometheus& prometheus, const Period& period, Readings& sums) {
+  const auto within = [](double seconds) {
+    return absl::StrFormat("max by (service, scope, is) (last_over_time(month:seconds[%.0fs]))", std::floor(seconds));
+  };
+  const double first = std::floor(period.from / kHourSeconds) * kHourSeconds - kInstantSeconds;
+  absl::Status status = AddReadings(prometheus.Between(first, period.to, kHourSeconds, within(kHourSeconds - 1)), sums);
+  for (const double time : {period.from, period.to})
+    if (const double seconds = std::fmod(time, kHourSeconds); seconds >= 1)
+      status.Update(AddReadings(prometheus.At(time, within(seconds)), sums));
+  return status;
+}
+
+absl::Status ReadCounters(const Prometheus& prometheus, const Period& period, Readings& counters) {
+  const std::string counter = R"(ha_unavailable_seconds_total{service!~"postgres_r[wo]|site_path"})";
+  absl::Status status = AddReadings(prometheus.Between(period.from, period.to, 60, ChangesOf(counter)), counters);
+  for (const double time : {period.from, period.to}) status.Update(AddReadings(prometheus.At(time, counter), counters));
+  return status;
+}
+
+// Adds the sums of alerts/month.yml to a service, and returns the part of the period that they cover. They begin anew
+// each month, and include time whose samples are beyond the retention.
+Period AddSums(Readings& sums, const Period& period, ServiceMonth& service) {
+  const auto of = [&](const char* kind) -> auto& {
+    return sums[{{"service", service.service}, {"scope", service.scope}, {"is", kind}}];
+  };
+  if (of("watched").empty()) return {period.to, period.to};
+  const auto [first_time, first_watched] = *of("watched").begin();
+  const double began = first_time - first_watched;
+  const bool begins_within = began > period.from - kMonthStepSeconds && first_time > period.from;
+  const Period covered{std::max(period.from, begins_within ? began : first_time), of("watched").rbegin()->first};
+  for (auto [kind, total] : {std::pair{"down", &service.down_seconds},
+                             {"planned", &service.planned_seconds},
+                             {"watched", &service.monitored_seconds}}) {
+    std::pair<double, double> last;
+    for (auto& [time, value] : of(kind)) {
+      const bool is_same_month = UtcText(std::floor(last.first), "%Y%m") == UtcText(std::floor(time), "%Y%m");
+      if (time > covered.from + kInstantSeconds) *total += value - (is_same_month ? last.second : 0);
+      last = {time, value};
+    }
+    *total = std::max(0.0, *total);
+  }
+  return covered;
+}
+
+// Returns the most downtime that an exporter counted beyond the listed outages and its own reports.
+double UnlistedSeconds(const Readings& counters, const History& history, const ServiceMonth& service, double from,
+                       double to) {
+  std::optional<double> most;
+  for (auto& [labels, values] : counters) {
+    if (LabelOf(labels, "service") != service.service || LabelOf(labels, "scope") != service.scope) continue;
+    double counted = 0;
+    double last = values.begin()->second;
+    for (auto& [time, value] : values) {
+      if (time > from && time <= to) counted += value < last ? value : value - last;
+      last = value;
+    }
+    std::vector<Outage> own;
+    const Labels target = TargetLabels({labels, {}});
+    std::ranges::copy_if(history.reports, std::back_inserter(own), [&](auto& one) { return one.target == target; });
+    const double known = std::max(SecondsOf(own, service, from, to), SecondsOf(history.outages, service, from, to));
+    most = std::max(most, std::optional(counted - known));
+  }
+  return most.value_or(0);
+}
+
+// For time that alerts/month.yml has not summed, the exporters' counters apply. The outages correct them where another
+// exporter or a broken link explains a count. Each day is counted by itself, because exporters get replaced.
+void AddCounts(const Readings& counters, const History& history, const Month& month, const Period& part,
+               ServiceMonth& service) {
+  double unlisted = 0;
+  for (double day = part.from; day < part.to; day += kDaySeconds)
+    unlisted += UnlistedSeconds(counters, history, service, day, std::min(part.to, day + kDaySeconds));
+  std::vector<Outage> switchovers;
+  std::ranges::copy_if(month.outages, std::back_inserter(switchovers),
+                       [](auto& outage) { return outage.change.kind == "switchover"; });
+  const double planned = SecondsOf(switchovers, service, part.from, part.to);
+  service.planned_seconds += planned;
+  service.down_seconds += SecondsOf(month.outages, service, part.from, part.to) - planned + std::max(0.0, unlisted);
+}
+
+absl::StatusOr<History> AddOutages(const Prometheus& prometheus, Month& month) {
+  const auto current = OutagesAt(prometheus, month.period.to, kOutageQuery);
+  if (!current.ok()) return current.status();
+  auto history = OutagesBetween(prometheus, month.period.from, month.period.to, *current, true);
+  if (!history.ok()) return history;
+  std::vector<Outage> outages = history->outages;
+  std::vector<Alert> links;
+  const absl::Status status = TakeOutagesBehindLinks(prometheus, month.period.to, outages, links).status();
+  if (!status.ok()) return status;
+  month.outages = std::move(outages);
+  return history;
+}
+
 absl::Status AddServices(const Prometheus& prometheus, Month& month) {
   const Period& period = month.period;
-  const auto known = prometheus.Between(
-      period.from, period.to - 1, kMonthStepSeconds,
-      R"(max by (service, exported_service, scope) (ha_service_up{service!~"postgres_r[wo]|site_path"}))");
-  if (!known.ok()) return known.status();
-  double first_sample = period.to;
-  for (const Series& series : *known) {
-    if (!IsWholeService(series.Label("service"), series.Label("scope"))) continue;
-    AddMonitoredSeconds(period, kMonthStepSeconds * static_cast<double>(series.values.size()),
-                        ServiceIn(month, series.Label("service"), series.Label("scope")));
-    first_sample = std::min(first_sample, series.values.front().first);
-  }
-  if (!month.services.empty() && first_sample > period.from + 2 * kMonthStepSeconds) month.known_from = first_sample;
-  return absl::OkStatus();
-}
+  Readings states, sums, counters;
+  constexpr char kStates[] =
+      R"(max by (service, exported_service, scope) (ha_service_up{service!~"postgres_r[wo]|site_path"}))";
+  absl::Status status = AddReadings(prometheus.Between(period.from, period.to - 1, kMonthStepSeconds, kStates), states);
+  status.Update(ReadSums(prometheus, period, sums));
+  status.Update(ReadCounters(prometheus, period, counters));
+  if (!status.ok()) return status;
+  auto history = AddOutages(prometheus, month);
+  // The totals do not need the list, which may take too long.
+  if (absl::IsDeadlineExceeded(history.status())) history = History{{}, {}, period.to};
+  if (!history.ok()) return history.status();
+  month.listed_from = history->listed_from;
 
-// If retention has removed the start of the month, this adds what the rules had summed up by the first remaining
-// sample.
-absl::Status AddEarlierSums(const Prometheus& prometheus, Month& month) {
-  const double from = month.period.from;
-  if (!month.known_from) return absl::OkStatus();
-  const bool sums_cover_period =
-      UtcText(from, "%d %T") == "01 00:00:00" && UtcText(from, "%Y%m") == UtcText(*month.known_from, "%Y%m");
-  if (!sums_cover_period) return absl::OkStatus();
-  const double evaluated = *month.known_from + kMonthStepSeconds;
-  const auto sums = prometheus.At(evaluated, "max by (service, scope, is) (month:seconds)");
-  if (!sums.ok()) return sums.status();
-  const bool monitored_earlier = std::any_of(sums->begin(), sums->end(), [](auto& series) {
-    return series.Label("is") == "watched" && series.last() > 3 * kMonthStepSeconds;
-  });
-  if (!monitored_earlier) return absl::OkStatus();
-  month.known_from.reset();
-  month.listed_from = evaluated;
-  for (const Series& series : *sums) {
-    ServiceMonth& service = ServiceIn(month, series.Label("service"), series.Label("scope"));
-    if (series.Label("is") == "down") service.earlier_down_seconds = series.last();
-    if (series.Label("is") == "planned") service.earlier_planned_seconds = series.last();
-    if (series.Label("is") == "watched") AddMonitoredSeconds(month.period, series.last(), service);
-  }
-  return absl::OkStatus();
-}
-
-absl::Status AddOutages(const Prometheus& prometheus, Month& month) {
-  auto outages = OutagesBetween(prometheus, month.period.from, month.period.to, true);
-  if (!outages.ok()) return outages.status();
-  month.outages = *std::move(outages);
-  std::erase_if(month.outages, [&](auto& outage) { return outage.end < month.listed_from; });  // Already in the sums.
-  const auto last = prometheus.At(month.period.to, kOutageQuery);
-  if (!last.ok()) return last.status();
-  for (const Outage& outage : OutagesIn(*last))
-    if (outage.ongoing && IsWholeService(outage.service, outage.scope)) month.outages.push_back(outage);
+  std::erase_if(sums, [&](auto& sum) { return sum.second.rbegin()->first < period.from; });
+  for (const Readings* readings : {&states, &sums})
+    for (auto& [labels, values] : *readings)
+      if (IsWholeService(LabelOf(labels, "service"), LabelOf(labels, "scope")))
+        ServiceIn(month, LabelOf(labels, "service"), LabelOf(labels, "scope"));
   for (const Outage& outage : month.outages) ServiceIn(month, outage.service, outage.scope);
-  std::vector<Alert> links;
-  return TakeOutagesBehindLinks(prometheus, month.period.to, month.outages, links).status();
+  double first_sample = period.to;
+  double first_sum = period.to;
+  for (ServiceMonth& service : month.services) {
+    const Period summed = AddSums(sums, period, service);
+    first_sum = std::min(first_sum, summed.from);
+    const auto& known = states[{{"service", service.service}, {"scope", service.scope}}];
+    if (!known.empty()) first_sample = std::min(first_sample, known.begin()->first);
+    for (const Period& part : {Period{period.from, summed.from}, Period{std::max(summed.from, summed.to), period.to}}) {
+      if (part.to - part.from < 1) continue;
+      AddCounts(counters, *history, month, part, service);
+      for (auto& [time, up] : known)
+        AddMonitoredSeconds(period, time < part.from ? 0 : std::clamp(part.to - time, 0.0, kMonthStepSeconds), service);
+    }
+  }
+  if (month.services.empty()) return status;
+  if (first_sum < first_sample - 2 * kMonthStepSeconds)
+    month.listed_from = std::max(month.listed_from, std::optional(first_sample));
+  if (const double first = std::min(first_sum, first_sample); first > period.from + 2 * kMonthStepSeconds)
+    month.known_from = first;
+  return status;
 }
 
 // It adds nothing if it fails, because a check without its outages would seem to have been up.
@@ -89,18 +183,20 @@ absl::Status AddChecks(const Prometheus& prometheus, Month& month) {
   const Period& period = month.period;
   const auto monitored = MonitoredSecondsOfChecks(prometheus, period.from, period.to);
   if (!monitored.ok() || monitored->empty()) return monitored.status();
-  const auto finished = CheckOutagesBetween(prometheus, period.from, period.to);
-  const auto ongoing = finished.ok() ? OngoingCheckOutages(prometheus, period.to) : finished;
-  if (!ongoing.ok()) return ongoing.status();
-  for (auto& [scope, seconds] : *monitored)
-    AddMonitoredSeconds(period, seconds, ServiceIn(month, kServiceOfChecks, scope));
-  month.outages.insert(month.outages.end(), finished->begin(), finished->end());
-  month.outages.insert(month.outages.end(), ongoing->begin(), ongoing->end());
+  const auto ongoing = OngoingCheckOutages(prometheus, period.to);
+  const auto outages = ongoing.ok() ? CheckOutagesBetween(prometheus, period.from, period.to, *ongoing) : ongoing;
+  if (!outages.ok()) return outages.status();
+  for (auto& [scope, seconds] : *monitored) {
+    ServiceMonth& check = ServiceIn(month, kServiceOfChecks, scope);
+    AddMonitoredSeconds(period, seconds, check);
+    check.down_seconds = SecondsOf(*outages, check, period.from, period.to);  // A check has no counter.
+  }
+  month.outages.insert(month.outages.end(), outages->begin(), outages->end());
   std::ranges::stable_sort(month.outages, {}, &Outage::start);
   return absl::OkStatus();
 }
 
-// The list of outages lacks those that follow each other closely, so the report says when there were such.
+// Very short failures are no outages, so the report says when they kept recurring.
 absl::Status AddRepetitions(const Prometheus& prometheus, Month& month) {
   const auto firing =
       prometheus.Between(month.period.from + kMonthStepSeconds, month.period.to, kMonthStepSeconds,
@@ -151,7 +247,7 @@ absl::Status AddDrills(const Prometheus& prometheus, Month& month) {
 
 absl::StatusOr<Month> ReadMonth(const Prometheus& prometheus, const Period& period) {
   Month month{period};
-  for (const auto add : {AddServices, AddEarlierSums, AddOutages, AddRepetitions, AddDrills})
+  for (const auto add : {AddRepetitions, AddDrills, AddServices})
     if (const absl::Status status = add(prometheus, month); !status.ok()) return status;
   // Too many outages of checks must not prevent the report on the other services.
   const absl::Status checks = AddChecks(prometheus, month);
@@ -160,15 +256,13 @@ absl::StatusOr<Month> ReadMonth(const Prometheus& prometheus, const Period& peri
   return month;
 }
 
-double DownSeconds(const Month& month, const ServiceMonth& service, bool planned) {
-  const Period& period = month.period;
-  double sum = planned ? service.earlier_planned_seconds : service.earlier_down_seconds;
-  for (const Outage& outage : month.outages) {
-    if (outage.service != service.service || outage.scope != service.scope) continue;
-    if ((outage.change.kind == "switchover") != planned) continue;
-    const bool within_period = outage.start >= period.from && outage.end <= period.to;
-    const double overlap = std::min(outage.end, period.to) - std::max(outage.start, period.from);
-    sum += within_period ? outage.Seconds() : std::max(0.0, overlap);
+double SecondsOf(const std::vector<Outage>& outages, const ServiceMonth& service, double from, double to) {
+  double sum = 0;
+  for (const Outage& outage : outages) {
+    if (outage.scope != service.scope || outage.service != service.service) continue;
+    const bool is_within = outage.start >= from && outage.end <= to;
+    const double overlap = std::min(outage.end, to) - std::max(outage.start, from);
+    sum += is_within ? outage.Seconds() : std::max(0.0, overlap);
   }
   return sum;
 }

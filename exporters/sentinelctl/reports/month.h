@@ -21,9 +21,8 @@ struct ServiceMonth {
   std::string service;
   std::string scope;
   double monitored_seconds = 0;  // How long an exporter knew the state.
-  // The downtime before Month::listed_from, from the sums of alerts/month.yml.
-  double earlier_down_seconds = 0;
-  double earlier_planned_seconds = 0;
+  double down_seconds = 0;       // Without the planned downtime.
+  double planned_seconds = 0;    // From switchovers.
 };
 
 struct DrillResult {
@@ -39,7 +38,7 @@ struct Month {
   std::vector<ServiceMonth> services = {};
   std::vector<Outage> outages = {};  // In order.
   std::vector<DrillResult> drills = {};
-  std::optional<double> listed_from = {};  // Set if only sums are left of the time before.
+  std::optional<double> listed_from = {};  // Set if the totals include earlier outages than the list.
   std::optional<double> known_from = {};   // Set if nothing at all is known of the time before.
   std::string partial = {};                // Why data may be missing, according to Prometheus.
   std::string environment = {};            // Set if Prometheus holds several with services of the same name.
@@ -50,8 +49,8 @@ struct Month {
 // The result has no services if Prometheus has no data for the period.
 absl::StatusOr<Month> ReadMonth(const Prometheus& prometheus, const Period& period);
 
-// Returns the downtime from planned switchovers, or else all other downtime.
-double DownSeconds(const Month& month, const ServiceMonth& service, bool planned);
+// Returns how long the outages of a service lasted between two times.
+double SecondsOf(const std::vector<Outage>& outages, const ServiceMonth& service, double from, double to);
 
 // `months` has one entry for each environment, and at least one. `target` is an availability such as 0.999.
 Document ReportOf(const std::vector<Month>& months, double target);

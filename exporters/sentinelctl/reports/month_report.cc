@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <cmath>
 
 #include "absl/strings/str_format.h"
 
@@ -23,12 +24,20 @@ struct Availability {
 
 Availability AvailabilityOf(const Month& month, const ServiceMonth& service, double target) {
   const Period& period = month.period;
-  const double down = DownSeconds(month, service, false);
-  Availability availability{down, DownSeconds(month, service, true),
+  const double down = service.down_seconds;
+  Availability availability{down, service.planned_seconds,
                             std::max(0.0, period.to - period.from - service.monitored_seconds),
                             (1 - target) * (period.budget_end - period.from) - down};
   if (service.monitored_seconds > 0) availability.ratio = std::max(0.0, 1 - down / service.monitored_seconds);
   return availability;
+}
+
+// Returns how much of a service's totals the list leaves out. It is negative if the list has more. Exporters
+// differ a little, so less than a second or one percent counts as 0.
+double SecondsLeftOut(const Month& month, const ServiceMonth& service) {
+  const double listed = SecondsOf(month.outages, service, month.period.from, month.period.to);
+  const double left_out = service.down_seconds + service.planned_seconds - listed;
+  return std::abs(left_out) < std::max(1.0, listed / 100) ? 0 : left_out;
 }
 
 std::string Percent(double ratio) { return absl::StrFormat("%.3f %%", 100 * ratio); }
@@ -48,8 +57,9 @@ void AddAvailabilityTable(const std::vector<Month>& months, double target, Docum
   for (const Month& month : months)
     for (const ServiceMonth& service : month.services) {
       const auto [down, planned, unmonitored, budget, ratio] = AvailabilityOf(month, service, target);
+      const char* counts = service.service == "postgres_clients" ? ", only while the database was up" : "";
       rows.push_back(
-          {{WithEnvironment(ServiceName(service.service, service.scope), month)},
+          {{WithEnvironment(ServiceName(service.service, service.scope) + counts, month)},
            {ratio ? Span(Percent(*ratio), "", *ratio < target) : Span("unknown")},
            {InWords(down)},
            {budget < 0 ? Span("exceeded by " + RoundedInWords(-budget), "", true) : Span(RoundedInWords(budget))},
@@ -72,12 +82,21 @@ void AddOutageTable(const Month& month, Document& document) {
   document.Heading(WithEnvironment("Outages", month));
   if (month.listed_from)
     document.Paragraph({UtcText(*month.listed_from, "Outages before %-d %B %H:%M UTC") +
-                        " are beyond the retention of Prometheus. The totals include them."});
+                        " are not listed: they are too many, or beyond the retention of Prometheus."});
+  for (const ServiceMonth& service : month.services) {
+    const double seconds = SecondsLeftOut(month, service);
+    const std::string name = ServiceName(service.service, service.scope);
+    if (seconds > 0)
+      document.Paragraph({name + ": the totals include " + InWords(seconds) + " that the list leaves out."});
+    if (seconds < 0)
+      document.Paragraph({name + ": the list has " + InWords(-seconds) +
+                          " more than the totals, which are final five minutes after an outage."});
+  }
   for (const auto& [alert, seconds] : month.repetition_seconds)
     document.Paragraph(
         {{"Outages kept recurring: alert " + alert + " fired for about " + RoundedInWords(seconds) + ".", "", true}});
   if (!month.repetition_seconds.empty())
-    document.Paragraph({"The list and the totals lack very short failures, and have at most one outage a minute."});
+    document.Paragraph({"The list and the totals lack failures that were too short to count as outages."});
   if (month.outages.empty())
     return document.Paragraph({month.repetition_seconds.empty() ? "None." : "None was measured."});
   std::ptrdiff_t unlisted = std::ranges::count_if(month.outages, IsOfCheck) - kMaxListedCheckOutages;
@@ -148,6 +167,8 @@ std::vector<CsvRow> CsvRows(const Month& month, double target) {
     const std::string name = service.service + " " + service.scope;
     rows.push_back({"down", name, from, down});
     rows.push_back({"planned", name, from, planned});
+    if (const double seconds = SecondsLeftOut(month, service); seconds > 0)
+      rows.push_back({"not_listed", name, from, seconds});
     rows.push_back({"not_watched", name, from, unmonitored});
     rows.push_back({"budget_left", name, from, budget});
     rows.push_back({.kind = "available",

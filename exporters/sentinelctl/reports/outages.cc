@@ -2,9 +2,11 @@
 
 #include <algorithm>
 #include <cmath>
+#include <iterator>
 #include <limits>
 #include <map>
 #include <tuple>
+#include <utility>
 
 #include "absl/strings/str_format.h"
 
@@ -17,6 +19,7 @@ namespace {
 constexpr double kClockToleranceSeconds = 10;     // A smaller offset may be just the duration of the scrape.
 constexpr double kBetweenExportersSeconds = 120;  // How far two exporters may disagree about the time of one event.
 constexpr double kWithinExporterSeconds = 5;      // How far one exporter may date a change outside of its outage.
+constexpr double kNoticedSeconds = 45;            // An exporter may show a service as up for so long after it failed.
 constexpr double kNoDowntimeSeconds = 0.005;      // A report prints less as "0.00 s".
 
 // What one exporter reports of one service.
@@ -126,7 +129,12 @@ bool IsOnlyFailedFirstPoll(const Outage& outage) {
 // Returns the finished outage and the changes of a view, by the exporter's clock.
 std::vector<Outage> PastEventsOf(const ServiceView& view) {
   std::vector<Outage> events;
-  const Outage& last = view.last;
+  Outage last = view.last;
+  // An instant query can return these from an earlier outage, if this one has none.
+  if (last.mid_seconds && std::abs(last.end - last.start - *last.mid_seconds) > 1) {
+    last.mid_seconds = last.high_seconds = std::nullopt;
+    last.causes.clear();
+  }
   const bool changed_then = HappenedDuring(last.change, last);
   if (last.end > 0) {
     Outage& outage = events.emplace_back(last);
@@ -151,6 +159,7 @@ std::optional<Outage> OngoingOutageOf(const ServiceView& view, double clock_offs
   Outage open{view.last.service, view.last.scope, view.last.target};
   // The timestamp is exact however old the sample is. Older exporters have only the timestamp.
   open.start = view.open_start ? *view.open_start - clock_offset : view.queried - *view.open_seconds;
+  open.stated_start = view.open_start.value_or(0);
   open.end = open.reported = view.queried;
   open.low_seconds = view.open_seconds.value_or(std::max(0.0, open.end - open.start));
   open.rto_seconds = view.last.rto_seconds;
@@ -160,13 +169,11 @@ std::optional<Outage> OngoingOutageOf(const ServiceView& view, double clock_offs
 }
 
 bool IsSameEvent(const Outage& outage, const Outage& known) {
-  const double margin = outage.was_down ? std::min(outage.High() - outage.low_seconds, kBetweenExportersSeconds)
-                                        : kBetweenExportersSeconds;
+  double margin = kBetweenExportersSeconds;
+  if (outage.was_down)
+    margin = known.target == outage.target ? 0 : std::min(margin, outage.High() - outage.low_seconds);
   const bool overlaps = outage.start - margin <= known.end && known.start <= outage.end + margin;
   if (known.service != outage.service || known.scope != outage.scope || !overlaps) return false;
-  // A check is polled so seldom that the margin may reach its next outage.
-  if (IsOfCheck(outage) && known.target == outage.target)
-    return std::abs(outage.start - known.start) <= kWithinExporterSeconds;
   if (outage.was_down) return true;
   const Change& change = outage.change;
   if (change.to.empty() && known.change.kind != change.kind) return false;
@@ -184,8 +191,26 @@ absl::StatusOr<std::vector<Series>> LeastCountedDowntime(const Prometheus& prome
   const int seconds = static_cast<int>(outage.end - outage.start) + 240;  // Two scrapes a minute apart on each side.
   const std::string counter = "ha_unavailable_seconds_total" + match;
   const std::string scrapes = absl::StrFormat("count_over_time(ha_service_up%s[%ds])", match, seconds);
-  return prometheus.At(outage.end + 120, absl::StrFormat("min(%s - %s offset %ds >= 0 and %s >= scalar(max(%s)) - 1)",
-                                                         counter, counter, seconds, scrapes, scrapes));
+  return prometheus.At(
+      outage.end + 120,
+      absl::StrFormat(
+          "min(%1$s - %1$s offset %2$ds >= 0 and %3$s >= count_over_time(%1$s[%2$ds]) >= scalar(max(%3$s)) - 1"
+          " unless on (job, instance) changes(sentinel_exporter_start_time_seconds[%2$ds]) > 0)",
+          counter, seconds, scrapes));
+}
+
+// Has a result if an exporter saw the service or check up after the start of an ongoing outage.
+std::string SeenUpQuery(const Outage& outage) {
+  const double seconds = outage.end - outage.start - kNoticedSeconds;
+  const auto seen_up = [&](const char* metric, const Labels& labels) {
+    return absl::StrFormat("max_over_time(%s{%s}[%.0fs]) == 1", metric, Matchers(labels), seconds);
+  };
+  const std::size_t slash = outage.scope.find('/');
+  if (IsOfCheck(outage))
+    return seen_up("site_check_up",
+                   {{"target_site", outage.scope.substr(0, slash)}, {"check", outage.scope.substr(slash + 1)}});
+  return seen_up("ha_service_up", {{"service", outage.service}, {"scope", outage.scope}}) + " or " +
+         seen_up("ha_service_up", {{"exported_service", outage.service}, {"scope", outage.scope}});
 }
 
 }  // namespace
@@ -238,6 +263,7 @@ std::vector<Outage> OutagesByExporter(const std::vector<Series>& all) {
     if (master != views.end() && master->second.has_no_rto) view.last.rto_seconds.reset();
     SortPhases(view.last.change.phases);
     for (Outage& outage : PastEventsOf(view)) {
+      outage.stated_start = outage.start;
       for (double* time : {&outage.start, &outage.end, &outage.change.time}) *time -= offset;
       outages.push_back(std::move(outage));
     }
@@ -265,25 +291,60 @@ std::vector<Outage> OutagesIn(const std::vector<Series>& all) {
   return outages;
 }
 
+absl::StatusOr<std::vector<Outage>> OutagesAt(const Prometheus& prometheus, double time, const std::string& query) {
+  const auto series = prometheus.At(time, query);
+  if (!series.ok()) return series.status();
+  std::vector<Outage> outages = OutagesIn(*series);
+  for (const Outage& report : OutagesByExporter(*series))
+    for (Outage& outage : outages) {
+      const bool began_earlier = report.ongoing && outage.ongoing && report.start < outage.start - kNoticedSeconds;
+      if (!began_earlier || report.Name() != outage.Name()) continue;
+      const auto seen_up = prometheus.At(time, SeenUpQuery(report));
+      if (!seen_up.ok()) return seen_up.status();
+      if (seen_up->empty()) outage = report;
+    }
+  return outages;
+}
+
+// An exporter with a broken network path has a high upper bound, and one that was blind has a wide range. So the report
+// with the lowest sum of both wins. The rules on the RTO compute the same sum.
 std::vector<Outage> MergeOutages(std::vector<Outage> outages) {
   const auto vagueness = [](const Outage& outage) {
     const bool by_loss = !outage.was_down && outage.change.lost;
-    const double high =
-        by_loss ? outage.change.lost->high_seconds.value_or(std::numeric_limits<double>::infinity()) : outage.High();
-    return std::tuple(!outage.was_down, outage.change.kind == "unseen", high);
+    const double limit = by_loss ? outage.change.lost->high_seconds.value_or(std::numeric_limits<double>::infinity())
+                                 : 2 * outage.High() - outage.low_seconds;
+    const bool is_unseen_change = !outage.was_down && outage.change.kind == "unseen";
+    return std::tuple(!outage.was_down, is_unseen_change, limit, -outage.low_seconds);
   };
   std::stable_sort(outages.begin(), outages.end(), [&](auto& a, auto& b) { return vagueness(a) < vagueness(b); });
-  std::vector<Outage> merged;
+  std::map<std::string, std::vector<Outage>> by_scope;
   for (const Outage& outage : outages) {
-    const auto known =
-        std::find_if(merged.begin(), merged.end(), [&](auto& other) { return IsSameEvent(outage, other); });
+    std::vector<Outage>& merged = by_scope[outage.scope];
+    const auto known = std::ranges::find_if(merged, [&](auto& other) { return IsSameEvent(outage, other); });
     if (known == merged.end())
       merged.push_back(outage);
-    else if (known->change.kind.empty() && !outage.change.kind.empty())
+    else if (!outage.change.kind.empty() && (known->change.kind.empty() || known->change.kind == "unseen"))
       known->change = outage.change;  // One exporter saw the outage, and another the change.
   }
+  std::vector<Outage> merged;
+  for (auto& [scope, own] : by_scope) std::ranges::move(own, std::back_inserter(merged));
   SortByStart(merged);
   return merged;
+}
+
+std::vector<Outage> MergeWithOngoing(std::vector<Outage> reports, const std::vector<Outage>& current) {
+  std::vector<Outage> ongoing;
+  std::ranges::copy_if(current, std::back_inserter(ongoing), &Outage::ongoing);
+  std::erase_if(reports, [&](const Outage& report) {
+    const auto contains = [&](auto& open) { return open.Name() == report.Name() && open.start <= report.end; };
+    return report.was_down && !report.high_seconds && std::ranges::any_of(ongoing, contains);
+  });
+  for (Outage& report : reports)
+    if (std::exchange(report.ongoing, false)) report.end = report.start + report.low_seconds;
+  std::vector<Outage> outages = MergeOutages(std::move(reports));
+  outages.insert(outages.end(), ongoing.begin(), ongoing.end());
+  SortByStart(outages);
+  return outages;
 }
 
 absl::Status DropContradicted(const Prometheus& prometheus, std::vector<Outage>& outages) {

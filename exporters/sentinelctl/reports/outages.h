@@ -45,6 +45,7 @@ struct Outage {
   bool lost_with_site = false;             // All servers of the service are on a site that was lost.
   std::optional<double> link_failed = {};  // Set if the service had been behind a broken link from then until `start`.
   double reported = 0;                     // A time at which Prometheus had this report.
+  double stated_start = 0;                 // By the exporter's clock. It identifies the event in later scrapes.
 
   std::string Name() const { return ServiceName(service, scope); }
   double Seconds() const { return mid_seconds.value_or(low_seconds); }  // The best estimate.
@@ -61,20 +62,30 @@ inline constexpr char kWithoutChecks[] = R"(service!="site_check",exported_servi
 inline constexpr char kClockOffsetQuery[] =
     R"(label_replace(sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds), )"
     R"("__name__", "ahead_seconds", "", ""))";
-// Selects the series that the functions below read.
-inline const std::string kOutageQuery =
-    R"({__name__=~"ha_last_outage_.*|ha_last_failover_.*|ha_r[tp]o_objective_seconds|.+_last_failover_phase_seconds|)"
-    R"(postgres_ha_last_incident_.+|ha_open_outage_.+|ha_change_.+|ha_service_up|redis_sentinel_has_rto",)" +
-    std::string(kWithoutChecks) + "} or " + kClockOffsetQuery;
+// Has a result in each minute in which a series has changed or appeared. That keeps the response for a month small.
+inline std::string ChangesOf(const std::string& series) {
+  return "(" + series + " unless " + series + " == " + series + " offset 1m)";
+}
+// Selects the series that the functions below read, and those of `more`, such as "|up".
+inline std::string OutageSeries(const std::string& more) {
+  return R"({__name__=~"ha_last_outage_.*|ha_last_failover_.*|ha_r[tp]o_objective_seconds|.+_last_failover_phase_seconds|)"
+         "postgres_ha_last_incident_.+|ha_open_outage_.+|ha_change_.+|ha_service_up|redis_sentinel_has_rto" +
+         more + "\"," + kWithoutChecks + "}";
+}
+inline const std::string kOutageQuery = OutageSeries("") + " or " + kClockOffsetQuery;
 
 // Returns what each exporter reports of each service: its last outage, an ongoing one, and changes without an outage
 // that lost writes or were not planned.
 std::vector<Outage> OutagesByExporter(const std::vector<Series>& all);
 // The same, merged across exporters. An outage is ongoing only if no exporter sees the service up.
 std::vector<Outage> OutagesIn(const std::vector<Series>& all);
-// Merges the reports of one outage, and attaches a change to its outage. The lowest upper bound wins, because that
-// exporter has proof that the service was up again.
+// Runs such a query. An ongoing outage has the earliest reported start since which no exporter saw the service up.
+absl::StatusOr<std::vector<Outage>> OutagesAt(const Prometheus& prometheus, double time, const std::string& query);
+// Merges the reports of one outage, and attaches a change to its outage.
 std::vector<Outage> MergeOutages(std::vector<Outage> outages);
+// The same, with the ongoing outages among `current`. Any other report of an ongoing outage is one whose end no scrape
+// showed, as when its check was removed: it ends with its last scrape.
+std::vector<Outage> MergeWithOngoing(std::vector<Outage> reports, const std::vector<Outage>& current);
 
 // Drops the outages that only an exporter with a broken network path saw: another one watched throughout and counted no
 // downtime.
@@ -83,10 +94,15 @@ absl::Status DropContradicted(const Prometheus& prometheus, std::vector<Outage>&
 // The error message for a period without any of the suite's series.
 inline constexpr char kNoExporterData[] = "Prometheus has no data from any exporter for that period";
 
-// Returns, in order, the outages that ended between two Unix times and the changes without an outage. An exporter shows
-// only the last one of each, so this queries every moment at which one of them changed. `whole_only` restricts the
-// result to IsWholeService().
-absl::StatusOr<std::vector<Outage>> OutagesBetween(const Prometheus& prometheus, double from, double to,
-                                                   bool whole_only);
+struct History {
+  std::vector<Outage> outages;        // Merged, and in order.
+  std::vector<Outage> reports;        // What each exporter reported by itself.
+  std::optional<double> listed_from;  // Set if there were too many events, and the earlier ones are left out.
+};
+
+// Returns the outages and changes that any scrape between two Unix times showed. `current` is what OutagesAt() has at
+// the end: its ongoing outages are included. `whole_only` restricts the result to IsWholeService().
+absl::StatusOr<History> OutagesBetween(const Prometheus& prometheus, double from, double to,
+                                       const std::vector<Outage>& current, bool whole_only);
 
 }  // namespace sentinelctl

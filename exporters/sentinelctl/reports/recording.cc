@@ -59,7 +59,7 @@ std::string SampleText(double value) {
   return text;
 }
 
-std::string ChangesOf(const Page& before, const Page& now) {
+std::string DifferenceOf(const Page& before, const Page& now) {
   std::string text;
   for (auto& [series, value] : now)
     if (auto old = before.find(series); old == before.end() || old->second != value)
@@ -135,7 +135,7 @@ absl::StatusOr<std::string> PagesOf(const Prometheus& prometheus, const Series& 
   Page before;
   for (auto& [at, page] : pages) {
     const Page now = page.count("up") ? Page{{"up", "0"}} : page;
-    text += absl::StrFormat("at %.1f\n", at - fault) + ChangesOf(before, now);
+    text += absl::StrFormat("at %.1f\n", at - fault) + DifferenceOf(before, now);
     before = now;
   }
   return text;

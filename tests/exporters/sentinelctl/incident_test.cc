@@ -289,6 +289,23 @@ TEST(Incident, UsesTheExporterWithTheLowestUpperBound) {
   EXPECT_EQ(OutagesIn(all).at(0).high_seconds, 27.4);
 }
 
+TEST(Incident, BlindExporterDoesNotShortenAnOutage) {
+  const Outage whole{"site", "all", {{"instance", "a:1"}}, kStart, kStart + 348, 343, 348, 355.03};
+  const Outage blind{"site", "all", {{"instance", "b:1"}}, kStart + 118, kStart + 348, 106, 230, 340};
+  const Outage rebooted{"site", "all", {{"instance", "c:1"}}, kStart + 235, kStart + 348, 113};
+  const Outage cut_off{"site", "all", {{"instance", "d:1"}}, kStart, kStart + 900, 899.9, 900, 900.1};
+  const auto outages = MergeOutages({blind, rebooted, cut_off, whole});
+  ASSERT_EQ(outages.size(), 1u);
+  EXPECT_EQ(outages[0].Seconds(), 348);
+}
+
+TEST(Incident, DoesNotUseTheBoundsOfAnEarlierOutage) {
+  auto all = Failover("a:1", 27.4);
+  all.at(0) = Of("ha_last_outage_start_timestamp_seconds", kStart + 17);
+  all.at(2) = Of("ha_last_outage_low_seconds", 10);
+  EXPECT_EQ(OutagesIn(all).at(0).DurationText(), "at least 10.0 s");
+}
+
 TEST(Incident, ListsUnknownFacts) {
   auto all = Failover("a:1", 27.4);
   std::erase_if(all, [](auto& series) {

@@ -19,11 +19,16 @@ Outage Down(double start, double seconds, const std::string& kind = "", double e
 }
 
 Month December(std::vector<Outage> outages, double monitored = 31 * kDay) {
-  return {{kFirst, kFirst + 31 * kDay, kFirst + 31 * kDay}, {{"postgres", "orders", monitored}}, std::move(outages)};
+  const double end = kFirst + 31 * kDay;
+  Month month{{kFirst, end, end}, {{"postgres", "orders", monitored}}, std::move(outages)};
+  month.services[0].down_seconds = SecondsOf(month.outages, month.services[0], kFirst, end);
+  return month;
 }
 
 TEST(Month, ComparesAvailabilityWithTheTarget) {
   Month month = December({Down(kFirst + 100, 60, "failover"), Down(kFirst + 5 * kDay, 5, "switchover")}, 30 * kDay);
+  month.services[0].down_seconds = 60;
+  month.services[0].planned_seconds = 5;
   month.drills = {{"restore", kFirst + kDay, true, 42, 3600}};
   const std::string text = ReportOf({month}, 0.999).markdown();
   EXPECT_THAT(text, HasSubstr("# Availability from 1 December to 31 December 2025\n"));
@@ -37,6 +42,7 @@ TEST(Month, ComparesAvailabilityWithTheTarget) {
   EXPECT_THAT(ReportOf({month}, 0.999).markdown(), HasSubstr("| PostgreSQL a\\|b | "));
   month.services[0].scope = "orders";
   month.outages.push_back(Down(kFirst + 6 * kDay, 3000));
+  month.services[0].down_seconds += 3000;
   EXPECT_THAT(ReportOf({month}, 0.999).markdown(), HasSubstr("**exceeded by 6 min 21 s**"));
   const std::string csv = ToCsv({month}, 0.999);
   EXPECT_THAT(csv,
@@ -52,13 +58,13 @@ TEST(Month, CountsOnlyTheDowntimeWithinThePeriod) {
   open.low_seconds = kDay;
   open.mid_seconds = open.high_seconds = std::nullopt;
   const Month month = December({Down(kFirst - 50, 60), open});
-  EXPECT_NEAR(DownSeconds(month, month.services[0], false), 10 + kDay, 1e-6);
+  EXPECT_NEAR(month.services[0].down_seconds, 10 + kDay, 1e-6);
   EXPECT_THAT(ReportOf({month}, 0.999).markdown(), HasSubstr("**1 d so far**"));
 }
 
 TEST(Month, ListsOnlyTheLastOutagesOfChecksAndCountsAll) {
   Month month = December({Down(kFirst, 60)});
-  month.services.push_back({kServiceOfChecks, "none/web", 31 * kDay});
+  month.services.push_back({kServiceOfChecks, "none/web", 31 * kDay, 3600});
   for (int i = 0; i < 600; ++i) {
     Outage& outage = month.outages.emplace_back(Down(kFirst + 3600 * i, 6));
     outage.service = kServiceOfChecks;
@@ -73,14 +79,24 @@ TEST(Month, ListsOnlyTheLastOutagesOfChecksAndCountsAll) {
   EXPECT_THAT(ToCsv({month}, 0.999), HasSubstr(",over,,\"cause 99\"\n"));
 }
 
-TEST(Month, IncludesSumsFromBeyondRetention) {
+TEST(Month, SaysHowMuchTheListLeavesOut) {
   Month month = December({Down(kFirst + 20 * kDay, 60)});
+  EXPECT_THAT(ToCsv({month}, 0.999), testing::Not(HasSubstr("not_listed")));
   month.listed_from = kFirst + 16 * kDay;
-  month.services[0].earlier_down_seconds = 100;
-  month.services[0].earlier_planned_seconds = 3;
+  month.services[0].down_seconds = 160;
+  month.services[0].planned_seconds = 3;
   const std::string text = ReportOf({month}, 0.999).markdown();
   EXPECT_THAT(text, HasSubstr("| 2 min 40 s | 41 min | 3.00 s |"));
-  EXPECT_THAT(text, HasSubstr("Outages before 17 December 00:00 UTC are beyond the retention of Prometheus."));
+  EXPECT_THAT(text, HasSubstr("Outages before 17 December 00:00 UTC are not listed"));
+  EXPECT_THAT(text, HasSubstr("PostgreSQL orders: the totals include "));
+  EXPECT_THAT(ToCsv({month}, 0.999), HasSubstr("\nnot_listed,\"postgres orders\",2025-12-01T00:00:00Z,103.000,"));
+}
+
+TEST(Month, RowOfAnApplicationSaysWhatItCounts) {
+  Month month = December({Down(kFirst, 3000)});
+  month.services.push_back({"postgres_clients", "orders", 31 * kDay});
+  EXPECT_THAT(ReportOf({month}, 0.999).markdown(),
+              HasSubstr("| Application of PostgreSQL orders, only while the database was up | 100.000 % |"));
 }
 
 // The second exporter misses some outages, and has wider bounds for the others.
@@ -94,11 +110,13 @@ TEST(Month, CountsAnOutageOnceAcrossExporters) {
       const double seconds = uniform(1, 600);
       truth += seconds;
       reported.push_back(Down(at, seconds));
-      if (uniform(0, 1) < 0.7) reported.push_back(Down(at + uniform(-20, 20), seconds + uniform(0, 40), "", 30));
+      if (uniform(0, 1) >= 0.7) continue;
+      reported.push_back(Down(at + uniform(-20, 20), seconds + uniform(0, 40), "", 30));
+      reported.back().target = {{"instance", "b:1"}};
     }
     std::shuffle(reported.begin(), reported.end(), random);
     const Month month = December(MergeOutages(reported));
-    EXPECT_NEAR(DownSeconds(month, month.services[0], false), truth, 1e-6);
+    EXPECT_NEAR(month.services[0].down_seconds, truth, 1e-6);
   }
 }
 
