@@ -163,9 +163,16 @@ struct Problem {
 // The failure of a site or link comes after the outages that it does not explain, and before all other problems.
 std::vector<Problem> ProblemsOf(const std::vector<ServiceEntry>& entries, const std::vector<ReportCard>& site_cards) {
   std::vector<Problem> problems;
-  std::set<std::string_view> titles;  // The exporters of two sites may report the same problem.
-  for (auto& [report, reporter] : entries)
-    if (HasProblem(report) && titles.insert(report.now.title).second) problems.push_back({report.now, &reporter});
+  for (auto& [report, reporter] : entries) {
+    if (!HasProblem(report)) continue;
+    // The exporters of two sites may report the same problem. One that was blind dates an outage late, so both are
+    // shown.
+    const auto same = std::ranges::find(problems, report.now.title, [](auto& problem) { return problem.card.title; });
+    if (same == problems.end())
+      problems.push_back({report.now, &reporter});
+    else if (report.now.grade == Grade::kDown && report.now.lead != same->card.lead)
+      same->card.rows.emplace(same->card.rows.begin(), "Seen from " + reporter.host, report.now.lead);
+  }
   auto position = std::ranges::find_if(problems, [](auto& problem) { return problem.card.grade != Grade::kDown; });
   for (const ReportCard& card : site_cards) position = problems.insert(position, {card}) + 1;
   return problems;

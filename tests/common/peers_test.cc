@@ -49,6 +49,17 @@ TEST(ServicePage, ListsTheWorstServiceFirst) {
   EXPECT_LT(page.find("<a href=\"http://pg:1/\">"), page.find("<a href=\"./\">own-exporter</a> <small>"));
 }
 
+TEST(ServicePage, ShowsHowEachExporterDatesAnOutage) {
+  std::vector<PeerState> peers;
+  for (const std::string since : {"09:04:47", "09:02:49"}) {
+    PeerState& peer = peers.emplace_back(PeerReporting("site", Grade::kDown, Grade::kWarn, since));
+    const auto response = std::make_shared<PeerReports>(*peer.response);
+    response->reports[0].now.lead = "Down since " + since;
+    peer.response = response;
+  }
+  EXPECT_THAT(Page(peers), HasSubstr("<dt>Seen from watch1</dt><dd>Down since 09:02:49</dd>"));
+}
+
 TEST(ServicePage, CombinesForecastsForTheSameMachine) {
   const std::string page = Page(
       {PeerReporting("dns", Grade::kGood, Grade::kGood, "1"), PeerReporting("pg", Grade::kGood, Grade::kWarn, "2")});
