@@ -45,8 +45,9 @@ groups:
             sortByLabel "cause" }}{{ with first . }}; {{ .Labels.is }}{{ end }}{{ end }}
           description: >-
             The last run ended with an error, was killed, or left a file that is broken or nearly empty. Older backups may be
-            good. The exporter's status page shows the reason, and what to do.{{ with query "sentinel:links{runbooks!=''}" }}
-            {{ first . | label "runbooks" }}runbooks/BackupFailed.md{{ end }}
+            good. The exporter's status page shows the reason, and what to do. If a database was emptied on purpose, it has
+            the values for accept_sizes_until (this time) and transient (for good).{{ with query
+            "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks" }}runbooks/BackupFailed.md{{ end }}
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/BackupFailed.md{{ end }}
           dashboard_url: >-
@@ -73,13 +74,14 @@ groups:
         annotations:
           summary: >-
             {{ $labels.scope }}: data may be lost{{ with printf "group by (cause, who, is)
-            (ha_cause_info{service='backup',scope=%q,cause=~'shrunk',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            (ha_cause_info{service='backup',scope=%q,cause=~'not_dumped|shrunk',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
             $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" |
             sortByLabel "cause" }}{{ with first . }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}{{ end
             }}
           description: >-
-            Check that the database has its data. If it does not, stop the backup job and its clean-up. If the size is
-            intended, the status page has the value for accept_sizes_until or SENTINEL_ACCEPT_SIZES_UNTIL.
+            Check that the database has its data. If it does not, stop the backup job and its clean-up. If it was emptied,
+            dropped or renamed on purpose, the status page has the values for accept_sizes_until or
+            SENTINEL_ACCEPT_SIZES_UNTIL (this time), and for transient or SENTINEL_TRANSIENT (for good).
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/BackupDataMayBeLost.md{{ end }}
           dashboard_url: >-
@@ -894,7 +896,7 @@ groups:
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/BackupNeedsAttention.md{{ end }}
           dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-ha-overview?var-scope={{ $labels.scope }}{{ end }}
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-ha-overview{{ end }}
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 

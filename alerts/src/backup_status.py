@@ -54,17 +54,19 @@ RULES: list[Rule] = [
                 arguments="$labels.backup"), IS),
         description="""
             The last run ended with an error, was killed, or left a file that is broken or nearly empty. Older backups may
-            be good. The exporter's status page shows the reason, and what to do.""",
+            be good. The exporter's status page shows the reason, and what to do. If a database was emptied on purpose, it has
+            the values for accept_sizes_until (this time) and transient (for good).""",
         dashboard=OVERVIEW),
 
     alert(
         "BackupDataMayBeLost", P2, keep="1m",
         why="It does not wait, because the next rotation may delete the last full backup.",
         expr=f'label_replace({declared("BackupDataMayBeLost")}, "backup", "$1", "scope", "(.+)")',
-        summary="{{ $labels.scope }}: data may be lost" + one_cause(causes("backup", only="shrunk")),
+        summary="{{ $labels.scope }}: data may be lost" + one_cause(causes("backup", only="not_dumped|shrunk")),
         description="""
-            Check that the database has its data. If it does not, stop the backup job and its clean-up. If the size is intended,
-            the status page has the value for accept_sizes_until or SENTINEL_ACCEPT_SIZES_UNTIL.""",
+            Check that the database has its data. If it does not, stop the backup job and its clean-up. If it was emptied, dropped or
+            renamed on purpose, the status page has the values for accept_sizes_until or SENTINEL_ACCEPT_SIZES_UNTIL (this time),
+            and for transient or SENTINEL_TRANSIENT (for good).""",
         dashboard=OVERVIEW),
 
     define("backup:first_overdue_seconds", """

@@ -8,6 +8,7 @@ namespace cause {
 extern const Cause kRunFailed;
 extern const Cause kTooSmall;
 extern const Cause kShrunk;
+extern const Cause kNotDumped;
 extern const Cause kAcceptanceAhead;
 extern const Cause kDamagedFile;
 extern const Cause kNoValidBackup;

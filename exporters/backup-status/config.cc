@@ -8,6 +8,7 @@
 
 #include "common/config/moment.h"
 #include "common/config/server.h"
+#include "common/config/transient.h"
 #include "common/text/redact.h"
 #include "common/text/strings.h"
 #include "exporters/backup-status/listed_file.h"
@@ -235,6 +236,7 @@ BackupOptions ReadBackup(Fields& fields) {
   b.retention = fields.Time("retention", 24h * 7, 1min, kYears);
   b.files = ReadFiles(fields.Map("files"), b.schedule);
   b.files.sizes_accepted_until = ReadMoment(fields, "accept_sizes_until");
+  b.files.transient = ReadTransient(fields);
   std::set<std::string> names;
   for (Fields& place : fields.Maps("places")) {
     b.places.push_back(ReadPlace(place, b));
@@ -248,7 +250,7 @@ BackupOptions ReadBackup(Fields& fields) {
   if (b.places.size() > kMaxPlaces) fields.Error("places", "more than 8");
   const bool sets_ratio_of_pgbackrest = b.pgbackrest && fields.Map("files").Has("min_ratio");
   if (b.places.empty() && !sets_ratio_of_pgbackrest) WarnOfNoEffect(fields, {"files"}, "without places");
-  if (b.HasOnlyReports()) WarnOfNoEffect(fields, {"accept_sizes_until"}, "without places or pgbackrest");
+  if (b.HasOnlyReports()) WarnOfNoEffect(fields, {"accept_sizes_until", "transient"}, "without places or pgbackrest");
   if (b.HasOnlyReports()) WarnOfNoEffect(fields, {"retention"}, "on alerts without places or pgbackrest");
   const bool names_use_zone = b.files.names.uses_zone() && !fields.Map("files").Has("time_zone");
   if (!b.schedule.cron && !names_use_zone)

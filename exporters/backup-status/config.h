@@ -33,9 +33,11 @@ struct FilesOptions {
   double min_bytes = 0;
   double min_ratio = 0;              // Relative to the usual size. See verdict/sizes.h.
   bool compares_only_dumps = false;  // `min_ratio` does not apply to a file that is not known to be a backup.
-  double sizes_accepted_until = 0;   // In Unix seconds. A backup that began by then may have shrunk.
-  Duration max_data_age{};           // How much older than its file the data may be. With zero, the schedule decides.
-  Duration settle{};                 // A file that has not changed for this long is complete.
+  double sizes_accepted_until =
+      0;  // In Unix seconds. It covers the backups that began, and the databases that were missing, by then.
+  std::vector<std::string> transient;  // Patterns of databases that may be emptied or dropped at any time.
+  Duration max_data_age{};             // How much older than its file the data may be. With zero, the schedule decides.
+  Duration settle{};                   // A file that has not changed for this long is complete.
 
   bool IsRetired(const std::string& name) const;
 };

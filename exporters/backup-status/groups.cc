@@ -1,5 +1,6 @@
 #include "exporters/backup-status/groups.h"
 
+#include "common/config/transient.h"
 #include "common/endpoint/host_port.h"
 #include "common/scrape/wiring.h"
 #include "exporters/backup-status/config.h"
@@ -146,6 +147,8 @@ absl::StatusOr<std::vector<Group>> LoadBackups(Fields& config, const std::vector
     groups.push_back({backup.name, board, [board, reports] { return TargetsOf(board, reports); }});
     groups.back().gaps = [backup, has_drills = !options->drills.empty()] { return CoverageGapsOf(backup, has_drills); };
     groups.back().summary = {SummaryOf(backup)};
+    if (!backup.HasOnlyReports())
+      groups.back().summary.push_back(DataSummary({"every database that is being backed up"}, backup.files.transient));
   }
   std::shared_ptr<DrillsBoard> drills;
   if (!options->drills.empty()) {

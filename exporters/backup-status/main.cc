@@ -11,7 +11,7 @@ std::string FromVariables() {
       MapOf({Given("name", "BACKUP_NAME", folder.substr(folder.find_last_of('/') + 1)),
              MapOf("schedule", {Given("every", "BACKUP_EVERY", "1d")}),
              MapOf("files", {Given("names", "BACKUP_FILES", "*")}), GivenKey("accept_sizes_until"),
-             ListOf("places", {MapOf({"name: disk", Given("directory", "BACKUP_DIRECTORY")})})});
+             GivenKey("transient"), ListOf("places", {MapOf({"name: disk", Given("directory", "BACKUP_DIRECTORY")})})});
   return MapOf({Given("reports", "BACKUP_REPORTS"), ListOf("backups", {backup})});
 }
 
@@ -29,6 +29,6 @@ int main(int argc, char** argv) {
                      {"BACKUP_FILES", "the pattern of the file names, such as db_*.sql.gz [*]"}},
                     FromVariables,
                     false};
-  exporter.advised_keys = {"accept_sizes_until"};
+  exporter.advised_keys = {"accept_sizes_until", "transient"};
   return Main(exporter, argc, argv);
 }

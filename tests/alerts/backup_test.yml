@@ -505,3 +505,20 @@ tests:
             exp_annotations:
               summary: "a: data may be lost; a backup has shrunk from 9 MB to 2 MB"
       - {eval_time: 7m, alertname: BackupDataMayBeLost}
+
+  - name: "BackupDataMayBeLost: names the databases that are no longer dumped, without a page; resolves"
+    interval: 15s
+    input_series:
+      - series: 'ha_cause_level_info{service="backup",scope="a",cause="not_dumped",cause_alert="BackupDataMayBeLost"}'
+        values: _x4 1x8 stale
+      - {series: 'ha_cause_info{service="backup",scope="a",cause="not_dumped",is="t2 and t5 are no longer dumped"}', values: _x4 1x8}
+      - {series: 'backup_last_run_success{backup="a"}', values: 1x30}
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: BackupDataMayBeLost
+        exp_alerts:
+          - exp_labels: {scope: a, backup: a, severity: warning, priority: P2, component: backup, site: all}
+            exp_annotations:
+              summary: "a: data may be lost; t2 and t5 are no longer dumped"
+      - {eval_time: 2m, alertname: BackupFailed}
+      - {eval_time: 7m, alertname: BackupDataMayBeLost}

@@ -96,10 +96,10 @@ std::vector<Caveat> CaveatsOf(const BackupSnapshot& backup) {
                        "the state of a backup is larger than the limit"});
   if (auto& current = backup.retired_but_current; !current.empty()) {
     const std::string more = current.size() > 1 ? " and " + std::to_string(current.size() - 1) + " more" : "";
-    caveats.push_back({"Retired",
-                       "files.retired matches current backups: " + current.at(0) + more +
-                           ". A run that omits them does not count as failed.",
-                       "files.retired matches current backups"});
+    caveats.push_back(
+        {"Retired",
+         "files.retired matches current backups: " + current.at(0) + more + ". No alert fires if a run omits them.",
+         "files.retired matches current backups"});
   }
   if (backup.pgbackrest) AddOlderPgbackrestBackups(*backup.pgbackrest, caveats);
   if (NeedsUnwatchedWal(backup))

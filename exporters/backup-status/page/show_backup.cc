@@ -6,7 +6,7 @@ namespace {
 
 const Metric kNewestState("backup_newest_file_state", Type::kStateSet,
                           "State of the newest file, or of a broken or unreadable file of the same run: valid, "
-                          "unchecked, writing, empty, incomplete (part of the dump or run is missing), truncated, "
+                          "unchecked, writing, empty, incomplete (part of the backup is missing), truncated, "
                           "corrupt, wrong_format, trailing_garbage, checksum_mismatch, too_small, unreadable, "
                           "not_checkable (encrypted, in another format, or an archive without a dump).",
                           "backup", "state");

@@ -1,7 +1,11 @@
 #include <algorithm>
+#include <cctype>
 #include <cmath>
+#include <set>
 
 #include "common/system/internal_error.h"
+#include "common/utf8.h"
+#include "common/verdict/lost_data.h"
 #include "common/verdict/words.h"
 #include "exporters/backup-status/page/page.h"
 
@@ -16,12 +20,14 @@ std::string AgoAt(double unix_seconds, const Now& now) {
   return AgoText(unix_seconds, now) + " (at " + ClockText(unix_seconds, now) + ")";
 }
 
-// Returns the YAML for a pattern that matches this name. Quotes, variables and fields of date(1) are escaped by
-// doubling.
-std::string AsConfiguredPattern(const std::string& name) {
-  std::string pattern = "'";
-  for (char c : name) pattern.append(c == '\'' || c == '$' || c == '%' ? 2 : 1, c == '*' ? '?' : c);
-  return pattern + "'";
+// Returns a pattern for this name that needs no escaping in a file or a shell.
+std::string AsConfiguredPattern(std::string name) {
+  const bool is_text = IsUtf8(name);
+  auto is_special = [&](char c) {
+    return (c & 0x80) != 0 ? !is_text : std::isalnum(c) == 0 && std::string_view("-_./").find(c) == std::string::npos;
+  };
+  std::ranges::replace_if(name, is_special, '?');
+  return name;
 }
 
 // Files that are unread or opaque may be good, so "never" would be a guess then.
@@ -90,9 +96,10 @@ std::string SizesOf(const FileRecord& file) {
   return "from " + BytesInWords(shrink.usual_bytes) + " to " + BytesInWords(shrink.bytes) + kUnits.at(shrink.measure);
 }
 
+constexpr std::size_t kMaxNamed = 10;
+
 // The key accepts all backups of the run, so the text names each that has shrunk, or at least counts it.
 void AddShrunkFiles(const BackupSnapshot& backup, const std::string& already_named, Problem& problem) {
-  constexpr std::size_t kMaxNamed = 10;
   for (std::size_t i = 0; i < std::min(kMaxNamed, backup.shrunk.size()); ++i) {
     const FileRecord& file = backup.shrunk.at(i);
     if (file.file.name != already_named)
@@ -104,17 +111,42 @@ void AddShrunkFiles(const BackupSnapshot& backup, const std::string& already_nam
     problem.rows.emplace_back("Shrunk", std::to_string(backup.shrunk.size() - kMaxNamed) + " more.");
 }
 
+void AddMissingDatabases(const BackupSnapshot& backup, Problem& problem) {
+  for (std::size_t i = 0; i < std::min(kMaxNamed, backup.missing.size()); ++i) {
+    const FileRecord& last = backup.missing.at(i).last;
+    problem.rows.emplace_back("No longer dumped", last.database + ". Its last backup is " + last.file.name + ".");
+  }
+  if (backup.missing.size() > kMaxNamed)
+    problem.rows.emplace_back("No longer dumped", std::to_string(backup.missing.size() - kMaxNamed) + " more.");
+}
+
+std::string MissingInWords(const BackupSnapshot& backup) {
+  std::vector<std::string> names;
+  for (const MissingDatabase& database : backup.missing) names.push_back(database.last.database);
+  return Joined(names) + (names.size() == 1 ? " is" : " are") + " no longer dumped";
+}
+
+// Both keys cover all that has shrunk or is missing.
 void AddHowToAccept(const BackupSnapshot& backup, Problem& problem) {
-  if (backup.shrunk.empty()) return;
-  // The start is corrected if the names turn out to be in another time zone, but not beyond the end.
   double until = 0;
-  for (const FileRecord& file : backup.shrunk) until = std::max({until, file.file.start, file.file.modified});
+  std::set<std::string> names;
+  for (const FileRecord& file : backup.shrunk) {
+    // The start is corrected if the names turn out to be in another time zone, but not beyond the end.
+    until = std::max({until, file.file.start, file.file.modified});
+    names.insert(AsConfiguredPattern(file.database));
+  }
+  for (const MissingDatabase& database : backup.missing) {
+    until = std::max(until, database.since);
+    names.insert(AsConfiguredPattern(database.last.database));
+  }
   const std::string time = Rfc3339Utc(std::ceil(until));
   problem.rows.emplace_back(
-      "If the size is intended",
+      backup.missing.empty() ? "If the size is intended" : "If that is intended",
       "Add `accept_sizes_until: " + time +
           "` to the entry of this backup, and reload the exporter. Without a file, set SENTINEL_ACCEPT_SIZES_UNTIL=" +
           time + " and restart it.");
+  problem.rows.emplace_back(
+      "For good", "Or, " + TransientAdvice(backup.options.files.transient, {names.begin(), names.end()}) + ".");
 }
 
 Problem AcceptanceProblem(const BackupSnapshot& backup, const BackupFault& fault, const Now&) {
@@ -125,11 +157,15 @@ Problem AcceptanceProblem(const BackupSnapshot& backup, const BackupFault& fault
         "Remove that key, or SENTINEL_ACCEPT_SIZES_UNTIL. If a backup shrinks, this page prints the time to set."}}};
 }
 
-Problem ShrinkProblem(const BackupSnapshot& backup, const BackupFault&, const Now&) {
-  Problem problem{"The backup of " + backup.options.name + " has shrunk"};
+Problem LostDataProblem(const BackupSnapshot& backup, const BackupFault& fault, const Now&) {
+  const bool has_shrunk = fault.cause == &cause::kShrunk;
+  Problem problem{has_shrunk ? "The backup of " + backup.options.name + " has shrunk"
+                             : "In the backup of " + backup.options.name + ", " + MissingInWords(backup)};
   AddShrunkFiles(backup, "", problem);
+  AddMissingDatabases(backup, problem);
   problem.rows.emplace_back(kAdviceHeading, kCheckDataFirst);
-  problem.rows.emplace_back("If it does", "Check whether the job leaves out tables.");
+  problem.rows.emplace_back("If it does", has_shrunk ? "Check whether the job leaves out tables."
+                                                     : "Check why the job leaves it out, and start the backup again.");
   AddHowToAccept(backup, problem);
   return problem;
 }
@@ -149,21 +185,18 @@ Problem FailedRunProblem(const BackupSnapshot& backup, const BackupFault&, const
                   "The last run ended " + AgoAt(run.end, now) + ".",
                   {{"Why", reason.empty() ? "Unknown. See the log of the run." : reason}}};
   AddShrunkFiles(backup, run.file.shrink ? run.file.file.name : "", problem);
+  if (!backup.shrunk.empty()) AddMissingDatabases(backup, problem);
   AddLastGood(backup, now, problem);
   if (const auto& due = backup.punctuality)
     problem.rows.emplace_back(IsPastDeadline(backup, now) ? "Overdue since" : "Needed by",
                               ClockText(due->deadline, now));
-  const bool has_shrunk =
-      run.outcome == LastRun::kMissingDatabase || run.file.state == FileState::kTooSmall || !backup.shrunk.empty();
+  const bool has_shrunk = run.file.state == FileState::kTooSmall || !backup.shrunk.empty();
   if (has_shrunk) problem.rows.emplace_back(kAdviceHeading, kCheckDataFirst);
   problem.rows.emplace_back(has_shrunk ? "If it does" : kAdviceHeading, "Fix the cause, then start the backup again.");
-  AddHowToAccept(backup, problem);
+  if (!backup.shrunk.empty()) AddHowToAccept(backup, problem);
   if (run.file.state == FileState::kWrongFormat && run.file.kind != FindingKind::kErrorOutput)
     problem.rows.emplace_back("If that file is not a backup",
                               "Let files.names match only the backups, such as with the ending '*.dump'.");
-  if (run.outcome == LastRun::kMissingDatabase)
-    problem.rows.emplace_back("If it is gone for good", "Add " + AsConfiguredPattern(run.file.file.name) +
-                                                            " to files.retired, and reload the exporter.");
   return problem;
 }
 
@@ -347,7 +380,8 @@ struct CauseText {
 constexpr CauseText kCauseTexts[] = {
     {&cause::kRunFailed, FailedRunProblem},
     {&cause::kTooSmall, FailedRunProblem},
-    {&cause::kShrunk, ShrinkProblem},
+    {&cause::kShrunk, LostDataProblem},
+    {&cause::kNotDumped, LostDataProblem},
     {&cause::kAcceptanceAhead, AcceptanceProblem},
     {&cause::kDamagedFile, DamageProblem},
     {&cause::kNoValidBackup, NoBackupProblem},
@@ -426,6 +460,7 @@ ReportCard CardWithoutAlert(const BackupSnapshot& backup, const Now& now) {
 
 std::string WordingOf(const BackupSnapshot& backup, const BackupFault& fault) {
   if (fault.cause == &cause::kShrunk) return "a backup has shrunk " + SizesOf(backup.shrunk.at(0));
+  if (fault.cause == &cause::kNotDumped) return MissingInWords(backup);
   if (fault.cause == &cause::kBackupUnchecked && fault.hides_backups) return "no backup has been verified yet";
   if (fault.cause != &cause::kTooSmall) return "";
   return NoteOf(backup.last_run.value().file);
@@ -449,8 +484,6 @@ std::string FailureReasonOf(const BackupSnapshot& backup) {
     case LastRun::kBrokenFile:
       return file.file.name + " is " + FileStateWords(file.state) + (NoteOf(file).empty() ? "" : ": " + NoteOf(file)) +
              ".";
-    case LastRun::kMissingDatabase:
-      return "There is nothing newer than " + file.file.name + ", which used to be part of every run.";
     case LastRun::kDamagedPages:
       return "pgBackRest found pages with wrong checksums.";
     case LastRun::kReportedFailure:

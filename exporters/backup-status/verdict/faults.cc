@@ -86,6 +86,11 @@ std::optional<BackupFault> ShrinkFault(const BackupSnapshot& backup, const Now&)
   return BackupFault{&cause::kShrunk};
 }
 
+std::optional<BackupFault> MissingDatabaseFault(const BackupSnapshot& backup, const Now&) {
+  if (backup.missing.empty()) return std::nullopt;
+  return BackupFault{&cause::kNotDumped};
+}
+
 std::optional<BackupFault> DamageFault(const BackupSnapshot& backup, const Now&) {
   if (!backup.damaged) return std::nullopt;
   return BackupFault{&cause::kDamagedFile};
@@ -153,7 +158,7 @@ std::optional<DrillFault> ObjectiveFault(const DrillOptions& drill, const RunRep
 std::vector<BackupFault> FaultsOf(const BackupSnapshot& backup, const Now& now) {
   std::vector<BackupFault> faults;
   for (auto find : {RunFault, WalGapFault, OldWalFault, SourceFault, UnreadableFault, UncheckedFault, ShrinkFault,
-                    DamageFault, CopiesFault, RetentionFault, SpaceFault})
+                    MissingDatabaseFault, DamageFault, CopiesFault, RetentionFault, SpaceFault})
     if (auto fault = find(backup, now)) faults.push_back(*std::move(fault));
   if (auto fault = NoResultFault(backup); fault && faults.empty()) faults.push_back(*std::move(fault));
   // Any other fault may be due to the same damage. A caveat names the backups.

@@ -15,7 +15,9 @@ constexpr double kRangeOfZonesSeconds = 26 * 3600;
 constexpr std::size_t kMinNumberedRuns = 4;
 
 Item ItemOf(const BackupFile& file, const Finding* finding, FileState state, const NameKeys& keys, bool listed) {
-  return {&file, finding, state, keys.series, keys.database, keys.size_group, keys.format, keys.series == file.name,
+  return {&file,       finding,       state,
+          keys.series, keys.database, keys.size_group,
+          keys.format, keys.name,     keys.series == file.name,
           listed};
 }
 
@@ -40,9 +42,15 @@ void SeparateFixedNames(std::vector<Item>& items, const Schedule& schedule) {
   std::unordered_map<std::string_view, std::vector<Item*>> groups;
   for (Item& item : items)
     if (item.has_fixed_name) groups[item.size_group].push_back(&item);
-  for (auto& [name, group] : groups)
-    if (!AreNumberedRuns(group, schedule))
-      for (Item* item : group) item->size_group = item->series;
+  for (auto& [name, group] : groups) {
+    const bool counts_runs = AreNumberedRuns(group, schedule);
+    for (Item* item : group) {
+      if (counts_runs)
+        item->name = item->name.substr(0, item->name.find_first_of("0123456789"));
+      else
+        item->size_group = item->series;
+    }
+  }
 }
 
 // A file that has not been read is not judged, but shows the usual size. So the order of the reads decides nothing.
@@ -59,26 +67,26 @@ UsualSizes MarkSmallFiles(std::vector<Item>& items, const FilesOptions& options,
     if ((!item.IsPresumedGood() && !is_unread) || !item.file->has_known_size() || item.is_damaged_side_file) continue;
     if (item.finding != nullptr && !item.finding->parent.empty()) continue;  // An incremental backup may have any size.
     const auto bytes = static_cast<double>(item.file->bytes);
-    if (bytes < options.min_bytes) {
+    if (item.is_transient ? bytes == 0 : bytes < options.min_bytes) {
       if (!is_unread) item.state = FileState::kTooSmall;
       continue;
     }
     const double start = item.file->start;
-    const bool is_final = (!is_unread || item.is_not_downloaded) && !item.is_preview && !item.may_be_other_database;
+    const bool is_final = (!is_unread || item.is_not_downloaded) && !item.is_preview;
     SizeComparison& comparison = groups.at(item.size_group);
     const SizeComparison*& accepted = last_accepted[{item.database, item.IsOtherData()}];
     const auto shrink = comparison.Add({.name = item.file->name,
                                         .start = start,
                                         .size = item.Size(),
                                         .format = item.format,
-                                        .is_accepted = acceptance.Covers(start, now),
+                                        .is_accepted = item.is_transient || acceptance.Covers(start, now),
                                         .is_final = is_final},
                                        accepted);
     if (comparison.accepted_at() == start) accepted = &comparison;
     const bool is_dump = item.state == FileState::kValid && options.contents != Contents::kUnread;
     if (!shrink || is_unread || (options.compares_only_dumps && !is_dump)) continue;
     item.shrink = shrink;
-    if (shrink->is_collapse && !item.may_be_other_database) item.state = FileState::kTooSmall;
+    if (shrink->is_collapse) item.state = FileState::kTooSmall;
   }
   UsualSizes sizes;
   for (const auto& [name, comparison] : groups) sizes.emplace(name, comparison.result());
@@ -187,7 +195,7 @@ BackupSize Item::Size() const {
 }
 
 FileRecord Item::Record() const {
-  FileRecord record{.file = *file, .state = state, .shrink = shrink};
+  FileRecord record{.file = *file, .state = state, .shrink = shrink, .database = std::string(name)};
   if (kind != FindingKind::kOther) {
     record.note = finding->parent;
     record.kind = kind;
@@ -232,7 +240,8 @@ Inventory TakeInventory(const BackupOptions& options, const Listing* listing, co
   };
   if (!std::is_sorted(items.begin(), items.end(), earlier)) std::stable_sort(items.begin(), items.end(), earlier);
   SeparateFixedNames(items, options.schedule);
-  FollowRenames(items, options.schedule, now.unix_seconds);
+  FollowRenames(items, options.schedule);
+  NameDatabases(inventory, options);
   if (!options.wal) MarkBackupsWithoutArchive(items);
   if (options.wal) MarkBackupsThatAwaitWal(items, now.unix_seconds - Seconds(options.wal->grace));
   MarkDamagedSideFiles(items);

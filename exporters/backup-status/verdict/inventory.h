@@ -21,24 +21,25 @@ struct Item {
   std::string_view database;
   std::string_view size_group;
   std::string_view format;
-  bool has_fixed_name;  // The name contains no time.
-  bool listed;          // The last listing of the primary place contains it, however old that listing is.
-  PlaceSet places{};    // The places whose current listings contain it, unchanged.
+  std::string_view name;  // Of the database, for the user.
+  bool has_fixed_name;    // The name contains no time.
+  bool listed;            // The last listing of the primary place contains it, however old that listing is.
+  PlaceSet places{};      // The places whose current listings contain it, unchanged.
   bool lacks_wal = false;
   bool has_unseen_wal = false;  // It needs the archive, which has never been listed or has a gap near its end.
   bool is_of_earlier_cluster = false;
   const Item* parent = nullptr;  // The backup that an incremental one needs.
   FindingKind kind =
-      FindingKind::kOther;             // Set if the state is not that of the finding, but due to what the file needs.
-  double data_at = 0;                  // The start of the file, or the time of its data if that is earlier.
-  bool has_old_data = false;           // It is a fresh copy of old data, and does not count as a run.
-  bool is_dated_by_standby = false;    // `data_at` is the last checkpoint that a standby had replayed.
-  bool may_have_old_data = false;      // That is too old, but the primary may have been quiet since.
-  bool is_not_downloaded = false;      // It is unchecked, and stays so while later backups decide the verdict.
-  std::optional<Shrink> shrink{};      // After a collapse, its state is kTooSmall.
-  bool is_damaged_side_file = false;   // It is broken, but is no dump. Its state is that of an intact one.
-  bool is_preview = false;             // See FileTracker::Preview().
-  bool may_be_other_database = false;  // Its size is compared with that of a name which may yet continue.
+      FindingKind::kOther;            // Set if the state is not that of the finding, but due to what the file needs.
+  double data_at = 0;                 // The start of the file, or the time of its data if that is earlier.
+  bool has_old_data = false;          // It is a fresh copy of old data, and does not count as a run.
+  bool is_dated_by_standby = false;   // `data_at` is the last checkpoint that a standby had replayed.
+  bool may_have_old_data = false;     // That is too old, but the primary may have been quiet since.
+  bool is_not_downloaded = false;     // It is unchecked, and stays so while later backups decide the verdict.
+  std::optional<Shrink> shrink{};     // After a collapse, its state is kTooSmall.
+  bool is_damaged_side_file = false;  // It is broken, but is no dump. Its state is that of an intact one.
+  bool is_preview = false;            // See FileTracker::Preview().
+  bool is_transient = false;          // Its database may be emptied or dropped at any time.
 
   BackupSize Size() const;
   // Whether it has been read, and is neither a dump nor encrypted.
@@ -57,7 +58,8 @@ struct Item {
 struct Inventory {
   std::vector<Item> items;
   std::deque<NameKeys> unread_keys;  // Owns the keys of files that are not in KnownFiles.
-  UsualSizes usual_sizes;            // To be remembered for the next inventory.
+  std::deque<std::string> database_names;
+  UsualSizes usual_sizes;  // To be remembered for the next inventory.
 };
 
 // Merges the listing of the primary place, which may be null, with the files that have been read. Also follows renamed

@@ -8,10 +8,10 @@
 namespace {
 
 // Databases are dumped one after another, so each may take as long after the scheduled time as it did before.
-bool IsOverdue(const BackupFile& last, const Schedule& schedule, double now) {
+double OverdueAt(const BackupFile& last, const Schedule& schedule) {
   const double delay = last.modified - TimeOf(schedule, last.start);
   const double deadline = DeadlineAfter(schedule, GoodRun{last.start, last.modified}, 0);
-  return std::max(deadline, DueAfter(schedule, last.start) + kRunTimeMargin * delay) < now;
+  return std::max(deadline, DueAfter(schedule, last.start) + kRunTimeMargin * delay);
 }
 
 // Whether the last backups of a database came with at least three quarters of the runs.
@@ -79,7 +79,7 @@ NewestRun::NewestRun(const std::vector<Item>& items, const BackupOptions& option
            IsBack(last.Size()[item.shrink->measure].value_or(0), item.shrink->usual_bytes);
   });
   for (auto& [series, item] : last_of_series) files_.push_back(item);
-  if (options.schedule.given()) FindMissingDatabase(options, now);
+  if (options.schedule.given()) FindMissingDatabases(options, now);
   FindRequiredBackups();
 }
 
@@ -93,37 +93,46 @@ bool NewestRun::IsRegular(const Item& item) const {
   return &item == checked_.back() || is_first_run || item.shrink || series_sizes_.at(item.series) > 1;
 }
 
-void NewestRun::FindMissingDatabase(const BackupOptions& options, double now) {
+void NewestRun::FindMissingDatabases(const BackupOptions& options, double now) {
+  const Schedule& schedule = options.schedule;
   std::map<std::string_view, std::vector<const Item*>> databases;
+  std::unordered_map<std::string_view, const Item*> unfinished;
   for (const Item& item : items_) {
-    const bool arrived = item.IsPresumedGood() || item.state == FileState::kUnchecked;
+    if (item.state == FileState::kWriting) unfinished[item.database] = &item;
+    // A broken file fails the run, so its database is not reported as missing too.
+    const bool arrived =
+        item.IsPresumedGood() || item.state == FileState::kUnchecked || (item.listed && IsBroken(item.state));
     if (arrived && !item.file->name.empty()) databases[item.database].push_back(&item);
   }
   // A slow run may not have reached every database yet.
   const Item& newest = items_.back();
   const bool is_growing =
       newest.state == FileState::kWriting && now - newest.file->modified < Seconds(options.files.settle);
-  const double overrun = is_growing ? MaxOverrunSeconds(options.schedule, now) : 0;
-  bool any_is_current = false;
+  const double overrun = is_growing ? MaxOverrunSeconds(schedule, now) : 0;
+  const bool any_is_current = std::ranges::any_of(
+      databases, [&](const auto& entry) { return OverdueAt(*entry.second.back()->file, schedule) >= now; });
+  // If the whole backup is overdue, the deadline reports that. Only what its last run lacked is then missing.
+  const double last_start = checked_.back()->file->start;
+  const double after_last_run = (last_start + DueAfter(schedule, last_start)) / 2;
   for (auto& [database, backups] : databases) {
     const Item& last = *backups.back();
-    if (!IsOverdue(*last.file, options.schedule, now)) {
-      any_is_current = true;
-      if (last.listed && options.files.IsRetired(last.file->name)) retired_but_current_.push_back(last.file->name);
+    const double overdue_at = OverdueAt(*last.file, schedule);
+    const bool is_retired = options.files.IsRetired(last.file->name);
+    if (is_retired && last.listed && overdue_at >= now) retired_but_current_.push_back(last.file->name);
+    const bool has_stopped =
+        overdue_at < now - overrun && (any_is_current || DueAfter(schedule, last.file->start) < after_last_run);
+    if (!has_stopped) continue;
+    const Item* next = unfinished[database];
+    if (any_is_current && !is_retired && next != nullptr && next > &last && next->file->start <= overdue_at) {
+      hanging_ = next;
       continue;
     }
-    if (options.files.IsRetired(last.file->name) || !IsOverdue(*last.file, options.schedule, now - overrun)) continue;
-    if (backups.size() == 1 && last.listed && last.has_fixed_name) not_renewed_.push_back(last.file->name);
-    // Deleting its files does not retire a database at once, because a clean-up job does that too.
-    const double interval = DueAfter(options.schedule, last.file->start) - last.file->start;
-    const bool is_recent = last.file->start >= now - std::max(Seconds(options.retention), 5 * interval);
-    const bool is_listed = std::any_of(backups.begin(), backups.end(), [](auto* item) { return item->listed; });
-    if ((is_listed || is_recent) && CameWithEveryRun(backups, options.schedule)) missing_ = &last;
+    stopped_.insert(database);
+    if (is_retired || last.is_transient) continue;
+    if (any_is_current && backups.size() == 1 && last.listed && last.has_fixed_name && !IsBroken(last.state))
+      not_renewed_.push_back(last.file->name);
+    if (CameWithEveryRun(backups, schedule)) missing_.push_back({last.Record(), overdue_at});
   }
-  if (any_is_current) return;
-  // The whole backup is overdue, which the deadline reports.
-  missing_ = nullptr;
-  not_renewed_.clear();
 }
 
 void NewestRun::FindRequiredBackups() {
@@ -136,11 +145,13 @@ void NewestRun::FindRequiredBackups() {
   };
   std::map<std::string, std::vector<const Item*>, std::less<>> databases;
   for (const Item* item : files_)
-    if (IsRegular(*item)) databases[database_of(*item)];
+    if (IsRegular(*item) && (IsBroken(item->state) || !stopped_.contains(item->database)))
+      databases[database_of(*item)];
   for (const Item& item : items_) {
     const bool was_deleted = item.state == FileState::kValid && !item.listed && item.file->start > previous_start_ &&
                              series_sizes_.at(item.series) > 1;
-    if (was_deleted || &item == missing_) databases[database_of(item)];
+    const bool is_expected = !item.is_transient && !stopped_.contains(item.database);
+    if ((was_deleted && is_expected) || &item == hanging_) databases[database_of(item)];
   }
   for (const Item& item : items_) {
     const auto database = is_numbered ? databases.find(database_of(item)) : databases.find(item.database);
@@ -162,7 +173,7 @@ const Item* NewestRun::LastSuccess(const Schedule& schedule, double failing_sinc
   const double interval =
       schedule.given() ? DueAfter(schedule, newest) - TimeOf(schedule, newest) : BackupHistory::kDaySeconds;
   const double longest_run = std::max(0.0, interval / 2);
-  const Item* fault = missing_ != nullptr ? missing_ : BrokenFile();
+  const Item* fault = hanging_ != nullptr ? hanging_ : BrokenFile();
   const bool is_failing = fault != nullptr || std::isfinite(failing_since);
   // Since the database of the fault first appeared, a run needs it.
   const auto needed_from =
@@ -195,7 +206,9 @@ std::optional<LastRun> NewestRun::Result() const {
   }
   const double end = newest.file->modified;
   if (broken != nullptr) return LastRun{LastRun::kBrokenFile, end, broken->Record()};
-  if (missing_ != nullptr) return LastRun{LastRun::kMissingDatabase, end, missing_->Record()};
+  if (hanging_ != nullptr)
+    return LastRun{
+        LastRun::kBrokenFile, end, {*hanging_->file, FileState::kIncomplete, "its run has not ended in time"}};
   if (unverified != nullptr) return LastRun{LastRun::kUnverified, end, unverified->Record()};
   return LastRun{LastRun::kSucceeded, end, newest.Record()};
 }

@@ -1,9 +1,7 @@
 #include "exporters/backup-status/verdict/steps.h"
 
 #include <algorithm>
-#include <list>
 #include <map>
-#include <span>
 #include <unordered_map>
 
 #include "common/text/strings.h"
@@ -42,7 +40,7 @@ void Adopt(const std::vector<Item*>& items, const Item link, const Item target, 
 }
 
 // Removes numbers with dots. Four numbers are an IPv4 address, which identifies a server and stays.
-std::string WithoutVersions(std::string_view series) {
+std::string WithoutVersions(std::string_view series, bool keeps_major) {
   std::string rest;
   while (!series.empty()) {
     const std::string_view number = series.substr(0, series.find_first_not_of(".0123456789"));
@@ -53,7 +51,9 @@ std::string WithoutVersions(std::string_view series) {
       continue;
     }
     const std::size_t length = number.find_last_of(kDigits) + 1;
-    if (count != 2 && count != 3) rest += number.substr(0, length);
+    const bool is_version = count == 2 || count == 3;
+    if (!is_version) rest += number.substr(0, length);
+    if (is_version && keeps_major) rest += SplitWords(number, ".")[0];
     series.remove_prefix(length);
   }
   return rest;
@@ -81,7 +81,19 @@ double IntervalAfter(const Schedule& schedule, double start) {
   return schedule.given() ? DueAfter(schedule, start) - start : 3600;
 }
 
-// `files` differ only in their versions, and are ordered by start. Versions that run side by side alternate in it.
+// `files` differ only in their versions, and are ordered by start. Versions that run side by side alternate in it, or
+// share more runs than the two in which a version begins and ends.
+bool RanAlone(const Lifetime& version, const std::vector<Item*>& files, double interval) {
+  int shared_runs = 0;
+  for (std::size_t i = 1; i < files.size(); ++i) {
+    const bool is_own = files[i]->database == version.last().database;
+    if (is_own == (files[i - 1]->database == version.last().database)) continue;
+    if (files[i] == &version.last() && version.items.size() > 1) return false;
+    shared_runs += files[i]->file->start - files[i - 1]->file->start < interval / 2;
+  }
+  return shared_runs <= 2;
+}
+
 void FollowVersions(const std::vector<Item*>& files, const std::vector<const Lifetime*>& versions,
                     const Schedule& schedule) {
   const Item newest = *files.back();
@@ -89,20 +101,19 @@ void FollowVersions(const std::vector<Item*>& files, const std::vector<const Lif
       std::count_if(files.begin(), files.end(), [&](auto* f) { return f->database == newest.database; });
   std::vector<const Lifetime*> replaced;
   for (const Lifetime* version : versions) {
-    const auto last = std::lower_bound(files.begin(), files.end(), version->items.back());
     if (version->last().database == newest.database) continue;
-    const bool ran_alone = version->items.size() == 1 || (*std::prev(last))->database == version->last().database;
     const double start = version->last().file->start;
-    const bool was_succeeded = newest_count > 1 || newest.file->start > start + IntervalAfter(schedule, start) / 2;
-    if (ran_alone && was_succeeded) replaced.push_back(version);
+    const double interval = IntervalAfter(schedule, start);
+    const bool was_succeeded = newest_count > 1 || newest.file->start > start + interval / 2;
+    if (was_succeeded && RanAlone(*version, files, interval)) replaced.push_back(version);
   }
   for (const Lifetime* version : replaced) Adopt(version->items, version->last(), newest, true);
 }
 
-void FollowAllVersions(const std::vector<Lifetime>& lifetimes, const Schedule& schedule) {
+void FollowAllVersions(const std::vector<Lifetime>& lifetimes, const Schedule& schedule, bool keeps_major) {
   std::map<std::string, std::vector<const Lifetime*>> groups;
   for (const Lifetime& lifetime : lifetimes) {
-    const std::string rest = WithoutVersions(lifetime.last().series);
+    const std::string rest = WithoutVersions(lifetime.last().series, keeps_major);
     if (rest != lifetime.last().series) groups[DatabaseOf(rest)].push_back(&lifetime);
   }
   for (auto& [name, versions] : groups) {
@@ -126,111 +137,77 @@ Schedule ObservedSchedule(const std::vector<Item>& items) {
   return schedule;
 }
 
-// The latest name of a database, which a new name may replace.
-struct LatestName {
-  const Lifetime* lifetime;
-  NameWords words;
-  NameWords stem;        // The words without numbers.
-  NameWords kept_words;  // Those that it shares with the name before it.
-  double interval = 0;   // From its last file to the next run.
-  int single_uses = 0;   // How many names in a row have had only one file.
+// Whether `b` could be the next value of a counter, a hash or a random word that was `a`.
+bool IsSameKindOfWord(std::string_view a, std::string_view b) {
+  auto prefix = [](std::string_view word) {
+    return word.substr(0, word.find_last_not_of("0123456789abcdefABCDEF") + 1);
+  };
+  return a.size() == b.size() || prefix(a) == prefix(b);
+}
 
-  const BackupFile& file() const { return *lifetime->last().file; }
-  double due() const { return file().start + interval; }
-  bool ChangesWithEachRun() const { return single_uses >= 3; }
-  bool Has(std::string_view word) const { return std::ranges::count(words, word) > 0; }
-  bool Predicts(const LatestName& next) const {
-    return ChangesWithEachRun() && words.size() == next.words.size() &&
-           std::ranges::all_of(kept_words, [&](std::string_view word) { return next.Has(word); });
+// Names that follow each other, and have one file each.
+struct NameSequence {
+  std::vector<const Lifetime*> names;
+  NameWords words;     // Of the last name.
+  NameWords constant;  // The same, but a word that has changed is empty.
+  double interval;     // From the last name to the next run.
+
+  double start() const { return names.back()->last().file->start; }
+  bool ChangesWithEachRun() const { return names.size() >= 3; }
+
+  // The month changes with the first day, if the names have a date that SeriesOf() does not know.
+  bool HasCarry(const NameWords& next) const {
+    return !std::ranges::equal(words, next, [](std::string_view before, std::string_view after) {
+      return before.size() > 2 || ParseExact<int>(after).value_or(100) >= ParseExact<int>(before);
+    });
+  }
+
+  bool Predicts(const NameWords& next, double next_start) const {
+    const bool is_next_run = std::abs(start() + interval - next_start) < interval / 2;
+    const bool is_in_time = ChangesWithEachRun() ? next_start > start() : is_next_run;
+    if (!is_in_time || next.size() != words.size()) return false;
+    if (names.size() == 1) return WithoutNumbers(words) == WithoutNumbers(next);
+    for (std::size_t i = 0; i < words.size(); ++i) {
+      const bool may_change = constant[i].empty() || (ParseExact<int>(words[i]) && HasCarry(next));
+      if (may_change ? !IsSameKindOfWord(words[i], next[i]) : words[i] != next[i]) return false;
+    }
+    return true;
   }
 };
 
-// Returns the names that `next` may replace and that are most like it. `has_all_new_names` tells whether no name from
-// before a time was used after it.
-template <class HasAllNewNames>
-std::vector<const LatestName*> PredecessorsOf(const LatestName& next, const std::list<LatestName>& names,
-                                              HasAllNewNames has_all_new_names) {
-  const double start = next.lifetime->first().file->start;
-  std::vector<const LatestName*> best;
-  std::pair<bool, std::ptrdiff_t> best_likeness;
-  for (const LatestName& name : names) {
-    if (name.file().start >= start) continue;
-    const bool is_next_run = std::abs(name.due() - start) < name.interval / 2;
-    const bool is_replaced =
-        is_next_run && (name.stem == next.stem || has_all_new_names(name.due() - name.interval / 2));
-    if (!is_replaced && !name.Predicts(next)) continue;
-    const std::pair likeness(name.stem == next.stem,
-                             std::ranges::count_if(name.words, [&](auto word) { return next.Has(word); }));
-    if (likeness > best_likeness) best.clear();
-    best_likeness = std::max(best_likeness, likeness);
-    if (likeness == best_likeness) best.push_back(&name);
-  }
-  return best;
-}
-
-// If all names change, a new database looks like the successor of one that comes later in the run.
-bool HasBetterSuccessor(const LatestName& name, const LatestName& next, std::span<const Lifetime> later) {
-  if (name.stem == next.stem || name.Predicts(next)) return false;
-  for (const Lifetime& other : later) {
-    if (other.first().file->start > name.due() + name.interval / 2) break;
-    if (WithoutNumbers(SplitWords(other.last().database, "_")) == name.stem) return true;
-  }
-  return false;
-}
-
-// Returns whether `next` has replaced `name`. Until that is overdue, the run may merely have begun with a new database.
-bool Succeed(const LatestName& name, LatestName& next, bool is_only_match, const Schedule& schedule, double now) {
-  const Item& last = name.lifetime->last();
-  const Item& first = next.lifetime->first();
-  const bool is_comparable = (is_only_match || name.stem == next.stem) && MayHoldSameData(last, first);
-  const GoodRun run{last.file->start, last.file->modified};
-  if (name.Predicts(next) || DeadlineAfter(schedule, run, 0) < now) {
-    Adopt(next.lifetime->items, first, last, is_comparable);
-    if (next.single_uses > 0) next.single_uses += name.single_uses;
-    std::erase_if(next.kept_words, [&](std::string_view word) { return !name.Has(word); });
-    return true;
-  }
-  const bool is_on_schedule = first.file->start > name.due() - name.interval / 10;
-  const bool is_late =
-      now > std::max(first.file->modified, name.due()) + kRunTimeMargin * (run.end - TimeOf(schedule, run.start));
-  if (!is_only_match || !is_comparable || !is_on_schedule || !is_late) return false;
-  for (Item* item : next.lifetime->items) {
-    item->size_group = last.size_group;
-    item->may_be_other_database = true;
-  }
-  return true;
-}
-
-void FollowSuccessions(const std::vector<Lifetime>& lifetimes, const Schedule& schedule, double now) {
-  std::vector<double> latest_start = {0};  // Of the files of so many lifetimes.
-  for (const Lifetime& lifetime : lifetimes)
-    latest_start.push_back(std::max(lifetime.last().file->start, latest_start.back()));
-  auto has_all_new_names = [&](double since) {
-    const auto newer =
-        std::ranges::partition_point(lifetimes, [&](auto& other) { return other.first().file->start < since; });
-    return latest_start[static_cast<std::size_t>(newer - lifetimes.begin())] < since;
-  };
-  std::list<LatestName> names;
+// A name that two runs have used is that of a database, and no other name continues it.
+void FollowChangingNames(const std::vector<Lifetime>& lifetimes, const Schedule& schedule) {
+  std::vector<NameSequence> sequences;  // The one that has waited longest comes first.
   for (const Lifetime& lifetime : lifetimes) {
-    const Item& last = lifetime.last();
-    const NameWords words = SplitWords(last.database, "_");
-    LatestName next{.lifetime = &lifetime,
-                    .words = words,
-                    .stem = WithoutNumbers(words),
-                    .kept_words = words,
-                    .interval = IntervalAfter(schedule, last.file->start),
-                    .single_uses = lifetime.items.size() == 1};
-    const auto matches = PredecessorsOf(next, names, has_all_new_names);
-    const std::span later(&lifetime + 1, &lifetimes.back() + 1);
-    const bool has_succeeded = !matches.empty() && !HasBetterSuccessor(*matches[0], next, later) &&
-                               Succeed(*matches[0], next, matches.size() == 1, schedule, now);
-    names.remove_if([&](const LatestName& name) {
-      const bool is_past = name.due() + name.interval < lifetime.first().file->start && !name.ChangesWithEachRun();
-      return is_past || (has_succeeded && &name == matches[0]);
+    const double start = lifetime.first().file->start;
+    const bool is_single_use = lifetime.items.size() == 1;
+    const NameWords words = SplitWords(lifetime.first().database, "_");
+    std::erase_if(sequences, [&](const NameSequence& sequence) {
+      return !sequence.ChangesWithEachRun() && sequence.start() + 2 * sequence.interval < start;
     });
+    auto likeness = [&](const NameSequence& sequence) -> std::ptrdiff_t {
+      if (!(is_single_use || sequence.ChangesWithEachRun()) || !sequence.Predicts(words, start)) return -1;
+      return std::ranges::count_if(words, [&](auto word) { return std::ranges::count(sequence.words, word) > 0; });
+    };
+    NameSequence next{.names = {}, .words = {}, .constant = words, .interval = 0};
+    if (const auto best = std::ranges::max_element(sequences, {}, likeness);
+        best != sequences.end() && likeness(*best) >= 0) {
+      next = std::move(*best);
+      sequences.erase(best);
+    }
+    const std::size_t joined = next.ChangesWithEachRun() ? next.names.size() : 1;
+    next.names.push_back(&lifetime);
+    next.words = words;
+    next.interval = IntervalAfter(schedule, start);
+    for (std::size_t i = 0; i < words.size(); ++i)
+      if (next.constant[i] != words[i]) next.constant[i] = "";
+    for (std::size_t i = joined; next.ChangesWithEachRun() && i < next.names.size(); ++i) {
+      const Item& previous = next.names[i - 1]->last();
+      const Lifetime& name = *next.names[i];
+      Adopt(name.items, name.first(), previous, MayHoldSameData(previous, name.first()));
+    }
     // A single file with a fixed name does not show since when that name has been in use.
-    const bool is_single_file = last.has_fixed_name && lifetime.items.size() == 1;
-    if (!is_single_file && last.file->start < lifetimes.back().first().file->start) names.push_back(std::move(next));
+    if (is_single_use && !lifetime.first().has_fixed_name) sequences.push_back(std::move(next));
   }
 }
 
@@ -282,9 +259,10 @@ void FollowRotations(const std::vector<Lifetime>& lifetimes) {
 
 }  // namespace
 
-void FollowRenames(std::vector<Item>& items, const Schedule& schedule, double now) {
+void FollowRenames(std::vector<Item>& items, const Schedule& schedule) {
   FollowRotations(LifetimesOf(items));
-  FollowAllVersions(LifetimesOf(items), schedule);
-  FollowSuccessions(LifetimesOf(items), schedule.given() ? schedule : ObservedSchedule(items), now);
+  // Two major versions may run side by side, and each has its own updates.
+  for (const bool keeps_major : {true, false}) FollowAllVersions(LifetimesOf(items), schedule, keeps_major);
+  FollowChangingNames(LifetimesOf(items), schedule.given() ? schedule : ObservedSchedule(items));
   FollowFormats(LifetimesOf(items, &Item::size_group), schedule);
 }

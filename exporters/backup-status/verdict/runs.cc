@@ -51,7 +51,7 @@ void AddPgbackrestBackups(const Sources& sources, double failing_since, BackupSn
     snapshot.next_run_bytes = NextFullBackupBytes(*snapshot.pgbackrest);
     snapshot.repository_space = snapshot.pgbackrest->space;
   }
-  if (newest.shrink) snapshot.shrunk.push_back(RecordOf(newest));
+  if (newest.shrink) snapshot.shrunk.emplace_back(RecordOf(newest)).database = snapshot.options.pgbackrest->stanza;
   const bool has_problem = IsBroken(newest.data.state) || newest.data.state == FileState::kUnreadable;
   if (!snapshot.options.places.empty() && !(has_problem && snapshot.newest_state == FileState::kValid)) return;
   snapshot.newest_state = newest.damaged ? FileState::kCorrupt : newest.data.state;
@@ -87,7 +87,6 @@ std::optional<LastRun> LatestResult(std::optional<LastRun> last, const Sources& 
 
 // A problem with any file of the last run takes precedence over the newest file, also while the next run writes that.
 FileRecord WorstFile(const Item& newest, const std::optional<LastRun>& run) {
-  if (run && run->outcome == LastRun::kMissingDatabase) return {run->file.file, FileState::kIncomplete};
   return run && (run->failed() || run->file.state == FileState::kUnreadable) ? run->file : newest.Record();
 }
 
@@ -181,9 +180,9 @@ void EvaluateRuns(const std::vector<Item>& items, const NewestRun& run, const So
   }
 
   const bool has_unlisted = sources.primary() != nullptr && !sources.primary()->unlisted.ok();
-  std::optional<LastRun> by_files = run.Result();
-  // The database may be in the folder that cannot be listed.
-  if (has_unlisted && by_files && by_files->outcome == LastRun::kMissingDatabase) by_files.reset();
+  // A database may be in the folder that cannot be listed.
+  if (!has_unlisted) snapshot.missing = run.missing();
+  const std::optional<LastRun> by_files = run.Result();
   snapshot.last_run = LatestResult(by_files, sources, now);
   const bool is_failing = snapshot.last_run && snapshot.last_run->failed() && !snapshot.options.HasOnlyReports();
   const double failing_since =

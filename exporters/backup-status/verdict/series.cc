@@ -42,6 +42,13 @@ bool IsTimeOfDay(std::string_view digits) {
   return (digits.size() == 4 || digits.size() == 6) && DigitsOf(digits, 0, 2) < 24 && DigitsOf(digits, 2, 2) < 60;
 }
 
+// GitLab writes 18.6.2 right after the date. A time such as 18.06.02 has no single digit.
+bool IsVersionAt(std::string_view text, std::size_t at) {
+  const std::string_view number = text.substr(at, Count(text, at, [](char c) { return IsDigit(c) || c == '.'; }));
+  const bool runs_into_word = !number.ends_with('.') && Count(text, at + number.size(), IsLetter) > 0;
+  return !runs_into_word && std::ranges::any_of(SplitWords(number, "."), [](auto part) { return part.size() == 1; });
+}
+
 // Returns the length of a date such as 2026-12-23, 23.12.2026, 20261223 or 1798000000 at `at`, or 0.
 std::size_t DateAt(std::string_view text, std::size_t at) {
   const std::size_t first = Count(text, at, IsDigit);
@@ -69,7 +76,46 @@ bool IsNameOfDay(std::string word) {
   return false;
 }
 
+std::string ReadableNameOf(std::string_view series) {
+  // SeriesOf() leaves the letters of 02h30m and of ISO 8601.
+  constexpr std::string_view kOfTime[] = {"hm", "hms", "T", "Z", "TZ", "week"};
+  std::vector<std::string> parts;
+  for (const std::string_view written : SplitWords(series, "/")) {
+    std::string part = "_" + std::string(written);
+    part.resize(part.size() - FormatEndingOf(part).size());
+    bool counts_weeks = false;
+    part = WithOnlyWords(part, [&](std::string_view word) {
+      const bool is_number_of_week = std::exchange(counts_weeks, word == "week") && IsDigit(word[0]);
+      return !is_number_of_week && std::ranges::count(kOfTime, word) == 0;
+    });
+    const bool repeats_folder = !parts.empty() && parts.back() == part;
+    if (!part.empty() && !repeats_folder && std::ranges::count(kRotations, part) == 0) parts.push_back(part);
+  }
+  return Join(parts, "/");
+}
+
 }  // namespace
+
+std::vector<std::string_view> WordsOfName(std::string_view name) {
+  std::vector<std::string_view> words;
+  for (std::size_t at = 0; at < name.size(); ++at) {
+    const std::size_t length = Count(name, at, [](char c) { return IsDigit(c) || IsLetter(c) || (c & 0x80) != 0; });
+    if (length > 0) words.push_back(name.substr(at, length));
+    at += length;
+  }
+  return words;
+}
+
+std::string WithOnlyWords(std::string_view name, const std::function<bool(std::string_view)>& keeps) {
+  std::string rest;
+  const char* previous_end = name.data();
+  for (const std::string_view word : WordsOfName(name)) {
+    const char* end = word.data() + word.size();
+    if (keeps(word)) rest.append(rest.empty() ? word.data() : previous_end, end);
+    previous_end = end;
+  }
+  return rest;
+}
 
 std::string SeriesOf(const FileNames& names, const std::string& name) {
   // WAL-G names a backup after its first segment, which is neither a time nor a database.
@@ -86,7 +132,7 @@ std::string SeriesOf(const FileNames& names, const std::string& name) {
       length = date;
       clock = at + date;
     } else if (digits > 0 && clock != name.npos && at >= clock && at <= clock + 1 &&
-               IsTimeOfDay(std::string_view(text).substr(at, digits))) {
+               IsTimeOfDay(std::string_view(text).substr(at, digits)) && !(digits == 2 && IsVersionAt(text, at))) {
       clock = at + digits;
     } else if (digits >= 6
                    ? has_date
@@ -130,21 +176,17 @@ std::string DatabaseOf(std::string series) {
   // "weekly/orders_week.51" is the same database as "daily/orders".
   std::string database;
   bool counts_weeks = false;
-  for (std::size_t at = 0; at < series.size();) {
-    const std::size_t length = Count(series, at, [](char c) { return IsDigit(c) || IsLetter(c) || (c & 0x80) != 0; });
-    const std::string word = series.substr(at, length);
-    at += std::max<std::size_t>(length, 1);
-    if (word.empty()) continue;
+  for (const std::string_view word : WordsOfName(series)) {
     const bool is_number_of_week = std::exchange(counts_weeks, word == "week") && IsDigit(word[0]);
     if (is_number_of_week || std::ranges::count(kRotations, word) > 0) continue;
-    database += (database.empty() ? "" : "_") + word;
+    database += (database.empty() ? "" : "_") + std::string(word);
   }
   return database;
 }
 
 NameKeys KeysOf(const FileNames& names, const std::string& name) {
   const std::string series = SeriesOf(names, name);
-  NameKeys keys{series, DatabaseOf(series), series, std::string(FormatEndingOf(series))};
+  NameKeys keys{series, DatabaseOf(series), series, std::string(FormatEndingOf(series)), ReadableNameOf(series)};
   keys.format.erase(keys.format.find_last_not_of(".0123456789") + 1);
   if (series == name) std::erase_if(keys.size_group, IsDigit);
   // The number of the week, as in "orders_week.51", would leave each weekly backup with nothing to be compared with.

@@ -13,8 +13,6 @@ constexpr std::size_t kRecentSizes = 5;
 // A median that followed each backup downwards would never notice a gradual shrink.
 constexpr double kHighestMedianSeconds = 30 * 86'400;
 constexpr double kCollapse = 0.2;  // As a share of min_ratio.
-// After so long, a return to the size from before a rise may as well be a loss.
-constexpr double kBriefRiseSeconds = 7 * 86'400;
 // A database with less is as good as empty, and its few rows may come and go.
 constexpr double kFewBytes = 10'000;
 constexpr double kCompressionFactor = 10;
@@ -118,9 +116,7 @@ void SizeComparison::NoteRise(const MeasuredBackup& backup) {
   const Measure measure = BestCommonMeasure(backup.size, usual);
   const bool was_empty = std::min(usual[kDataSize].value_or(kFewBytes), usual[measure].value_or(0)) < kFewBytes;
   if (was_empty || min_ratio_ * *backup.size[measure] <= *usual[measure]) return;
-  const bool is_still_rising = backup.start - usual_.rose_at <= kBriefRiseSeconds;
-  if (is_still_rising) return;
-  usual_.before_rise = usual;
+  if (backup.start - usual_.rose_at > kHighestMedianSeconds) usual_.before_rise = usual;
   usual_.rose_at = backup.start;
 }
 
@@ -150,14 +146,12 @@ std::optional<Shrink> SizeComparison::Add(const MeasuredBackup& backup, const Si
   is_final_ &= backup.is_final;
   ResumeRemembered(backup.start);
   if (std::optional<Shrink> shrink = Compare(backup, usual_.Size())) {
-    const double since_rise = backup.start - usual_.rose_at;
-    const bool was_normal = since_rise <= kHighestMedianSeconds && Fits(backup, usual_.before_rise);
-    shrink->is_collapse &= !was_normal;
+    // The end of an import is not a collapse.
+    const bool has_just_risen = usual_.until - usual_.rose_at <= kHighestMedianSeconds;
+    if (has_just_risen && Fits(backup, usual_.before_rise)) shrink->is_collapse = false;
     shrink->last_normal = last_normal_;
-    if (IsAccepted(backup, accepted))
-      accepted_at_ = backup.start;
-    else if (!was_normal || since_rise > kBriefRiseSeconds)
-      return shrink;
+    if (!IsAccepted(backup, accepted)) return shrink;
+    accepted_at_ = backup.start;
     usual_ = {.from = usual_.from};
   }
   NoteRise(backup);

@@ -29,7 +29,14 @@ struct FileRecord {
   std::string note{};
   FindingKind kind = FindingKind::kOther;
   std::optional<Shrink> shrink{};
-  std::string damage{};  // Set if the dump is intact, but this file beside it or a member of this archive is not.
+  std::string damage{};    // Set if the dump is intact, but this file beside it or a member of this archive is not.
+  std::string database{};  // As the key `transient` names it. For pgBackRest, it is the stanza.
+};
+
+// A database that used to be part of every run.
+struct MissingDatabase {
+  FileRecord last;   // Its last backup.
+  double since = 0;  // When the next one became overdue.
 };
 
 struct LastRun {
@@ -37,7 +44,6 @@ struct LastRun {
     kSucceeded,
     kUnverified,       // `file` is unreadable or opaque.
     kBrokenFile,       // `file` is broken.
-    kMissingDatabase,  // `file` is the last backup of a database that used to be part of every run.
     kDamagedPages,     // pgBackRest found page checksum errors.
     kReportedFailure,  // See BackupSnapshot::finished_report.
   };
@@ -107,6 +113,7 @@ struct BackupSnapshot {
   std::vector<std::string> retired_but_current;  // Files that match files.retired, although they are up to date.
   std::optional<OldData> old_data;               // Set if the newest file is, or may be, a fresh copy of old data.
   std::vector<FileRecord> shrunk;                // The backups of the newest run that have shrunk or collapsed.
+  std::vector<MissingDatabase> missing;          // Without those that are retired, accepted or transient.
   std::optional<FileRecord> damaged;             // A file of the newest run that has FileRecord::damage.
   bool is_acceptance_ahead = false;              // accept_sizes_until lies in the future.
   int unsaved_files = 0;                         // Listed files that do not fit into the state file.

@@ -23,18 +23,16 @@ bool AreNamedInUtc(const std::vector<BackupFile>& files, const Schedule& schedul
 // the last scheduled time before the file was written. A run that merely ended after midnight keeps its start.
 double StartOfDatedBack(const BackupFile& file, const Schedule& schedule);
 
-// Besides the time, a file name may contain other parts that change: a version, a commit, a host or a container ID.
-// Each change would look like a database that is no longer backed up. This gives the files before and after a change
-// the same series and database. It recognises these cases:
+// A new name is a new database. In these cases it is not, and the files get the same series, database and size group:
 //
 // - The names differ only in a version such as 2.7.4, and the old one was not written alongside the new one.
-// - The old name is overdue, and a new name began in exactly the run that it first missed. The two differ only in words
-//   with digits, or that run replaced all names.
-// - The name has changed with each run, and the new one has all its constant words.
+// - The name has changed with each of three runs, as with a UUID, and the new one has all its constant words.
 // - The database is the same, and one format ends before the other begins.
-//
-// Sizes are compared across a change, unless several unrelated names are equally like the new one.
-void FollowRenames(std::vector<Item>& items, const Schedule& schedule, double now);
+// - The job has renamed its last dump to another fixed name.
+void FollowRenames(std::vector<Item>& items, const Schedule& schedule);
+
+// Gives all files of a database the same Item::name, which `inventory` owns, and sets Item::is_transient.
+void NameDatabases(Inventory& inventory, const BackupOptions& options);
 
 // Compares the listing of the place with this index with the originals, including those that were deleted from the
 // primary place, and adds the place to Item::places of each file that it holds. The counts cover the files that the
@@ -75,11 +73,12 @@ class NewestRun {
   const std::vector<const Item*>& files() const { return files_; }
   // For each database that a restore needs, its backups.
   const std::vector<std::vector<const Item*>>& required() const { return required_; }
+  const std::vector<MissingDatabase>& missing() const { return missing_; }
   const std::vector<std::string>& not_renewed() const { return not_renewed_; }
   const std::vector<std::string>& retired_but_current() const { return retired_but_current_; }
 
  private:
-  void FindMissingDatabase(const BackupOptions& options, double now);
+  void FindMissingDatabases(const BackupOptions& options, double now);
   void FindRequiredBackups();
   const Item* BrokenFile() const;
   bool IsRegular(const Item& item) const;
@@ -90,7 +89,9 @@ class NewestRun {
   double previous_start_ = 0;       // Files that began after this belong to the run.
   std::vector<const Item*> files_;  // The run's last file of each series.
   std::unordered_map<std::string_view, int> series_sizes_;
-  const Item* missing_ = nullptr;  // The last backup of a database that runs no longer include.
+  std::unordered_set<std::string_view> stopped_;  // The databases that runs no longer include.
+  std::vector<MissingDatabase> missing_;  // Those that every run had, unless they are in files.retired or transient.
+  const Item* hanging_ = nullptr;         // A file that began in time, and is overdue without being complete.
   std::vector<std::string> not_renewed_;
   std::vector<std::string> retired_but_current_;
   std::vector<std::vector<const Item*>> required_;

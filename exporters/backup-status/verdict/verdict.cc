@@ -42,7 +42,8 @@ void Backup::Configure(BackupOptions options) {
   acceptance_.Configure(options.files.sizes_accepted_until);
   // The sizes of pgBackRest's backups are judged when they are listed.
   const bool judges_anew = options.files.sizes_accepted_until != options_.files.sizes_accepted_until ||
-                           options.files.min_ratio != options_.files.min_ratio;
+                           options.files.min_ratio != options_.files.min_ratio ||
+                           options.files.transient != options_.files.transient;
   if (judges_anew && sources_.pgbackrest.Last()) ++looks_revision_;
   options_ = std::move(options);
   // If everything hangs, no further observation will arrive to start the wait for the new sources.
@@ -58,6 +59,8 @@ void Backup::Step(const BackupEvidence& evidence, const Now& now) {
   }
   last_step_ = now;
   acceptance_.Observe(now.unix_seconds);
+  const double retired_until = RetiredUntil(now);
+  saved_revision_ += std::exchange(retired_until_, retired_until) != retired_until;
   sources_.Expect(options_, now);
   const Now end{evidence.end, now.Unix(evidence.end)};
   if (auto* place = std::get_if<PlaceLook>(&evidence.seen)) {
@@ -100,17 +103,23 @@ void Backup::ObservePgbackrest(PgbackrestLook look, Instant begin, const Now& en
 void Backup::MarkSmallBackups(PgbackrestInfo& info, const Now& now) {
   const std::string& stanza = options_.pgbackrest->stanza;
   const UsualSize remembered = cluster_sizes_[stanza];
+  const bool is_transient = IsTransient(options_.files.transient, stanza);
   SizeComparison comparison(options_.files.min_ratio, remembered);
   for (PgbackrestBackup& backup : info.backups) {
     if (!backup.IsPresumedGood() || backup.database_bytes <= 0) continue;
     backup.shrink = comparison.Add({.name = backup.label,
                                     .start = backup.start,
                                     .size = {backup.database_bytes},
-                                    .is_accepted = acceptance_.Covers(backup.start, now.unix_seconds)});
+                                    .is_accepted = is_transient || acceptance_.Covers(backup.start, now.unix_seconds)});
     if (backup.shrink && backup.shrink->is_collapse) backup.data = {FileState::kTooSmall};
   }
   saved_revision_ += comparison.result() != remembered;
   cluster_sizes_ = {{stanza, comparison.result()}};
+}
+
+double Backup::RetiredUntil(const Now& now) const {
+  const double until = std::min(options_.files.sizes_accepted_until, now.unix_seconds);
+  return acceptance_.Covers(until, now.unix_seconds) ? std::max(until, retired_until_) : retired_until_;
 }
 
 Inventory Backup::CurrentInventory(const Now& now) const {
@@ -306,6 +315,7 @@ BackupSnapshot Backup::Snapshot(const Now& now) const {
       primary_is_current || !sources_.primary() ? now.unix_seconds : *snapshot.places[0].listed_at;
   const NewestRun run(items, options_, sources_.primary() != nullptr, seen_until);
   EvaluateRuns(items, run, sources_, watched_since_, now, snapshot);
+  std::erase_if(snapshot.missing, [&](const MissingDatabase& database) { return database.since <= RetiredUntil(now); });
   EvaluateRecovery(items, run, sources_, watched_since_, now, snapshot);
   if (snapshot.newest_state && IsPending(*snapshot.newest_state))
     snapshot.unchecked_since = unchecked_since_.value_or(now.unix_seconds);
@@ -331,6 +341,7 @@ std::string Backup::Save(const Now&) const {
                            {"failed_run", EncodeFailure(FailureIn(sources_))},
                            {"failing_since", sources_.failing_since},
                            {"acceptance", acceptance_.Save()},
+                           {"retired_until", retired_until_},
                            {"unchecked_since", unchecked_since_},
                            {"file_sizes", EncodeUsualSizes(file_sizes_)},
                            {"cluster_sizes", EncodeUsualSizes(cluster_sizes_)},
@@ -346,6 +357,7 @@ absl::Status Backup::Restore(const std::string& saved, const Now& now) {
   unchecked_since_ = json->view()["unchecked_since"].Number();
   sources_.failing_since = json->view()["failing_since"].Number();
   acceptance_.Restore(json->view()["acceptance"]);
+  retired_until_ = std::min(json->view()["retired_until"].Number().value_or(0), now.unix_seconds);
   file_sizes_ = DecodeUsualSizes(json->view()["file_sizes"]);
   cluster_sizes_ = DecodeUsualSizes(json->view()["cluster_sizes"]);
   sources_.saved_failure = DecodeFailure(json->view()["failed_run"]);

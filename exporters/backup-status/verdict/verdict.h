@@ -52,6 +52,7 @@ class Backup {
   void ObserveContents(const ContentsLook& look, const Now& end);
   void ObservePgbackrest(PgbackrestLook look, Instant begin, const Now& end);
   void MarkSmallBackups(PgbackrestInfo& info, const Now& now);
+  double RetiredUntil(const Now& now) const;
   void RememberUsualSizes(const Now& now);
   void ObserveWal(const WalLook& look, const Now& end);
   void ReleaseHeldWal(Instant backups_listed_from);
@@ -68,6 +69,7 @@ class Backup {
   Sources sources_;
   FileTracker files_;
   Acceptance acceptance_;
+  double retired_until_ = 0;  // The latest acceptance. It outlasts the key for the databases that were missing by then.
   UsualSizes file_sizes_;
   UsualSizes cluster_sizes_;  // By the stanza of pgBackRest.
   // Points into the primary listing, with the next file last. It spares a search through all files after each read.

@@ -140,6 +140,7 @@ TEST(BackupConfig, AKeyWithoutEffectGivesAWarning) {
   for (auto& [key, backup] : std::vector<std::pair<std::string, std::string>>{
            {"files", "files: {min_size: 1MB}"},
            {"retention", "retention: 7d"},
+           {"transient", "transient: jobs"},
            {"grace", "schedule: {grace: 1h}"},
            {"time_zone", "time_zone: UTC, schedule: {every: 1d}"},
            {"time_zone", "files: {names: '%s.sql', time_zone: UTC}, " + disk},

@@ -88,7 +88,7 @@ TEST(RotatedDump, IsNeitherLostNorAMissingDatabase) {
     EXPECT_EQ(w.Show(24 * day + 23).Get("backup_recovery_point_timestamp_seconds", {{"from", "backup"}}),
               file("crm", day).start);
   }
-  EXPECT_EQ(alert_with(24 * 6 + 2, {file("crm.prev", 5), file("shop.prev", 5), file("crm", 6)}), "BackupFailed");
+  EXPECT_EQ(alert_with(24 * 6 + 2, {file("crm.prev", 5), file("shop.prev", 5), file("crm", 6)}), "BackupDataMayBeLost");
 }
 
 TEST(FirstRun, IsNotOverdueWhileItsFileGrows) {

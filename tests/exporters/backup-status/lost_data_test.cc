@@ -1,6 +1,8 @@
 // A loss of data shows whatever else changes in the job, and lasts until it is repaired or accepted.
 #include <gmock/gmock.h>
 
+#include <regex>
+
 #include "exporters/backup-status/eyes/contents.h"
 #include "exporters/backup-status/listed_file.h"
 #include "tests/exporters/backup-status/archives.h"
@@ -73,6 +75,19 @@ class Job {
     options.files.sizes_accepted_until = HourNow(until_hour).unix_seconds;
     w.backup.Configure(options);
   }
+  void Set(const std::string& key) { w.backup.Configure(OptionsFrom(Config(kDaily + key + ", "))); }
+  // Returns the part of the status page that the group in `pattern` matches.
+  std::string Printed(const std::string& pattern) const {
+    for (const auto& [heading, text] : w.Card(hour).rows)
+      if (std::smatch match; std::regex_search(text, match, std::regex(pattern))) return match[1];
+    return "not printed";
+  }
+  std::string PrintedAcceptance() const { return Printed("`(accept_sizes_until: .*)`"); }
+  std::string PrintedTransient() const { return Printed("(transient: \".*\")"); }
+  std::string Missing() const {
+    const auto causes = w.Show(hour).All("ha_cause_info", {{"cause", "not_dumped"}});
+    return causes.empty() ? "" : causes.at(0).labels.at("is");
+  }
   std::optional<double> LastSuccess() const { return w.Show(hour).Get("backup_last_success_timestamp_seconds"); }
 
   Watched w;
@@ -111,24 +126,174 @@ TEST(LostData, ShowsAtOnceUnderANewFormatOrAChangingName) {
       }
 }
 
-TEST(LostData, UnderANewNameIsATicketUntilTheOldNameIsOverdue) {
-  for (const char* schedule : {kDaily, ""}) {
-    Job job(schedule);
-    job.Nights(4, {{"orders_@.sql"}});
-    EXPECT_EQ(job.Nights(1, {{"shop_@.sql", 0}}, 15 * kSecond), kTicket);
-    EXPECT_EQ(job.After(2), kPage);
-    EXPECT_EQ(job.Nights(9, {{"shop_@.sql", 0}}), kPage);
-    EXPECT_EQ(job.Nights(1, {{"shop_@.sql"}}), "");
+TEST(MissingDatabase, IsNotHiddenByANewName) {
+  struct Change {
+    Files before, after;
+    std::string missing;
+  };
+  const Written orders{"orders_@.sql"};
+  for (const auto& [before, after, missing] : std::vector<Change>{
+           {{{"tenant1_@.sql"}, {"tenant2_@.sql"}}, {{"tenant1_@.sql"}, {"tenant3_@.sql"}}, "tenant2 is"},
+           {{{"tenant1_@-#.sql"}, {"tenant2_@-#.sql"}}, {{"tenant1_@-#.sql"}, {"tenant3_@-#.sql"}}, "tenant2 is"},
+           {{{"t_1_@-#.sql"}, {"t_2_@-#.sql"}}, {{"t_3_@-#.sql"}, {"t_1_@-#.sql"}}, "t_2 is"},
+           {{orders}, {{"staging_@.sql"}}, "orders is"},
+           {{orders}, {{"shop_@.sql", 0}}, "orders is"},
+           {{orders, {"preview17_@.sql"}}, {orders, {"preview18_@.sql", 0}}, "preview17 is"},
+           {{{"all_@.sql"}}, {{"globals_@.sql", 0}, orders}, "all is"},
+           {{{"old_shop_@.sql"}, {"old_wiki_@.sql"}},
+            {{"new_wiki_@.sql"}, {"new_shop_@.sql"}},
+            "old_shop and old_wiki are"}}) {
+    SCOPED_TRACE(missing);
+    Job job;
+    ASSERT_EQ(job.Nights(4, before), "");
+    EXPECT_EQ(job.Nights(1, after), "");
+    EXPECT_EQ(job.After(2), kTicket);
+    EXPECT_EQ(job.Missing(), missing + " no longer dumped");
+    EXPECT_EQ(job.Nights(4, after), kTicket);
+    job.Set(job.PrintedAcceptance());
+    EXPECT_EQ(job.After(0), "");
   }
 }
 
-TEST(LostData, DatabasesThatAreRenamedTogetherKeepTheirOwnSizes) {
-  for (const std::int64_t bytes : {kFull, kFull / 50}) {
-    Job job;
-    job.Nights(4, {{"old_shop_@.sql"}, {"old_wiki_@.sql", kFull / 50}});
-    EXPECT_EQ(job.Nights(1, {{"new_wiki_@.sql", kFull / 50}, {"new_shop_@.sql", bytes}}, 2),
-              bytes == kFull ? "" : kPage);
+class DroppedPreview : public testing::Test {
+ protected:
+  void SetUp() override {
+    job_.Nights(4, {orders_});
+    job_.Nights(2, {orders_, preview_});
+    ASSERT_EQ(job_.Nights(1, {orders_}, 2), kTicket);
   }
+  const Written orders_{"daily/db_orders_@.sql.gz"}, preview_{"daily/db_preview17_@.sql.gz"};
+  Job job_;
+};
+
+TEST_F(DroppedPreview, LeavesTheOtherDumpsGood) {
+  const Page page = job_.w.Show(job_.hour);
+  EXPECT_TRUE(page.Is("backup_last_run_success", {}, 1));
+  EXPECT_TRUE(page.Is("backup_newest_file_state", {{"state", "valid"}}, 1));
+  EXPECT_EQ(page.Get("backup_recovery_point_timestamp_seconds"), job_.files.back().start);
+  EXPECT_EQ(job_.LastSuccess(), job_.files.back().modified);
+}
+
+TEST_F(DroppedPreview, OutlastsItsFilesUntilItIsDumpedAgain) {
+  job_.files.clear();
+  EXPECT_EQ(job_.Nights(10, {orders_}), kTicket);
+  EXPECT_EQ(job_.Nights(1, {orders_, preview_}), "");
+}
+
+TEST_F(DroppedPreview, DoesNotPageWhileItsNextDumpIsWritten) {
+  job_.Write({preview_});
+  EXPECT_EQ(job_.After(5 * kSecond), "");
+  job_.files.pop_back();
+  job_.Nights(2, {orders_});
+  job_.Write({preview_});
+  EXPECT_EQ(job_.After(5 * kSecond), kTicket);
+  EXPECT_EQ(job_.After(0.1), "");
+}
+
+TEST_F(DroppedPreview, StaysAcceptedWithoutTheKeyButCoversNoLaterLoss) {
+  const Written wiki{"daily/db_wiki_@.sql.gz"};
+  job_.Set(job_.PrintedAcceptance());
+  EXPECT_EQ(job_.Nights(3, {orders_, wiki}), "");
+  EXPECT_EQ(job_.Nights(1, {orders_}, 2), kTicket);
+  job_.Set("retention: 7d");
+  EXPECT_EQ(job_.After(0), kTicket);
+  EXPECT_EQ(job_.Missing(), "db_wiki is no longer dumped");
+}
+
+TEST_F(DroppedPreview, CannotBeAcceptedInAdvance) {
+  job_.AcceptUntil(job_.hour + 50);
+  EXPECT_EQ(job_.After(0), kTicket);
+  job_.Nights(3, {preview_}, 2);
+  EXPECT_EQ(job_.Missing(), "db_orders is no longer dumped");
+}
+
+TEST_F(DroppedPreview, EndsOnceItIsTransient) {
+  job_.Set("transient: 'preview*'");
+  EXPECT_EQ(job_.After(0), "");
+  job_.Nights(3, {orders_, {"daily/db_preview18_@.sql.gz"}});
+  EXPECT_EQ(job_.Nights(2, {orders_}), "");
+  EXPECT_THAT(job_.w.Card(job_.hour).rows, testing::IsEmpty());
+}
+
+TEST_F(DroppedPreview, DoesNotExcuseAJobThatStopsOrBreaks) {
+  EXPECT_EQ(job_.After(24), "BackupMissed");
+  EXPECT_EQ(job_.Missing(), "db_preview17 is no longer dumped");
+  EXPECT_EQ(job_.Nights(1, {{.name = orders_.name, .state = FileState::kTruncated}}), kPage);
+}
+
+TEST(MissingDatabase, IsNotReportedBesideItsOwnPage) {
+  for (const Written& wiki : {Written{"wiki_@.sql", 0}, {.name = "wiki_@.sql", .state = FileState::kTruncated}}) {
+    Job job;
+    job.Nights(4, {{"shop_@.sql"}, {wiki.name}});
+    EXPECT_EQ(job.Nights(3, {{"shop_@.sql"}, wiki}, 2), kPage);
+    EXPECT_EQ(job.Missing(), "");
+  }
+}
+
+TEST(Transient, AQueueMayBeEmptyButNotBroken) {
+  Job job;
+  const Written orders{"orders_@.sql"}, full{"jobs_@.sql", 33'000}, empty{full.name, 0};
+  job.Nights(4, {orders, full});
+  ASSERT_EQ(job.Nights(1, {orders, empty}), kPage);
+  job.Set("transient: jobs");
+  EXPECT_EQ(job.After(0), "");
+  for (const Written& jobs : {full, full, full, empty}) EXPECT_EQ(job.Nights(1, {orders, jobs}), "");
+  BackupOptions options = job.w.backup.options();
+  options.files.min_bytes = 10'000;
+  job.w.backup.Configure(options);
+  EXPECT_EQ(job.After(0), "");
+  EXPECT_EQ(job.Nights(1, {{.name = full.name, .state = FileState::kTruncated}, orders}), kPage);
+  EXPECT_EQ(job.Nights(1, {{orders.name, 60'000}, full}), kPage);
+  EXPECT_EQ(job.PrintedTransient(), "transient: \"jobs,orders\"");
+}
+
+TEST(Transient, AJobThatDumpsNothingStillPages) {
+  Job job("schedule: {every: 1d}, transient: '*', ");
+  job.Nights(4, {{"jobs_@.sql"}});
+  EXPECT_EQ(job.After(26), "BackupMissed");
+}
+
+// The % stands for the database.
+Written DumpOf(std::string layout, const std::string& database, std::int64_t bytes = kFull) {
+  for (auto at = layout.find('%'); at != layout.npos; at = layout.find('%')) layout.replace(at, 1, database);
+  return {layout, bytes};
+}
+
+TEST(Transient, TakesTheNameOfTheDatabaseOrThePrintedOne) {
+  for (const char* layout : {"%_@.sql.gz", "daily/db_%_@.sql.gz", "@/%.dump", "%/dump-@.sql", "daily/%/%_@_06h25m.sql",
+                             "db1-%-backup-@.sql", "%_@-#.sql", "%_daily_@.sql"})
+    for (const std::string database : {"jobs", "my-app", "daily_stats", "a $b,c"})
+      for (const bool pastes : {true, false}) {
+        if (!pastes && database.find(',') != database.npos) continue;
+        SCOPED_TRACE(layout + (" " + database));
+        Job job;
+        const Written orders = DumpOf(layout, "orders");
+        job.Nights(4, {orders, DumpOf(layout, database)});
+        ASSERT_EQ(job.Nights(1, {orders, DumpOf(layout, database, 0)}), kPage);
+        job.Set(pastes ? job.PrintedTransient() : "transient: " + database);
+        EXPECT_EQ(job.After(0), "");
+        EXPECT_EQ(job.Nights(2, {orders}), "");
+        EXPECT_EQ(job.Nights(1, {DumpOf(layout, "orders", 0)}), kPage);
+      }
+}
+
+TEST(Transient, DoesNotCoverASimilarName) {
+  for (const char* layout : {"%_@.sql", "daily/db_%_@.sql"})
+    for (const char* similar : {"jobs_archive", "print_jobs", "jobs2"})
+      for (const char* other : {"jobs", "wiki"}) {
+        Job job("schedule: {every: 1d}, transient: jobs, ");
+        job.Nights(3, {DumpOf(layout, other), DumpOf(layout, similar)});
+        EXPECT_EQ(job.Nights(1, {DumpOf(layout, other), DumpOf(layout, similar, 0)}), kPage) << layout << similar;
+      }
+}
+
+TEST(Transient, FilesWithoutANameHaveThatOfTheBackup) {
+  Job job;
+  job.Nights(3, {{"@.sql.gz"}});
+  ASSERT_EQ(job.Nights(1, {{"@.sql.gz", 0}}), kPage);
+  job.Set(job.PrintedTransient());
+  EXPECT_EQ(job.w.backup.options().files.transient, std::vector<std::string>{"a"});
+  EXPECT_EQ(job.After(0), "");
 }
 
 TEST(LostData, AFurtherSmallFileIsNoLoss) {
@@ -190,11 +355,21 @@ TEST(LostData, TheSizeFromBeforeAnImportIsNoCollapse) {
     job.Nights(large_nights, {{"shop_@.sql", 20 * kFull, 50'000}});
     return job.Nights(2, {{"shop_@.sql", after, 50'000}});
   };
-  EXPECT_EQ(alert_after(kFull, 3, kFull), "");
+  EXPECT_EQ(alert_after(kFull, 2, kFull), "");
+  EXPECT_EQ(alert_after(kFull, 3, kFull), kTicket);
   EXPECT_EQ(alert_after(kFull, 14, kFull), kTicket);
   EXPECT_EQ(alert_after(kFull, 40, kFull), kPage);
   EXPECT_EQ(alert_after(kFull, 3, 0), kPage);
   EXPECT_EQ(alert_after(0, 3, 0), kPage);
+}
+
+TEST(LostData, TheEndOfAnImportStaysATicketUntilItIsAccepted) {
+  Job job;
+  job.Nights(4, {{"shop_@.sql"}});
+  job.Nights(3, {{"shop_@.sql", 20 * kFull}});
+  EXPECT_EQ(job.Nights(35, {{"shop_@.sql"}}), kTicket);
+  job.Set(job.PrintedAcceptance());
+  EXPECT_EQ(job.After(0), "");
 }
 
 TEST(LostData, OutlastsABackupOfAnotherDatabase) {
@@ -282,7 +457,7 @@ TEST(LostData, ABaselineOfAnEarlierReleaseIsComparedLikeWithLike) {
 
 TEST(LastSuccess, IsNoRunInWhichADatabaseFailed) {
   const Written shop{"shop_@.sql"}, wiki{"wiki_@.sql"}, cut{.name = shop.name, .state = FileState::kTruncated};
-  for (const Files& run : {Files{cut, wiki}, Files{wiki, cut}, Files{wiki}, Files{{shop.name, 0}, wiki}}) {
+  for (const Files& run : {Files{cut, wiki}, Files{wiki, cut}, Files{{shop.name, 0}, wiki}}) {
     Job job;
     job.Nights(4, {shop, wiki});
     const double good = job.files.back().modified;

@@ -20,7 +20,8 @@ Runs Then(const std::vector<std::string>& before, const std::vector<std::string>
   return {before, before, before, before, after, after, after};
 }
 
-// Returns a letter for each run, eight hours after it: "g" if it is good and is the recovery point, "F" if it failed.
+// Returns a letter for each run, eight hours after it: "g" if it is good and is the recovery point, "T" if it also
+// raises the ticket on lost data, and "F" if it failed.
 std::string Results(Watched& w, const Runs& runs, std::int64_t last_bytes = 1000) {
   std::vector<BackupFile> files;
   std::string results;
@@ -35,7 +36,8 @@ std::string Results(Watched& w, const Runs& runs, std::int64_t last_bytes = 1000
     while (auto next = w.backup.NextToRead(HourNow(hour + 8))) w.Read(hour + 8, *next);
     const Page page = w.Show(hour + 8);
     const bool is_current = page.Get("backup_recovery_point_timestamp_seconds") > kMidnight + hour * 3600;
-    results += page.Is("backup_last_run_success", {}, 0) ? 'F' : is_current ? 'g' : '?';
+    const char if_current = w.Card(hour + 8).runbook == "BackupDataMayBeLost" ? 'T' : 'g';
+    results += page.Is("backup_last_run_success", {}, 0) ? 'F' : is_current ? if_current : '?';
   }
   return results;
 }
@@ -45,15 +47,36 @@ std::string Results(const Runs& runs, std::int64_t last_bytes = 1000) {
   return Results(w, runs, last_bytes);
 }
 
-TEST(Renames, AChangingPartOfTheNameIsNotAMissingDatabase) {
+TEST(Renames, ANewVersionIsNotAMissingDatabase) {
   for (const Runs& runs : {Then({"immich-@-v2.7.4-pg14.19.sql.gz"}, {"immich-@-v2.7.5-pg14.19.sql.gz"}),
-                           Then({"@_18.6.2_gitlab_backup.tar"}, {"@_18.10.0-ee_gitlab_backup.tar"}),
-                           Then({"app-pg14-@.dump"}, {"app-pg15-@.dump"}), Then({"oldhost-@.dump"}, {"newhost-@.dump"}),
-                           Then({"a-3fa9c1-@.sql", "b-3fa9c1-@.sql"}, {"a-77e0b2-@.sql", "b-77e0b2-@.sql"}),
+                           Then({"@_18.6.2_gitlab_backup.tar"}, {"@_18.10.0_gitlab_backup.tar"}),
                            Then({"roles-@.sql", "app-1.9-@.sql"}, {"roles-@.sql", "app-1.10-@.sql"}),
-                           Then({"roles-@.sql", "app-build7-@.sql"}, {"roles-@.sql", "app-build8-@.sql"}),
+                           Then({"app-1.9-@.sql"}, {"app-2.0-@.sql"}),
                            Then({"pg14.1-@.sql", "pg15.1-@.sql"}, {"pg14.2-@.sql", "pg15.2-@.sql"})})
     EXPECT_EQ(Results(runs), "ggggggg") << runs.back().back();
+}
+
+TEST(Renames, ANewNameIsANewDatabase) {
+  for (const Runs& runs : {Then({"app-pg14-@.dump"}, {"app-pg15-@.dump"}),
+                           Then({"@_18.6.2_gitlab_backup.tar"}, {"@_18.10.0-ee_gitlab_backup.tar"}),
+                           Then({"oldhost-@.dump"}, {"newhost-@.dump"}),
+                           Then({"a-3fa9c1-@.sql", "b-3fa9c1-@.sql"}, {"a-77e0b2-@.sql", "b-77e0b2-@.sql"}),
+                           Then({"roles-@.sql", "app-build7-@.sql"}, {"roles-@.sql", "app-build8-@.sql"})})
+    EXPECT_EQ(Results(runs), "ggggTTT") << runs.back().back();
+}
+
+// Parallel dumps end in any order.
+TEST(Renames, NamesLikeVersionsDoNotHideAShard) {
+  const std::string a = "shard1.1-@.sql", b = "shard1.2-@.sql", c = "shard1.3-@.sql";
+  EXPECT_EQ(Results({{a, b}, {a, b}, {a, b}, {b, a}, {a}, {a}}), "ggggTT");
+  EXPECT_EQ(Results({{a, b}, {a, b}, {a, b}, {b, a}, {a, c}, {a, c}}), "ggggTT");
+}
+
+TEST(Renames, ADateInAnUnknownFormMayReachTheNextMonth) {
+  Runs runs;
+  for (std::string date : {"1-28", "1-29", "1-30", "1-31", "2-1", "2-2", "2-3"})
+    runs.push_back({"app-" + date + "-x@.sql"});
+  EXPECT_EQ(Results(runs, 10), "ggggggF");
 }
 
 TEST(Renames, VersionsMayChangeRepeatedlyAndBack) {
@@ -70,7 +93,7 @@ TEST(Renames, ADatabaseThatDisappearsIsStillReported) {
         Then({"pg9.6-@.sql", "pg15.4-@.sql"}, {"pg9.6-@.sql"}),
         Then({"db-10.0.0.1-@.sql", "db-10.0.0.2-@.sql"}, {"db-10.0.0.2-@.sql"}),
         Then({"shop1-@.sql", "shop2-@.sql"}, {"shop3-@.sql"})})
-    EXPECT_EQ(Results(runs), "ggggFFF") << runs[0].back();
+    EXPECT_EQ(Results(runs), "ggggTTT") << runs[0].back();
 }
 
 TEST(Renames, SizesAreComparedAcrossAnUpgrade) {
@@ -79,13 +102,13 @@ TEST(Renames, SizesAreComparedAcrossAnUpgrade) {
   EXPECT_EQ(Results(runs, 10), "ggggF");
 }
 
-TEST(Renames, ARetiredNameEndsTheFailureAtOnce) {
+TEST(Renames, ARetiredNameEndsTheTicketAtOnce) {
   for (std::string pattern : {"'b-*'", "[x, b-2023_11_17.sql]", "'b-%Y_%m_%d.sql'"}) {
     Watched w(Config());
-    EXPECT_EQ(Results(w, Then({"a-@.sql", "b-@.sql"}, {"a-@.sql"})), "ggggFFF");
-    EXPECT_THAT(w.Card(152).rows.back().second, testing::HasSubstr("Add 'b-2023_11_17.sql' to files.retired"));
+    EXPECT_EQ(Results(w, Then({"a-@.sql", "b-@.sql"}, {"a-@.sql"})), "ggggTTT");
+    EXPECT_THAT(w.Card(152).rows.front().second, testing::HasSubstr("b-2023_11_17.sql"));
     w.backup.Configure(OptionsFrom(Config(", retired: " + pattern)));
-    EXPECT_TRUE(w.Show(152).Is("backup_last_run_success", {}, 1)) << pattern;
+    EXPECT_EQ(w.Card(152).grade, Grade::kGood) << pattern;
     EXPECT_GT(w.Show(152).Get("backup_recovery_point_timestamp_seconds"), kMidnight + 144 * 3600) << pattern;
   }
 }

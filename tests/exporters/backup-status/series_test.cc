@@ -16,6 +16,9 @@ TEST(Series, FilesOfOneDatabaseDifferInTheirTimeAlone) {
   EXPECT_EQ(Series("shop2-2026-12-23.dump"), "shop2-.dump");
   EXPECT_EQ(Series("shop2-23.12.2026.dump"), "shop2-.dump");
   EXPECT_EQ(Series("orders_2026-12-23_02h30m.Wednesday.sql"), "orders__hm..sql");
+  EXPECT_EQ(Series("db_2026-12-23_18.06.02.sql"), Series("db_2026-12-24_18.07.10.sql"));
+  EXPECT_EQ(Series("db_2026-12-23_18.06.7z"), Series("db_2026-12-24_18.07.7z"));
+  EXPECT_EQ(Series("2026_12_23_18.10.0_gitlab.tar"), "_18.10.0_gitlab.tar");
   EXPECT_EQ(Series("db.1798000000"), "db.");
   EXPECT_NE(Series("customer17.sql"), Series("customer18.sql"));
 }

@@ -225,7 +225,8 @@ std::string Wrong(const World& world, const Page& page, const Run& newest) {
     case Truth::kStopped:
       return overdue ? "" : "not reported";
     case Truth::kOneStopped:
-      return overdue || failed ? "" : "not reported";
+      if (failed) return "called failed";
+      return overdue || page.Has("ha_cause_info", {{"cause", "not_dumped"}}) ? "" : "not reported";
     case Truth::kDeleted:
       if (world.memory != Memory::kNone && !page.Is("backup_restorable", {}, 0)) return "not reported";
       return point ? "called restorable" : "";

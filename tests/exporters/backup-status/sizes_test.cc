@@ -127,13 +127,13 @@ TEST(Sizes, ACollapseStandsWhileTheNextRunOverwritesItsFile) {
   EXPECT_EQ(alert_with(48, 1'000'000, true), "");
 }
 
-TEST(Sizes, AnEmptyDatabaseAfterAChangeOfImageIsComparedWithTheOldName) {
+TEST(Sizes, AnEmptyDatabaseAfterAChangeOfImageLeavesTheOldNameMissing) {
   Watched w(Config("schedule: {every: 1d}, "));
   std::vector<BackupFile> files = {FileOf(0), FileOf(24), FileOf(48, 390)};
   for (BackupFile& file : files) file.name.insert(0, file.bytes == 390 ? "pg18_" : "pg15_");
   w.List(52, "disk", files);
   for (const BackupFile& file : files) w.Read(52, file);
-  EXPECT_TRUE(w.Show(52).Has("ha_cause_info", {{"cause", "too_small"}}));
+  EXPECT_TRUE(w.Show(52).Has("ha_cause_info", {{"cause", "not_dumped"}, {"is", "pg15_orders is no longer dumped"}}));
 }
 
 TEST(Sizes, TheKeyAcceptsASmallerClusterOfPgbackrest) {
@@ -146,6 +146,19 @@ TEST(Sizes, TheKeyAcceptsASmallerClusterOfPgbackrest) {
   EXPECT_THAT(w.Card(2).rows, Contains(Pair(testing::_, HasSubstr("accept_sizes_until: 2023-11-14T01:01:00Z"))));
   w.backup.Configure(
       OptionsFrom("backups: [{name: a, accept_sizes_until: 2023-11-14T01:01:00Z, pgbackrest: {stanza: a}}]"));
+  EXPECT_EQ(w.backup.looks_revision(), 1);
+  w.Pgbackrest(2, info);
+  EXPECT_EQ(w.Card(2).grade, Grade::kGood);
+}
+
+TEST(Sizes, AStanzaOfPgbackrestMayBeTransient) {
+  const PgbackrestInfo info{.status = {},
+                            .backups = {{.start = kMidnight, .stop = kMidnight + 60, .database_bytes = 5e9},
+                                        {.start = kMidnight + 3600, .stop = kMidnight + 3660, .database_bytes = 3e7}}};
+  Watched w("backups: [{name: a, pgbackrest: {stanza: test}}]");
+  w.Pgbackrest(2, info);
+  EXPECT_THAT(w.Card(2).rows, Contains(Pair(testing::_, HasSubstr("SENTINEL_TRANSIENT=test "))));
+  w.backup.Configure(OptionsFrom("backups: [{name: a, transient: test, pgbackrest: {stanza: test}}]"));
   EXPECT_EQ(w.backup.looks_revision(), 1);
   w.Pgbackrest(2, info);
   EXPECT_EQ(w.Card(2).grade, Grade::kGood);

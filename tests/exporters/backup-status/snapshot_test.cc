@@ -177,7 +177,7 @@ backups:
     places: [{name: disk, directory: /var/backups/shop}]
 )";
 
-TEST(BackupSnapshot, ADatabaseThatIsLeftOutMakesTheRunIncomplete) {
+TEST(BackupSnapshot, ADatabaseThatIsLeftOutIsATicket) {
   Watched w(kShop);
   std::vector<BackupFile> files;
   for (int day = 0; day < 6; ++day) {
@@ -186,7 +186,8 @@ TEST(BackupSnapshot, ADatabaseThatIsLeftOutMakesTheRunIncomplete) {
     if (day < 2) files.push_back(Named(w, "customers" + date, 24 * day + 2.7));
   }
   ListAndRead(w, 5 * 24 + 3, files);
-  EXPECT_TRUE(w.Show(5 * 24 + 3).Is("backup_last_run_success", {}, 0));
+  EXPECT_TRUE(w.Show(5 * 24 + 3).Is("backup_last_run_success", {}, 1));
+  EXPECT_EQ(w.Card(5 * 24 + 3).runbook, "BackupDataMayBeLost");
   EXPECT_THAT(w.Card(5 * 24 + 3).rows.at(0).second, HasSubstr("customers_20231115.sql.gz"));
 }
 
