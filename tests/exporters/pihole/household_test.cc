@@ -2,12 +2,16 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "tests/exporters/pihole/agreement.h"
+#include "tests/exporters/pihole/api_polls.h"
 #include "tests/exporters/pihole/dns_watch.h"
 #include "tests/exporters/pihole/replay.h"
+#include "tests/support/report.h"
 
 namespace household_test {
 
 using namespace std::chrono_literals;
+using testing::HasSubstr, testing::Not, testing::StartsWith;
 
 struct Household {
   explicit Household(const std::string& api = "")
@@ -31,12 +35,28 @@ struct Household {
   // Returns the state after that time.
   std::string After(Duration time) {
     for (now += time; next <= now; next = eye.NextLook(next, next)) {
+      if (responses) RepeatResponses(Seconds(next - At(0)));
       eye.Learn(nullptr, next, piholes.blocks_nothing("pi", next));
       Feed(piholes, {{"dns pi", next, next}, "pi", eye.Ask(Deadline::In(30s), next)});
     }
     const auto state = piholes.state("pi", now);
     return state ? std::string(PiholeStateName(*state)) : "unknown";
   }
+
+  // Changes the fake, and reads its API. These responses are then repeated before each poll over DNS.
+  void Change(const std::string& switches) {
+    fake.Tell(switches);
+    responses = Polls(fake).Poll().snapshot;
+  }
+
+  void RepeatResponses(double at) {
+    ApiSnapshot repeated;
+    repeated.summary = {responses->summary.value, At(at), 15s};
+    repeated.blocking = {responses->blocking.value, At(at), 15s};
+    Feed(piholes, ApiWith(at, "pi", repeated));
+  }
+
+  ReportCard Card() const { return StatusReport(piholes.Snapshot(NowAt(Seconds(now - At(0))))).now; }
 
   std::string Value(const std::string& series) const { return ValueOf(piholes, Seconds(now - At(0)), series); }
 
@@ -45,6 +65,7 @@ struct Household {
   Piholes piholes;
   DnsEye eye;
   bool refusals_time_out = false;
+  std::shared_ptr<const ApiSnapshot> responses;
   Instant now = At(0), next = At(0);
 };
 
@@ -106,6 +127,73 @@ TEST(PiholeHousehold, ADropInTestsBlockingRarelyUnlessTheApiReportsAChange) {
   home.fake.Become("blocking-off");
   Feed(home.piholes, Api(Seconds(home.now - At(0)), "pi", ApiState::kOk, Blocking::kDisabled));
   EXPECT_EQ(home.After(35s), "blocking_off");
+}
+
+constexpr char kApi[] = ", api: {url: 'http://127.0.0.1'}";
+
+TEST(PiholeHousehold, DisabledBlockingIsReportedBehindAFilteringUpstream) {
+  for (const auto& [api, v5] : {std::pair<const char*, bool>(kApi, false), {kApi, true}, {kDropIn, false}}) {
+    SCOPED_TRACE(std::string(api) + (v5 ? ", version 5" : ""));
+    Household home(api);
+    home.Change(JsonValue(JsonObject{{"upstream_filters", true}, {"segmented", false}, {"v5", v5}}).text());
+    ASSERT_EQ(home.After(2min), "ok");
+    home.Change(R"({"state": "blocking-off-timer"})");
+    EXPECT_EQ(home.After(5min), "blocking_off");
+    EXPECT_EQ(home.Value(R"(pihole_probe_success{pihole="pi",probe="blocked",transport="udp"})"), "1");
+    EXPECT_EQ(home.Value(kUp), "0");
+    EXPECT_EQ(home.Card().grade, Grade::kGood);
+    home.Change(R"({"timer_seconds": 0})");
+    EXPECT_EQ(home.After(70s), "ok");
+    home.Change(R"({"state": "blocking-off"})");
+    EXPECT_EQ(home.After(14min), "blocking_off");
+    EXPECT_EQ(home.Card().grade, Grade::kGood);
+    EXPECT_EQ(home.After(2min), "blocking_off");
+    EXPECT_EQ(home.Card().runbook, "PiholeBlockingOff");
+    home.Change(R"({"state": "normal"})");
+    EXPECT_EQ(home.After(70s), "ok");
+    EXPECT_EQ(home.Value(kUp), "1");
+    EXPECT_EQ(home.Card().lead, "The Pi-hole resolves and blocks.");
+  }
+}
+
+TEST(PiholeHousehold, TheAdviceForAMissingDatabaseRestoresBlocking) {
+  for (const bool has_api : {true, false}) {
+    Household home(has_api ? kApi : "");
+    const auto change = [&](const std::string& switches) {
+      has_api ? home.Change(switches) : home.fake.Tell(switches);
+    };
+    home.fake.Tell(JsonValue(JsonObject{{"ads", JsonArray(kWellKnownAds.begin(), kWellKnownAds.end())}}).text());
+    change(R"({"segmented": false})");
+    ASSERT_EQ(home.After(2min), "ok");
+    change(R"({"state": "gravity-missing"})");
+    ASSERT_EQ(home.After(2min), "filtering_broken");
+    EXPECT_THAT(RowOf(home.Card(), "Do now"), HasSubstr("Then run pihole -g and pihole reloadlists"));
+    change(R"({"run": "pihole -g"})");
+    EXPECT_EQ(home.After(4min), "filtering_broken");
+    change(R"({"run": "pihole reloadlists"})");
+    EXPECT_EQ(home.After(1min), "ok");
+    EXPECT_EQ(home.Card().grade, Grade::kGood);
+  }
+}
+
+TEST(PiholeHousehold, AFailedDnsEngineLeadsToItsLog) {
+  for (const auto& [fault, has_failed] : {std::pair<std::string, bool>(R"({"state": "interface-missing"})", true),
+                                          {R"({"state": "port-taken", "dns": "refused"})", true},
+                                          {R"({"dns": "closed"})", false}}) {
+    SCOPED_TRACE(fault);
+    Household home(kApi);
+    home.refusals_time_out = true;
+    home.Change(R"({"segmented": false})");
+    ASSERT_EQ(home.After(1min), "ok");
+    home.Change(fault);
+    ASSERT_EQ(home.After(1min), "dns_dead_api_alive");
+    const std::string advice = RowOf(home.Card(), "Do now");
+    EXPECT_THAT(advice, testing::AllOf(StartsWith("Look for CRIT in FTL.log."), Not(HasSubstr("diagnosis"))));
+    EXPECT_EQ(absl::StrContains(advice, "restart"), has_failed);
+    EXPECT_EQ(absl::StrContains(advice, "firewall"), !has_failed);
+    home.Change(R"({"state": "normal"})");
+    EXPECT_EQ(home.After(1min), "ok");
+  }
 }
 
 }  // namespace household_test
