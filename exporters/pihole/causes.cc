@@ -251,8 +251,7 @@ const PiholeCause kCauses[] = {
      kWaits},
     {{"dns_engine_dead", "its DNS server is silent or fails, although its API responds",
       "Look for CRIT in FTL.log. If there is none, it may ignore this network (dns.listeningMode), a firewall may "
-      "block "
-      "port 53, or another process may hold that port.",
+      "block port 53, or another process may hold that port.",
       "PiholeDnsEngineFailed", FaultLevel::kDefect, "PiholeDown"},
      kWaits},
     {{"dns_engine_dead", "its API reports that its DNS server has failed to start",
