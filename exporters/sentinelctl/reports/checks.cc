@@ -69,11 +69,12 @@ absl::StatusOr<std::vector<Outage>> CheckOutagesBetween(const Prometheus& promet
     const double seconds = std::min(kCheckChunkSeconds, last - from);
     const double first = last - kCheckStepSeconds * (std::ceil(seconds / kCheckStepSeconds) - 1);
     // This query is much cheaper than the one for the details, and leaves it only the time that has outages.
-    const auto steps =
-        prometheus.Between(first, last, kCheckStepSeconds,
-                           absl::StrFormat("max((changes(ha_last_outage_end_timestamp_seconds[75s]) and %s or 0 * %s)"
-                                           " and on (job, instance) last_over_time(site_down_objective_seconds[7m]))",
-                                           NewOutage(60), kLostOutage));
+    // Its value is the most outages that a check had in two minutes.
+    const auto steps = prometheus.Between(
+        first, last, kCheckStepSeconds,
+        absl::StrFormat("max(((1 + changes(%1$s[2m]) unless %1$s offset 2m or changes(%1$s[2m])) and %2$s or 0 * %3$s)"
+                        " and on (job, instance) last_over_time(site_down_objective_seconds[7m]))",
+                        "ha_last_outage_end_timestamp_seconds", NewOutage(60), kLostOutage));
     if (!steps.ok()) return steps.status();
     if (steps->empty()) continue;
     const auto& counts = steps->front().values;

@@ -112,8 +112,13 @@ double UnlistedSeconds(const Readings& counters, const History& history, const S
 void AddCounts(const Readings& counters, const History& history, const Month& month, const Period& part,
                ServiceMonth& service) {
   double unlisted = 0;
-  for (double day = part.from; day < part.to; day += kDaySeconds)
-    unlisted += UnlistedSeconds(counters, history, service, day, std::min(part.to, day + kDaySeconds));
+  for (double begin = part.from; begin < part.to;) {
+    double end = begin + kDaySeconds;
+    for (const Outage& report : history.reports)  // A counter follows its outage late, so no day ends near one.
+      if (report.start < end) end = std::max(end, report.end + 2 * kMonthStepSeconds);
+    unlisted += UnlistedSeconds(counters, history, service, begin, std::min(part.to, end));
+    begin = end;
+  }
   std::vector<Outage> switchovers;
   std::ranges::copy_if(month.outages, std::back_inserter(switchovers),
                        [](auto& outage) { return outage.change.kind == "switchover"; });
