@@ -33,7 +33,7 @@ def just_ended(match: str) -> str:
     bound, counts only as a last resort.
     """
     state, counter, seconds = (f"ha_{name}{{{match}}}" for name in ("service_up", "unavailable_seconds_total", "last_outage_seconds"))
-    end, upper_bound = f"ha_last_outage_end_timestamp_seconds{{{match}}}", f"ha_last_outage_high_seconds{{{match}}}"
+    end, upper_bound = f"ha_last_outage_end_timestamp_seconds{{{match}}}", "ha_last_outage_high_seconds"
     saw_none = f"0 * ({counter} == min_over_time({counter}[$__interval] offset $__interval))"
     # The first samples of a step still have the outage that ended before it.
     longest = f"max_over_time({seconds}[$__interval]) != ({seconds} offset $__interval or 0 * {state}) or {seconds}"

@@ -195,7 +195,7 @@ def causes():
             ("postgres", "billing", "no_leader", "outage", "PostgresNoLeader", down("postgres", "billing")),
             ("postgres", "billing", "no_candidate", "danger", "PostgresNoFailoverCandidate", has_no_candidate),
             ("postgres", "billing", "data_old", "danger", "PostgresReplicationLag", during(STANDBY_FREEZES + 10, 590)),
-            ("postgres", "billing", "no_standby", "danger", "PostgresNoFailoverCandidate", lambda t: LEADER_MOVES <= t < SITE_RETURNS),
+            ("postgres", "billing", "former_leader_site", "defect", "PostgresStandbyMissing", lambda t: LEADER_MOVES <= t < SITE_RETURNS),
             ("redis", "sessions", "not_running", "outage", "RedisNoMaster", down("redis", "sessions")),
             ("redis", "sessions", "no_eligible_replica", "danger", "RedisFailoverNotPossible", has_no_replica),
             ("dns", "ns2", "not_blocking", "defect", "PiholeFilteringBroken", during(FILTER_BREAKS, 20 * MINUTE)),

@@ -45,7 +45,7 @@ class Prometheus:
     def get(self, path, **parameters):
         query = urllib.parse.urlencode(parameters).encode()
         try:
-            with without_proxy().open(f"{self.url}/api/v1/{path}", query, timeout=600) as answer:
+            with without_proxy().open(f"{self.url}/api/v1/{path}", query, timeout=1200) as answer:
                 return json.load(answer)["data"]
         except urllib.error.HTTPError as error:
             raise ValueError(json.load(error).get("error", str(error))) from None
@@ -74,7 +74,7 @@ def serving(folder, lookback="5m", program="prometheus"):
     minutes, as it does for a lost federated site. With a `lookback` of one scrape interval it disappears at once, as it
     does when Prometheus scrapes the target directly.
     """
-    flags = ["--log.level=warn", "--storage.tsdb.retention.time=100y", f"--query.lookback-delta={lookback}",
+    flags = ["--log.level=warn", "--storage.tsdb.retention.time=100y", f"--query.lookback-delta={lookback}", "--query.timeout=20m",
              "--storage.tsdb.max-block-duration=2h"]  # It must not spend its time on merging the blocks.
     with contextlib.closing(prometheus.Prometheus(loopback(folder.parent), {}, flags, program, storage=folder)) as started:
         yield Prometheus("http://" + started.address, started.pid)

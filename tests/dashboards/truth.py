@@ -67,8 +67,8 @@ TILES = {
     "two minutes after the other site took over": (LEADER_MOVES + 140, {
         "Overall status": {"worst alert": "P0"},
         "Site status": {"north": {"Status": "DOWN", "Traffic": "standby"}, "south": {"Status": "UP", "Traffic": "active"}},
-        # Users are unaffected, but no further failover is possible.
-        "Service status": {**{name: "DEGRADED" for name in WELL}, "Users": "UP", "DNS": "UP"},
+        # Users are unaffected. The exporter reports the missing standby on the former leader's site as a defect.
+        "Service status": {**{name: "DEGRADED" for name in WELL}, "Users": "UP", "DNS": "UP", "PostgreSQL": "ATTENTION"},
         "Active database primary": leaders("cleo (south)", f"{R3} (south)")}),
     "two Pi-holes of three are dead": (PIHOLES_DIE + 4 * MINUTE, {
         "Overall status": {"worst alert": "P1"}, "Service status": {**WELL, "DNS": "DEGRADED", "Backups": "DEGRADED"},
