@@ -36,8 +36,8 @@ std::string MissingDataText(const MissingData& missing, const Now& now) {
   std::string text = "since " + ClockText(missing.since_unix_seconds, now);
   if (missing.kind != MissingData::Kind::kOlderCopy) text += SizesText(missing.bytes, missing.expected_bytes);
   if (missing.kind == MissingData::Kind::kArriving) return text;
-  return text + "; " + AcceptanceAdvice("accept_data_loss", missing.since_unix_seconds) + "; " +
-         TransientAdvice({}, {"*"});
+  return text + "; " + AcceptanceAdvice("accept_data_loss", missing.since_unix_seconds) +
+         "; only for a test server: " + TransientAdvice({}, {"*"});
 }
 
 std::string LostDatabaseText(const LostDatabase& lost, const Now& now) {

@@ -130,6 +130,7 @@ void DataWatch::ApplyAcceptance(const Now& now) {
 void DataWatch::ObserveLogin(const SqlLook& look, const std::string& database, const Now& now) {
   lacking_database_ = look.lacks_database ? database : "";
   if (look.lacks_database) databases_.ObserveAbsence(database, now.unix_seconds);
+  if (look.answer != Answer::kAnswered) databases_.ObserveFailedPoll(now.unix_seconds);
 }
 
 void DataWatch::ObserveLostWrites(double unix_seconds, const Loss& loss) {

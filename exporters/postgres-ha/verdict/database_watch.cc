@@ -127,11 +127,19 @@ void DatabaseWatch::Judge(const std::string& name, History& history, double now)
 
 void DatabaseWatch::ObserveAbsence(const std::string& name, double now) {
   const auto found = histories_.find(name);
-  if (found == histories_.end()) return;
-  const History before = found->second;
+  if (found == histories_.end() || !found->second.present) return;
   found->second.present.reset();
   Judge(name, found->second, now);
-  if (found->second != before) ++revision_;
+  ++revision_;
+}
+
+void DatabaseWatch::ObserveFailedPoll(double now) {
+  constexpr double kLoginPauseSeconds = 10;  // A poll may repeat a refusal that is so old.
+  for (auto& [name, history] : histories_)
+    if (history.may_be_reload && now - history.lost_since.value_or(now) >= kReloadSeconds + kLoginPauseSeconds) {
+      history.may_be_reload = false;
+      ++revision_;
+    }
 }
 
 void DatabaseWatch::Accept(const Acceptance& acceptance, double now) {

@@ -28,6 +28,8 @@ class DatabaseWatch {
   void Observe(const DataSize& size, double now);
   // The server has refused a login because this database does not exist.
   void ObserveAbsence(const std::string& name, double now);
+  // No survey can end the wait for a reload now, and the outage must not hold the loss back.
+  void ObserveFailedPoll(double now);
   // What is left of an accepted loss becomes the usual size.
   void Accept(const Acceptance& acceptance, double now);
   // The leader is another cluster, so an equal OID no longer shows that a database was renamed.

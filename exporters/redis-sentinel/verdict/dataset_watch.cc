@@ -23,7 +23,7 @@ bool Continues(const Dataset& before, const Info& info) {
 // An append-only file only grows until it is rewritten. So one that is no smaller has come back whole.
 bool HasLoadedWholeFile(const Dataset& before, const Info& info) {
   return info.run_id != before.run_id && before.aof_size_bytes > 0 && info.aof_size_bytes >= before.aof_size_bytes &&
-         info.aof_base_bytes > 0 && info.aof_base_bytes >= before.aof_base_bytes;
+         info.aof_base_bytes > 0;
 }
 
 // A server that is older than the last poll may have been prepared by copying the keys.
@@ -92,7 +92,6 @@ JsonValue ToJson(const Dataset& dataset) {
                    {"expiring_keys", dataset.expiring_keys},
                    {"expiring_fields", dataset.keys_with_expiring_fields},
                    {"aof_size", dataset.aof_size_bytes},
-                   {"aof_base", dataset.aof_base_bytes},
                    {"used", ToJson(dataset.used)},
                    {"removed_keys", dataset.removed_keys},
                    {"baseline", ToJson(dataset.baseline)}};
@@ -113,7 +112,6 @@ std::optional<Dataset> ReadDataset(JsonView saved) {
   Dataset dataset{text("run_id"), text("replication_id"), count("offset_bytes"), count("keys"), count("expiring_keys")};
   dataset.keys_with_expiring_fields = std::min(dataset.keys, count("expiring_fields"));
   dataset.aof_size_bytes = saved["aof_size"].Integer();
-  dataset.aof_base_bytes = saved["aof_base"].Integer();
   dataset.used = ReadDatabaseNumbers(saved["used"]);
   dataset.flushes_total = saved["flushes"].Integer();
   dataset.full_flushes_total = saved["full_flushes"].Integer();
@@ -147,10 +145,11 @@ DatabaseNumbers FindFlush(const Dataset& before, const Info& info, const std::ve
   const bool is_being_freed = to_free > kMaxQueueKeys && to_free >= CountKeys(emptied).all / 2;
   // Without a flush, workers may have drained a queue.
   if (!WasCalled(before.flushes_total, info.flushes_total) && !is_being_freed) return {};
-  // Redis does not say which database was flushed. If the transient ones explain all calls, the others were drained.
+  // Redis does not say which database was flushed. If the transient ones explain all calls, a queue was drained.
   const std::vector<Database> lost = WithoutTransient(emptied, transient);
   const long long calls = info.flushes_total.value_or(0) - before.flushes_total.value_or(0);
-  const bool is_explained = !flushed_all && calls > 0 && calls <= std::ssize(emptied) - std::ssize(lost);
+  const bool is_explained = !flushed_all && calls > 0 && calls <= std::ssize(emptied) - std::ssize(lost) &&
+                            CountKeys(lost).all <= kMaxQueueKeys;
   return is_explained ? DatabaseNumbers() : NumbersOf(lost);
 }
 

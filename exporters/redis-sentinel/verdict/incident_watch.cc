@@ -134,7 +134,9 @@ void IncidentWatch::CompareWithServed(const NodeLook& look, long long missing_ke
   DataLoss loss{.removal = Removal::kEviction, .node = look.node, .noticed = now.unix_seconds};
   const auto evicted = static_cast<double>(EvictedKeys(before, info));
   // Redis does not say from which database it has evicted.
-  if (evicted > 0 && databases.size() == info.databases->size()) RecordLoss(loss, now);
+  const double transient_keys = CountKeys(*info.databases).all - CountKeys(databases).all;
+  const double former_transient_keys = CountKeys(before.databases).all - CountKeys(former_databases).all;
+  if (evicted > std::max(transient_keys, former_transient_keys)) RecordLoss(loss, now);
   const double decline = before.baseline.all - CountKeys(databases).all;
   before.removed_keys = std::min(decline, before.removed_keys + static_cast<double>(missing_keys) + evicted);
   if (missing_keys > 0 && before.removed_keys > before.baseline.all / 2) reset = Removal::kReset;
@@ -143,12 +145,13 @@ void IncidentWatch::CompareWithServed(const NodeLook& look, long long missing_ke
   if (reset) {
     loss.removal = *reset;
     const bool shows_in_keys = reset != Removal::kOlderData || decline >= before.baseline.all / 10;
-    if (shows_in_keys && before.baseline.all > 0) {
+    if (decline <= 0 && former_transient_keys > 0) {
+      loss.databases = NumbersOf(before.databases);
+      for (const Database& database : former_databases) loss.databases.erase(database.number);
+    } else if (shows_in_keys) {
       if (CountKeys(former_databases).all == before.baseline.all) loss.databases = NumbersOf(former_databases);
       loss.had = before.baseline;
       loss.left = CountKeys(databases, loss.databases);
-    } else if (former_databases.empty()) {
-      loss.databases = NumbersOf(before.databases);
     }
     if (reset != Removal::kOlderData) before.removed_keys = 0;
     RecordLoss(loss, now);
@@ -163,8 +166,9 @@ void IncidentWatch::DetectFlush(const NodeLook& look, const Now& now) {
   Dataset& before = served_.value();
   const Info& info = look.info.value();
   const bool flushed_all = HasFlushedAll(before, info);
-  if (flushed_all && losses_.ExtendRecentFlush(now.unix_seconds)) return;
-  const DatabaseNumbers flushed = FindFlush(before, info, transient_);
+  DatabaseNumbers flushed = FindFlush(before, info, transient_);
+  if (flushed_all)
+    for (const int known : losses_.ExtendRecentFlush(now.unix_seconds)) flushed.erase(known);
   if (flushed.empty()) return;
   std::erase_if(before.used, [&](int number) { return flushed.contains(number); });
   const bool is_other_in_use =

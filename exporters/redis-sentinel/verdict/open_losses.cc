@@ -125,15 +125,15 @@ void OpenLosses::Add(const DataLoss& loss, double now) {
   ++revision_;
 }
 
-bool OpenLosses::ExtendRecentFlush(double now) {
+DatabaseNumbers OpenLosses::ExtendRecentFlush(double now) {
   const auto flush = std::ranges::find_if(losses_, [&](const DataLoss& loss) {
     return (loss.removal == Removal::kFlush || loss.removal == Removal::kPartialFlush) &&
            now - loss.noticed < ReloadSeconds(loss);
   });
-  if (flush == losses_.end()) return false;
+  if (flush == losses_.end()) return {};
   flush->removal = Removal::kFlush;
   ++revision_;
-  return true;
+  return flush->databases;
 }
 
 std::vector<Found> OpenLosses::Causes(const std::string& master, double now) const {

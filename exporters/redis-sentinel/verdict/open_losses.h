@@ -33,8 +33,8 @@ class OpenLosses {
   // A further event replaces the last one of its kind.
   void Add(const DataLoss& loss, double now);
 
-  // Redis may count a FLUSHALL some seconds after its keys have gone. Returns whether such a flush is open.
-  bool ExtendRecentFlush(double now);
+  // Redis may count a FLUSHALL some seconds after its keys have gone. Returns the databases of such a flush.
+  DatabaseNumbers ExtendRecentFlush(double now);
 
   std::vector<Found> Causes(const std::string& master, double now) const;
   // The writes of such an event, while it pages.

@@ -111,6 +111,14 @@ TEST_F(Databases, OnlyAMeasurementShowsThatAReloadIsOverdue) {
   EXPECT_THAT(After(1), ElementsAre(kPage));
 }
 
+TEST_F(Databases, AnOutageDoesNotHoldALossBack) {
+  Run(1);
+  Shop(0, 0, 0);
+  Run(10);
+  leader() = Failed(Answer::kRefused);
+  EXPECT_THAT(After(50), ElementsAre(kPage));
+}
+
 TEST_F(Databases, TransientOnesMayBeEmptiedAndDroppedEvenIfTheyAreNamed) {
   Transient({"shop", "wi*"});
   Run(1);
@@ -254,7 +262,9 @@ TEST_F(Databases, OwnOneThatIsDroppedIsTheOnlyCause) {
   Run(1);
   SqlLook server = std::exchange(leader(), Failed(Answer::kDenied));
   leader().lacks_database = true;
-  EXPECT_THAT(After(46), ElementsAre(kPage));
+  Run(54);
+  EXPECT_FALSE(Causes().contains(kPage));
+  EXPECT_THAT(After(2), ElementsAre(kPage));
   EXPECT_THAT(RowOf(Page().now, "Why"), HasSubstr("database shop: no longer exists"));
   Accept();
   ConnectTo("postgres");

@@ -181,7 +181,7 @@ TEST(Durability, TheAppendOnlyFileShowsWhatARestartHasKept) {
       if (exporter_restarts && c.base_bytes == 0 && c.keys > 0) continue;  // It might have been prepared meanwhile.
       SingleServer server("aof");
       server.info.aof_enabled = true;
-      server.info.aof_base_bytes = 0;
+      server.info.aof_base_bytes = 200;  // Until a restart, it includes the writes during the last rewrite.
       server.info.aof_size_bytes = 20'536;
       server.info.databases = {{0, 12, 0}};
       server.Run(5);
@@ -235,6 +235,42 @@ TEST(Durability, AFlushCountsBeforeRedisReportsIt) {
     server.Run(45);
     EXPECT_EQ(server.Faults(), client_waits ? kFlushPage : kFlushTicket);
   }
+}
+
+TEST(Durability, AFlushOfAllIsNotTakenForThatOfOneDatabaseBeforeIt) {
+  SingleServer server("aof");
+  const Database store{0, 2000, 0}, cache{1, 2000, 2000};
+  server.info.databases = {store, cache};
+  server.Run(5);
+  server.info.databases = {store};
+  server.info.flushes_total = 1;
+  server.Run(10);
+  server.info.databases = {cache};
+  server.info.flushes_total = 2;
+  server.info.full_flushes_total = 1;
+  server.Run(200);
+  EXPECT_EQ(server.Faults(), kFlushPage);
+}
+
+TEST(Durability, ASmallTransientDatabaseHidesNoEvictions) {
+  SingleServer server("aof");
+  server.Transient({"1"});
+  server.info.databases = {{0, 2000, 0}, {1, 1, 0}};
+  server.Run(5, [&] { *server.info.evicted_keys_total += 50; });
+  EXPECT_EQ(server.Faults(), "evicted defect RedisMemoryNearLimit");
+}
+
+TEST(Durability, ACrashThatLosesOnlyTransientKeysBlamesNoOtherDatabase) {
+  SingleServer server;
+  server.Transient({"1"});
+  server.Saves(false, true);
+  const Database saved{0, 50, 0};
+  server.info.databases = {saved, {1, 100'000, 0}};
+  server.Run(5);
+  server.RestartEmpty();
+  server.info.databases = {saved};
+  server.Run(50);
+  EXPECT_EQ(server.Faults(), "");
 }
 
 TEST(Durability, UnlinkingALongQueueIsNoFlush) {
@@ -444,6 +480,7 @@ TEST(Durability, AnyFlushCountsExceptThatOfATransientDatabase) {
       {"a cache beside a queue", {queue, cache}, {queue}, kFlushTicket},
       {"a listed cache beside a queue", {queue, cache}, {queue}, "", {"1"}},
       {"a listed cache while the queue drains", {queue, cache}, {}, "", {"1"}},
+      {"sessions while a listed queue drains", {queue, sessions}, {}, kFlushPage, {"0"}},
       {"a listed cache and the queue", {queue, cache}, {}, kFlushPage, {"1"}, true},
       {"a listed cache and the canary", {canary, cache}, {}, "", {"1"}, true},
       {"a store that is already restored", {{0, 2000, 0}}, {{0, 2000, 0}}, "", {}, true},
