@@ -101,19 +101,19 @@ tests:
       - {series: 'site_check_last_success_timestamp_seconds{target_site="home",check="backend",env="c"}', values: 0+15x60}
       - {series: 'ha_last_outage_low_seconds{service="postgres",scope="db",env="c"}', values: _x21 260x30}
       - {series: 'ha_last_outage_end_timestamp_seconds{service="postgres",scope="db",env="c"}', values: _x21 310x30}
-      - {series: 'ha_service_up{service="postgres",scope="db",env="d"}', values: 1x3 0x16 1x30}
-      - {series: 'ha_open_outage_seconds{service="postgres",scope="db",env="d"}', values: _x4 10+15x16 stale}
-      - {series: 'ha_open_outage_start_timestamp_seconds{service="postgres",scope="db",env="d"}', values: _x4 50x16 stale}
-      - {series: 'ha_cause_info{service="postgres",scope="db",who="home",cause="site_silent",env="d"}', values: _x4 1x16 stale}
+      - {series: 'ha_service_up{service="postgres",scope="db",env="d"}', values: 1x3 0x24 1x22}
+      - {series: 'ha_open_outage_seconds{service="postgres",scope="db",env="d"}', values: _x4 10+15x24 stale}
+      - {series: 'ha_open_outage_start_timestamp_seconds{service="postgres",scope="db",env="d"}', values: _x4 50x24 stale}
+      - {series: 'ha_cause_info{service="postgres",scope="db",who="home",cause="site_silent",env="d"}', values: _x4 1x24 stale}
       - {series: 'postgres_ha_member_up{target_site="home",env="d"}', values: 0x60}
-      - {series: 'ha_cause_info{service="postgres",scope="db",who="pgc1",cause="only_by_hand",env="d"}', values: _x4 1x16 stale}
+      - {series: 'ha_cause_info{service="postgres",scope="db",who="pgc1",cause="only_by_hand",env="d"}', values: _x4 1x24 stale}
       - {series: 'ha_rto_objective_seconds{service="postgres",scope="db",env="d"}', values: 120x60}
       - {series: 'ha_service_up{service="site",scope="home",env="d"}', values: 1x13 0x47}
       - {series: 'site_check_last_success_timestamp_seconds{target_site="home",check="public",env="d"}', values: 0+15x13 195x47}
       - {series: 'site_check_last_success_timestamp_seconds{target_site="home",check="backend",env="d"}', values: 0+15x3 45x16 315+15x39}
       - {series: 'site_check_failure_info{target_site="home",check="backend",reason="connect_timeout",env="d"}', values: _x4 1x16 stale}
-      - {series: 'ha_last_outage_low_seconds{service="postgres",scope="db",env="d"}', values: _x21 260x30}
-      - {series: 'ha_last_outage_end_timestamp_seconds{service="postgres",scope="db",env="d"}', values: _x21 310x30}
+      - {series: 'ha_last_outage_low_seconds{service="postgres",scope="db",env="d"}', values: _x29 380x22}
+      - {series: 'ha_last_outage_end_timestamp_seconds{service="postgres",scope="db",env="d"}', values: _x29 430x22}
     promql_expr_test:
       - eval_time: 75s
         expr: 'count by (env) (ALERTS{alertname="PostgresPromoteByHand",alertstate="firing"})'
@@ -130,7 +130,7 @@ tests:
         expr: 'count by (env) (ALERTS{alertname="PostgresNoLeader",alertstate="firing"})'
       - {eval_time: 6m, expr: 'ALERTS{alertname="PostgresRtoMissed",env="a"}'}
       - {eval_time: 11m, expr: 'ALERTS{alertname="PostgresRtoMissed",env="a"}'}
-      - eval_time: 8m
+      - eval_time: 11m
         expr: 'count by (env) (ALERTS{alertname="PostgresRtoMissed",alertstate="firing"})'
         exp_samples: [{labels: '{env="b"}', value: 1}, {labels: '{env="c"}', value: 1}, {labels: '{env="d"}', value: 1}]
       - eval_time: 6m
