@@ -35,8 +35,7 @@ Instant CheckSchedule::NextSlot(Instant begin, bool site_fails) const {
   return slots_.DriftingAfter(begin + interval / 2, interval);
 }
 
-// A check with a long interval confirms its first failure early, or one lost packet would count for minutes. If that
-// attempt passes, it takes the place of the next regular one.
+// A check with a long interval confirms its first failure early, or one lost packet would count for minutes.
 Instant CheckSchedule::Next(const CheckResult& result, Instant begin, bool site_fails) {
   const bool failed_before = std::exchange(last_failed_, !result.passed());
   const bool has_recovered = result.passed() && failed_before;
@@ -45,8 +44,7 @@ Instant CheckSchedule::Next(const CheckResult& result, Instant begin, bool site_
   if (was_rejected_) fast_until_ = Instant::min();
 
   const Instant regular = NextSlot(begin, site_fails);
-  const bool recovered_early = has_recovered && interval_ > kConfirmFailureAfter;
-  if (result.rejected() || recovered_early) return regular + interval_;
+  if (result.rejected()) return regular + interval_;
   const bool is_first_failure = !result.passed() && !failed_before;
   return is_first_failure ? std::min(regular, begin + kConfirmFailureAfter) : regular;
 }

@@ -35,6 +35,15 @@ std::vector<double> PollsOf(const std::string& config, int phase, const IsDown& 
   return polls;
 }
 
+TEST(LongInterval, IsKeptAfterARecovery) {
+  for (const double outage_seconds : {20, 130, 400})
+    for (int phase = 0; phase < kPhases; ++phase) {
+      const auto polls = PollsOf("checks: [{name: a, url: 'http://10.0.0.1/', interval: 2m}]\n", phase,
+                                 [&](double at) { return at >= 600 && at < 600 + outage_seconds; });
+      for (std::size_t i = 1; i < polls.size(); ++i) ASSERT_LE(polls[i] - polls[i - 1], 120.001) << phase;
+    }
+}
+
 std::ptrdiff_t MostInThirtySeconds(const std::vector<double>& polls) {
   std::ptrdiff_t most = 0;
   for (auto poll = polls.begin(); poll != polls.end(); ++poll)
