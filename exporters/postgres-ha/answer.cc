@@ -11,14 +11,32 @@
 
 namespace {
 
+// An address or the name of a role or a database may contain any word, so this empties what stands in quotes. The paths
+// within a data directory stay, because they are the same in every language.
+std::string WithoutNames(const std::string& message) {
+  std::string words;
+  bool is_quoted = false;
+  for (const std::string_view part : Split(message, '"')) {
+    const bool is_path = part.starts_with("base/") || part.starts_with("global/") || part.starts_with("pg_tblspc/");
+    if (!is_quoted || is_path) words += part;
+    words += '"';
+    is_quoted = !is_quoted;
+  }
+  // PgBouncer does not quote the name.
+  for (const std::string_view lead : {"no such database:", "no such user:"})
+    if (const std::size_t at = words.find(lead); at != words.npos) words.resize(at + lead.size());
+  return words;
+}
+
 bool Says(const std::string& message, std::initializer_list<std::string_view> words) {
-  return std::any_of(words.begin(), words.end(),
-                     [&](auto word) { return message.find(word) != std::string::npos; });
+  const std::string text = WithoutNames(message);
+  return std::any_of(words.begin(), words.end(), [&](auto word) { return text.find(word) != std::string::npos; });
 }
 
 // The place in the server's source tells whose limit it is, in whatever language it speaks.
 bool IsOurLimit(const std::string& message) {
-  return Says(message, {"InitializeSessionUserId", "CheckMyDatabase", "for role", "for database"});
+  return Says(message, {"InitializeSessionUserId", "CheckMyDatabase", "connections for role", "for database",
+                        "max_user_client_connections"});
 }
 
 // Poolers and proxies have no SQLSTATE of their own for a rejected user, database, certificate or option.

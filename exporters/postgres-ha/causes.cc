@@ -105,12 +105,14 @@ const Cause kBeingPromoted{"about_to_take_over",
 const Cause kWritesResume{
     "about_to_take_over", "accepts writes, but not yet for long enough to end the outage", "", "", FaultLevel::kOutage,
     "PostgresNoLeader"};
-const Cause kHoldsLock{"successor_unknown",
-                       "still holds the leader lock, so it may be running or restarting",
-                       "Check that member on its console, and leave the others as they are while it holds the lock.",
-                       "",
-                       FaultLevel::kOutage,
-                       "PostgresNoLeader"};
+const Cause kHoldsLock{
+    "successor_unknown",
+    "still holds the leader lock, so it may be running or restarting",
+    "Check that member's log and disk, and leave the others as they are while it holds the lock. If its "
+    "PostgreSQL cannot start, stopping Patroni there releases the lock.",
+    "",
+    FaultLevel::kOutage,
+    "PostgresNoLeader"};
 const Cause kMayRecover{"successor_unknown",   "a member may still become the leader without an operator",
                         "Follow the runbook.", "",
                         FaultLevel::kOutage,   "PostgresNoLeader"};

@@ -12,30 +12,20 @@ constexpr const char* kTcpUserTimeout = "5000";
 constexpr const char* kTcpOptions =
     "-c tcp_keepalives_idle=10 -c tcp_keepalives_interval=5 -c tcp_keepalives_count=2 -c tcp_user_timeout=20000";
 // Should we be the one that hangs, the server ends our statements itself. The rest is what the role or the server may
-// have set otherwise: where names are looked up, and an isolation that standbys refuse.
+// have set otherwise: where names are looked up, and an isolation that standbys refuse. They are set after the
+// login. With it they would apply to a login trigger, and hide the server's values in pg_settings.
 constexpr std::pair<const char*, const char*> kSessionSettings[] = {{"statement_timeout", "2000"},
                                                                     {"lock_timeout", "200"},
                                                                     {"idle_in_transaction_session_timeout", "5000"},
                                                                     {"search_path", "pg_catalog"},
                                                                     {"default_transaction_isolation", "read committed"}};
 
-std::string LoginOptions(const ConnectionOptions& o) {
-  std::string text = kTcpOptions;
-  if (o.shows_server_settings) return text;
-  for (auto& [name, value] : kSessionSettings) {
-    text.append(" -c ").append(name) += '=';
-    for (char c : std::string_view(value)) text += c == ' ' ? "\\ " : std::string(1, c);
-  }
-  return text;
-}
-
 }  // namespace
 
-std::string ClaimStatement(const ConnectionOptions& options, int pid) {
+std::string ClaimStatement(int pid) {
   std::string text = "select pg_catalog.set_config('application_name', 'sentinel_exporter', false)";
-  if (options.shows_server_settings)
-    for (auto& [name, value] : kSessionSettings)
-      text += std::string(", pg_catalog.set_config('") + name + "', '" + value + "', false)";
+  for (auto& [name, value] : kSessionSettings)
+    text += std::string(", pg_catalog.set_config('") + name + "', '" + value + "', false)";
   return text + " where pg_catalog.pg_backend_pid() = " + std::to_string(pid);
 }
 
@@ -66,7 +56,7 @@ std::vector<std::pair<std::string, std::string>> ConnectionParameters(const Conn
       {"sslrootcert", o.sslrootcert},
       {"sslcert", o.sslcert},
       {"sslkey", o.sslkey},
-      {"options", with_options && o.session_settings ? LoginOptions(o) : ""},
+      {"options", with_options && o.session_settings ? kTcpOptions : ""},
       {"tcp_user_timeout", kTcpUserTimeout},
       {"gssencmode", "disable"},
       {"target_session_attrs", "any"},

@@ -14,9 +14,6 @@ struct ConnectionOptions {
   std::string user, database;  // empty: libpq's defaults (PGUSER, ...)
   Secret password;             // empty: libpq's (PGPASSWORD, ~/.pgpass)
   std::string sslmode, sslrootcert, sslcert, sslkey;  // files are read for each session
-  // What the login sets hides the server's value in pg_settings. With this option, the timeouts and defaults of the
-  // session are set after the login instead, and `reset_val` has the server's values.
-  bool shows_server_settings = false;
   // Whether the exporter names, configures or prepares anything. If not, the session is that of an ordinary client.
   bool session_settings = true;
   std::string server_name = {};  // If `host` is one of its addresses: the name for TLS and for .pgpass.
@@ -32,8 +29,8 @@ inline ConnectionOptions WithTimeout(ConnectionOptions options, QueryTimeout tim
 }
 
 // A statement that returns a row only if the server's session has this process ID, and then gives it the exporter's name
-// and what the login has left out with `shows_server_settings`.
-std::string ClaimStatement(const ConnectionOptions& options, int pid);
+// and settings.
+std::string ClaimStatement(int pid);
 
 // Why `host` can be no address, in words for whoever wrote it; "" when it can.
 std::string WhyNoHost(const std::string& host);

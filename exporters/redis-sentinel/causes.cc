@@ -148,8 +148,8 @@ const Cause kReplicaUnreached{"replica_unreached",
                               "the exporter cannot reach it, but it keeps acknowledging the master's writes",
                               "Check the path from the exporter to it, and the key address_map (SENTINEL_ADDRESS_MAP).",
                               kReplicaMissing, FaultLevel::kDefect};
-const Cause kProtectedMode{"protected_mode", "it is in protected mode, and refuses all clients from other hosts",
-                           "Set a password there.", kReplicaMissing, FaultLevel::kDefect};
+const Cause kProtectedMode{"protected_mode", "it is in protected mode, and refuses all clients from other hosts", "",
+                           kReplicaMissing, FaultLevel::kDefect};
 const Cause kOtherPassword{
     "other_password",
     "it rejects the exporter's login, and the Sentinels consider it down, so its password may differ from the master's",

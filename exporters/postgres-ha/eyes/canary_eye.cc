@@ -32,11 +32,6 @@ constexpr Statement kRoom = {
     "     || set_config('temp_tablespaces', '', true) as small offset 0) as own,"
     "   lateral generate_series(1, 3000 + 0 * length(small))) end"};
 
-ConnectionOptions ForCanary(ConnectionOptions options) {
-  options.shows_server_settings = true;
-  return options;
-}
-
 }  // namespace
 
 CanaryEye::CanaryEye(std::shared_ptr<DataSetBoard> board, MemberId member,
@@ -47,7 +42,7 @@ CanaryEye::CanaryEye(std::shared_ptr<DataSetBoard> board, MemberId member,
       interval_(interval),
       heartbeat_interval_(heartbeat_interval),
       tests_disk_(tests_disk),
-      session_(ForCanary(std::move(options)), heartbeat_interval > 0s ? kGiveUpHeartbeat : kGiveUp) {}
+      session_(std::move(options), heartbeat_interval > 0s ? kGiveUpHeartbeat : kGiveUp) {}
 
 void CanaryEye::Post(Instant begin, decltype(Evidence::seen) seen) {
   board_->Post({{eye_, begin, Clock::now()}, member_, std::move(seen)});
@@ -90,6 +85,7 @@ absl::Status CanaryEye::OpenNew(const Deadline& deadline) {
     begun_ = Clock::now();
     in_trouble_ = NextLogin() < begun_ + std::min(interval_, kLongestHoldUp);
   }
+  session_.connection().AwaitFreeSlot(board_->With([&](const DataSet& d) { return d.logins().IsSeenFull(member_, Clock::now()); }));
   SqlLook look;
   // A server in trouble is not given more work. After a slow login it has not been asked yet.
   const bool is_compared = IsCompared();

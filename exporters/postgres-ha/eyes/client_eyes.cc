@@ -107,6 +107,8 @@ Next ApplicationEye::Look(const Deadline& deadline) {
     connection_.emplace(At(WithTimeout(options_.connection, TimeoutOf(options_)), *address), kGiveUpApplication);
   }
   ApplicationLook look{.address = address_};
+  connection_->AwaitFreeSlot(
+      board_->With([&](const DataSet& set) { return set.logins().IsSeenFull(set.history().leader(), begin); }));
   status_ = Check(deadline, look);
   if (connection_->answer() != Answer::kTimeout) connection_->Close();
   // A shortage of the exporter's descriptors or memory says nothing about the application.

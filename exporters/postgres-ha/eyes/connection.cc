@@ -18,6 +18,7 @@ using namespace std::chrono_literals;
 namespace {
 
 constexpr Duration kBackOffFull = 2s;      // each attempt costs a full server a process
+constexpr Duration kBackOffWhileSeenFull = 1min;  // Only in case that observation is wrong.
 constexpr Duration kBackOffWithoutDatabase = 10s;  // A restore creates it soon, and the password was right.
 constexpr Duration kLongestPooledSession = 10s;
 constexpr int kHighestPid = 1 << 22;       // on Linux
@@ -135,6 +136,11 @@ void Connection::CloseAtServer() {
 
 bool Connection::HoldsUpPooler() const {
   return open() && shares_session() && Clock::now() - pq_->ready_at >= kLongestPooledSession;
+}
+
+void Connection::AwaitFreeSlot(bool is_seen_full) {
+  if (refused_as_ == Answer::kFull && not_before_ != Instant())
+    not_before_ = refused_at_ + (is_seen_full ? kBackOffWhileSeenFull : kBackOffFull);
 }
 
 void Connection::DialNext() {
@@ -427,9 +433,8 @@ absl::StatusOr<std::vector<absl::StatusOr<Rows>>> Connection::Run(
   if (pq_->owned || shares_session() || !options_.session_settings) return Exchange(groups, deadline);
 
   // A process ID that a pooler has invented may look like a real one, so the server compares it with its own.
-  const std::string text = ClaimStatement(options_, PQbackendPID(pq_->conn));
-  std::vector<std::vector<Statement>> all = {{{"claim", text.c_str()}}};
-  if (options_.shows_server_settings) all[0].insert(all[0].begin(), kReadCommitted);
+  const std::string text = ClaimStatement(PQbackendPID(pq_->conn));
+  std::vector<std::vector<Statement>> all = {{kReadCommitted, {"claim", text.c_str()}}};
   all.insert(all.end(), groups.begin(), groups.end());
   auto results = Exchange(all, deadline);
   if (!results.ok()) return results;

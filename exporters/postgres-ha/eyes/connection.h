@@ -67,6 +67,9 @@ class Connection {
   void GiveUpPendingAfter(Duration wait) { give_up_pending_ = wait; }
   // After a login that the server has refused: makes no further one until `pause` after it.
   void BackOff(Duration pause) { not_before_ = std::max(not_before_, refused_at_ + pause); }
+  // Call it before Open(). While another session shows that a server which refused this one is still full, Open() repeats
+  // that refusal instead of competing with the application for a slot.
+  void AwaitFreeSlot(bool is_seen_full);
   // Whether a response has come after its deadline, since the last call.
   bool TakeLateResponse() { return std::exchange(responded_late_, false); }
 

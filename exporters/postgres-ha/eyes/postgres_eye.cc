@@ -9,6 +9,8 @@ using namespace std::chrono_literals;
 
 namespace {
 constexpr Duration kFastInterval = 100ms;
+// Without a session, only logins show when a full server has room again. They are then no more than in normal operation.
+constexpr Duration kPauseWhileFull = 4s;
 constexpr Duration kLongestWaitBetweenPolls = 250ms;
 
 // Heartbeats of other exporters are no work of clients: see canary_eye.cc.
@@ -152,6 +154,7 @@ Next PostgresEye::Look(const Deadline& due) {
   });
   // A server that starts or stops logs each attempt, and no outage ends with it while another one leads.
   if (look.answer == Answer::kStarting && has_leader) session_.connection().BackOff(1s);
+  if (look.answer == Answer::kFull) session_.connection().BackOff(kPauseWhileFull);
   // A session that breaks is seen at once: the server's last words wake the eye.
   Connection& connection = session_.connection();
   int fd = connection.open() ? connection.fd() : -1;

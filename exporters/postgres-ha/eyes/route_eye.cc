@@ -33,6 +33,8 @@ RouteEye::RouteEye(std::shared_ptr<DataSetBoard> board, const std::string& site,
 SqlLook RouteEye::Poll(const Deadline& deadline) {
   const Instant begin = Clock::now();
   RouteLook look{.route = kind_, .fresh = fresh_, .landed = {}};
+  session_.connection().AwaitFreeSlot(board_->With(
+      [&](const DataSet& d) { return d.logins().IsSeenFull({site_.site, kind_}, d.history().leader(), begin); }));
   status_ = session_.See(deadline, look.landed);
   // Clients use this very name, so they too refuse a certificate that no longer has it, as after a failover.
   if (has_responded_ && IsCertificateOfOtherHost(look.landed.error)) look.landed.answer = Answer::kBadCertificate;

@@ -42,11 +42,6 @@ constexpr Statement kProbeContext = {"probe_context",
                                      " extract(epoch from clock_timestamp()), current_setting('server_version_num'),"
                                      " has_function_privilege(to_regprocedure('pg_ls_waldir()')::oid, 'execute')"};
 
-ConnectionOptions ShowingServerSettings(ConnectionOptions options) {
-  options.shows_server_settings = true;
-  return options;
-}
-
 constexpr Statement kTransactionTimeouts = {
     "probe_timeouts", "select set_config('statement_timeout', '2s', true), set_config('lock_timeout', '200ms', true)"};
 
@@ -344,7 +339,7 @@ absl::Status PostgresProber::Probe(const Deadline& deadline, ProbePage& out) {
   connection_ = parked_.Take();
   // A new connection does not wait out the pause after a refused login.
   if (!connection_ || (probe_.direct && connection_->asks_again() > begin)) {
-    connection_ = std::make_unique<Connection>(ShowingServerSettings(options_));
+    connection_ = std::make_unique<Connection>(options_);
     if (!probe_.direct) connection_->WaitOnlyWhile([this] { return ReadPolls().status.ok(); });
   }
   const Polled polled = ReadPolls();

@@ -89,6 +89,9 @@ Causes OfPendingFailover(const ClusterSnapshot& cluster) {
   }
   const SiteSnapshot& site = cluster.leading_site();
   const bool overdue = IsPromotionOverdue(cluster);
+  const MemberSnapshot* holder = LockHolder(cluster);
+  // A lock that outlasts the failover time is being renewed, so the store works.
+  if (overdue && holder != nullptr) return {{&cause::kHoldsLock, holder->label}};
   const bool store_unmonitored = site.store.all.empty() && !site.patroni.empty();
   Causes causes;
   if (overdue && store_unmonitored && AnyRespondsOnLeadingSite(cluster)) causes.push_back({&cause::kEtcdNotWatched});
@@ -100,7 +103,7 @@ Causes OfPendingFailover(const ClusterSnapshot& cluster) {
     causes.push_back({overdue ? late : pending, candidate->label});
   } else if (cluster.needs_operator) {
     Append(causes, OfRuledOutFailover(cluster));
-  } else if (auto* holder = LockHolder(cluster)) {
+  } else if (holder != nullptr) {
     causes.push_back({&cause::kHoldsLock, holder->label});
   } else if (causes.empty() && !site.paused()) {
     causes.push_back({FirstWithPromotion(cluster, Tri()) ? &cause::kSuccessorUnknown : &cause::kMayRecover});

@@ -17,6 +17,7 @@ constexpr Duration kPauseWhileMixed = 50ms;
 constexpr Duration kPauseAfterChange = 250ms;
 constexpr Duration kPauseWhileFailing = 1s;
 constexpr Duration kPauseWhileRefused = 2s;
+constexpr Duration kFullnessHolds = 5s;  // The polls count the sessions every 2 s.
 
 // One outage is often followed by another, whose start is only known to within the time since the last login.
 constexpr Duration kAftermath = 2min;
@@ -37,6 +38,12 @@ void LoginPace::KeepOnly(const Members& members) {
 }
 
 void LoginPace::ObservePoll(const MemberId& member, const SqlLook& look, Instant end) {
+  const bool is_full = look.answer == Answer::kFull || (look.activity && look.activity->slots_exhausted);
+  if (is_full || look.activity) servers_[member].seen_full_until = is_full ? end + kFullnessHolds : Instant::min();
+  ObserveDelay(member, look, end);
+}
+
+void LoginPace::ObserveDelay(const MemberId& member, const SqlLook& look, Instant end) {
   if (!look.responded_late) return;
   std::deque<Instant>& late = servers_[member].late_responses;
   if (late.empty() || end - late.back() >= kBetweenStalls) late.push_back(end);
@@ -59,7 +66,7 @@ void LoginPace::ObserveRoute(const Route& route, const RouteLook& look, const Me
                              bool is_down, PollTime time) {
   RouteRecord& record = routes_[route];
   if (!landed.name.empty()) record.member = landed;
-  ObservePoll(record.member, look.landed, time.end);
+  ObserveDelay(record.member, look.landed, time.end);
   if (IsSlow(record.member, time.end)) record.aftermath_until = Instant::min();
   if (look.fresh) {
     record.fails = !works;
@@ -94,6 +101,12 @@ void LoginPace::ObserveNewLeader(Instant now) {
 bool LoginPace::IsSlow(const MemberId& member, Instant now) const {
   const std::deque<Instant>& late = RecordOf(member).late_responses;
   return late.size() == kStallsOfSlowServer && now - late.front() <= kStallWindow;
+}
+
+// A write route that fails may still be recorded with a former leader.
+bool LoginPace::IsSeenFull(const Route& route, const MemberId& leader, Instant now) const {
+  if (route.second == RouteKind::kReadWrite) return IsSeenFull(leader, now);
+  return routes_.contains(route) && IsSeenFull(routes_.at(route).member, now);
 }
 
 bool LoginPace::IsMerelySlow(const Route& route, Instant now) const {

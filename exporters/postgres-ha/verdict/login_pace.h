@@ -44,7 +44,10 @@ class LoginPace {
 
   // Whether the server keeps responding after the deadline. One that is frozen or gone does not respond at all.
   bool IsSlow(const MemberId& member, Instant now) const;
-  // Whether the route leads to such a server, and has no other fault.
+  // Whether its polls show that it has no free slot, which needs no further login.
+  bool IsSeenFull(const MemberId& member, Instant now) const { return now < RecordOf(member).seen_full_until; }
+  bool IsSeenFull(const Route& route, const MemberId& leader, Instant now) const;
+  // Whether the route leads to a slow server, and has no other fault.
   bool IsMerelySlow(const Route& route, Instant now) const;
   // When the route's check may log in again, after it has done so at `last`.
   Instant NextLogin(const Route& route, Instant last, const Situation& situation, Instant now) const;
@@ -55,8 +58,8 @@ class LoginPace {
   struct ServerRecord {
     std::deque<Instant> late_responses;  // The last few.
     Instant last_canary = Instant::min();
-    Instant full_until = Instant::min();
-    Instant may_refuse_until = Instant::min();  // Refusals may come between successes.
+    Instant full_until = Instant::min(), seen_full_until = Instant::min();  // By the canary, and by the polls.
+    Instant may_refuse_until = Instant::min();                              // Refusals may come between successes.
     bool heartbeat_hangs = false;
   };
   struct RouteRecord {
@@ -70,6 +73,7 @@ class LoginPace {
     Instant aftermath_until = Instant::min();
   };
   const ServerRecord& RecordOf(const MemberId& member) const;
+  void ObserveDelay(const MemberId& member, const SqlLook& look, Instant end);
 
   std::map<MemberId, ServerRecord> servers_;
   std::map<Route, RouteRecord> routes_;

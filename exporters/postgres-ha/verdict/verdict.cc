@@ -300,7 +300,8 @@ void DataSet::PollFaster(Instant from) {
 bool DataSet::PollsFast(const MemberId& id, Instant now) const {
   const auto leader = members_.all().find(history_.leader());
   const bool leader_works = leader != members_.all().end() && leader->second.TakesWrites();
-  return pace_ == Pace::kFast && (!leader_works || now < aftermath_until_) && !logins_.IsSlow(id, now);
+  const bool is_overloaded = logins_.IsSlow(id, now) || logins_.IsSeenFull(history_.leader(), now);
+  return pace_ == Pace::kFast && (!leader_works || now < aftermath_until_) && !is_overloaded;
 }
 
 std::optional<Duration> DataSet::LoneInterval(Instant now) const {

@@ -59,6 +59,10 @@ bool MustServeApplication(const Deployment& deployment, const std::string& maste
 Next ClientEye::Look(const Deadline& deadline) {
   const Instant begin = Clock::now();
   if (begin < next_.at) return next_;
+  // Each attempt competes with the application for a slot, and the polls show when one is free.
+  if (IsOutOfClients(next_.status) && begin < connected_ + interval_ && IsFull())
+    return {.status = next_.status, .at = std::min(begin + kNewClientRetry, connected_ + interval_), .tried = false};
+  connected_ = begin;
   const std::optional<absl::Status> status = Connect(deadline);
   if (!status) return {.status = {}, .at = begin + kNewClientRetry, .tried = false};
   if (!status->ok()) failed_ = begin;

@@ -20,6 +20,8 @@ class ClientEye : public Collector {
       : board_(std::move(board)), interval_(interval) {}
   // Connects and posts the evidence. Returns nothing if the server is to be left alone.
   virtual std::optional<absl::Status> Connect(const Deadline& deadline) = 0;
+  // Whether the regular polls show that the server has no room for another client.
+  virtual bool IsFull() const { return false; }
 
   const std::shared_ptr<DeploymentBoard> board_;
 
@@ -27,6 +29,7 @@ class ClientEye : public Collector {
   const Duration interval_;
   Next next_{.status = {}, .at = Instant::min()};
   std::optional<Instant> failed_;
+  Instant connected_{};
 };
 
 // Logs in to one node or Sentinel as the exporter.
@@ -36,6 +39,7 @@ class NewClientEye : public ClientEye {
 
  private:
   std::optional<absl::Status> Connect(const Deadline& deadline) override;
+  bool IsFull() const override { return board_->LastPollOf(server_).is_full; }
 
   const std::string server_;
   RedisConnection connection_;
@@ -49,6 +53,7 @@ class ApplicationEye : public ClientEye {
 
  private:
   std::optional<absl::Status> Connect(const Deadline& deadline) override;
+  bool IsFull() const override { return board_->LastPollOf(node_).is_full; }
 
   const std::string master_, node_;
   const ApplicationOptions application_;

@@ -419,7 +419,8 @@ void DeploymentBoard::Post(RedisEvidence evidence) {
     last_polls_.With([&](auto& polls) {
       // Servers come and go.
       if (!polls.contains(server)) std::erase_if(polls, [&](auto& poll) { return evidence.end - poll.second.at > kKeptFor; });
-      polls[server] = {look.info ? absl::OkStatus() : look.status, masters, evidence.end};
+      const bool is_full = look.info && look.info->max_clients && CountedClients(*look.info) >= *look.info->max_clients;
+      polls[server] = {look.info ? absl::OkStatus() : look.status, masters, evidence.end, is_full};
     });
   };
   if (auto* node = std::get_if<NodeLook>(&evidence.seen)) record(node->node, *node, {});

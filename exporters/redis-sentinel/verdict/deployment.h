@@ -94,6 +94,7 @@ class DeploymentBoard final : public Board<Deployment> {
     absl::Status failure = {};              // OK if the server responded, or has not been polled.
     std::vector<std::string> masters = {};  // Those about which a Sentinel was asked.
     Instant at{};
+    bool is_full = false;  // It has as many clients as maxclients allows.
 
     bool responded() const { return at != Instant() && failure.ok(); }
   };

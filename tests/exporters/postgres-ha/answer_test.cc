@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "absl/strings/str_replace.h"
+
 namespace answer_test {
 
 struct Case {
@@ -160,6 +162,32 @@ TEST(Fields, NumbersAreWholeOrNothing) {
   EXPECT_EQ(ToInteger("9223372036854775807"), 9223372036854775807LL);
   EXPECT_FALSE(ToInteger("9223372036854775808"));
   EXPECT_FALSE(ToInteger("1.0"));
+}
+
+TEST(ConnectFailure, APoolersLimitOnTheExportersRoleIsNoOutage) {
+  EXPECT_EQ(ConnectFailure(SERVER "FATAL:  08P01: client connections exceeded (max_user_client_connections)"), Answer::kLimited);
+  EXPECT_EQ(ConnectFailure(SERVER "FATAL:  08P01: no more connections allowed (max_client_conn)"), Answer::kFull);
+}
+
+TEST(ConnectFailure, SlotsThatAreReservedForOtherRolesAreNoLimitOfTheExporters) {
+  EXPECT_EQ(ConnectFailure(SERVER "FATAL:  53300: remaining connection slots are reserved for roles with the SUPERUSER attribute"),
+            Answer::kFull);
+  EXPECT_EQ(ConnectFailure(SERVER "FATAL:  08P01: too many connections for role \"monitor\""), Answer::kLimited);
+}
+
+TEST(ConnectFailure, DependsOnNoWordInAnAddressOrAName) {
+  const std::string messages[] = {
+      R"(connection to server on socket "/run/@/.s.PGSQL.5432" failed: FATAL:  42501: permission denied for database "shop")",
+      R"(connection to server at "@" (10.0.0.1), port 5432 failed: FATAL:  3D000: database "@" does not exist)",
+      R"(connection to server at "@" (10.0.0.1), port 5432 failed: FATAL:  53300: sorry, too many clients already)",
+      R"(connection to server at "@" (10.0.0.1), port 6432 failed: FATAL:  08P01: no such database: @)",
+      R"(connection to server at "@" (10.0.0.1), port 6432 failed: FATAL:  08P01: pooler is shutting down)",
+      R"(connection to server at "10.0.0.1", port 5432 failed: FATAL:  42501: permission denied for database "@")"};
+  for (const std::string& message : messages)
+    for (const char* name : {"database/run", "my global/db", "timeout", "auth", "for role", "is disabled", "guc.c"})
+      EXPECT_EQ(ConnectFailure(absl::StrReplaceAll(message, {{"@", name}}), "shop"),
+                ConnectFailure(absl::StrReplaceAll(message, {{"@", "x"}}), "shop"))
+          << name << " in " << message;
 }
 
 }  // namespace answer_test

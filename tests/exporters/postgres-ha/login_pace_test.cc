@@ -174,6 +174,25 @@ TEST_F(Logins, FullServerGetsOnlyThoseThatMeasureItsOutage) {
   EXPECT_EQ(next(Check::kCanary, kServer, 120), At(135));
 }
 
+TEST_F(Logins, PollsShowWhetherAServerIsStillFull) {
+  const auto with_slots = [](bool exhausted) {
+    return [=](double seconds) {
+      SqlLook look = Healthy(seconds);
+      if (std::fmod(seconds, 2) == 0) look.activity = Activity{.slots_exhausted = exhausted};
+      return look;
+    };
+  };
+  const auto is_full = [&] { return set_.logins().IsSeenFull({"on-premise", kWrite}, kServer, At(now_)); };
+  During(11, with_slots(true), Failing(Answer::kFull));
+  EXPECT_TRUE(is_full());
+  EXPECT_FALSE(set_.PollsFast(kServer, At(now_)));
+  During(2, with_slots(false), Failing(Answer::kFull));
+  EXPECT_FALSE(is_full());
+  During(2, with_slots(true));
+  During(6, Failing(Answer::kTimeout));
+  EXPECT_FALSE(is_full());
+}
+
 TEST_F(Logins, ShutdownIsTestedOnlyIfTheCanaryWouldNoticeItLate) {
   const auto next = [&](Duration canary_interval) {
     return set_.logins().NextLogin({Check::kShutdown, kServer, At(50), canary_interval}, At(60));

@@ -175,6 +175,35 @@ TEST(PostgresReport, ReportsAWrongPassword) {
   EXPECT_EQ(denied.strips[0].words, "not monitored");
 }
 
+// PostgreSQL stops on pg1 after ten seconds, and its Patroni reports the member with this role from then on.
+Report StoppedLeader(const std::string& role, double end) {
+  DataSetOptions options = OneSite();
+  options.sites[0].patroni = {"http://10.0.0.1:8008"};
+  DataSet set(options);
+  for (double at = 0; at < end; at += 0.5) {
+    const bool runs = at < 10;
+    const PatroniLook list =
+        PatroniList({{"pg1", runs ? "leader" : role, runs ? "running" : "stopped", "10.0.0.1", "", 5432, 1},
+                     {"pg2", "replica", "running", "10.0.0.2", "", 5432, 1}});
+    Deliver(set, EvidenceOf("patroni on-premise", kOnPremise, at, 0, list));
+    DeliverSql(set, "pg1", at, 0.005, runs ? Primary(1000) : Failed(Answer::kRefused));
+    DeliverSql(set, "pg2", at, 0.005, Standby(1000));
+  }
+  return Describe(set, NowAt(end));
+}
+
+TEST(PostgresReport, ALeaderThatKeepsItsLockIsTheCauseOfAnOverduePromotion) {
+  const auto says = [](const Report& report, std::string_view words) {
+    return std::ranges::any_of(report.now.rows, [&](auto& row) { return row.second.find(words) != std::string::npos; });
+  };
+  const Report held = StoppedLeader("leader", 120), released = StoppedLeader("replica", 120);
+  EXPECT_TRUE(says(held, "still holds the leader lock"));
+  EXPECT_TRUE(says(held, "stopping Patroni there releases the lock"));
+  EXPECT_FALSE(says(held, "Check that store"));
+  EXPECT_TRUE(says(released, "Check that store"));
+  EXPECT_FALSE(says(released, "leader lock"));
+}
+
 // The leader's site fails after ten seconds, and the other site is a standby cluster. The leader writes `written` bytes
 // in its last half second.
 Report LostSite(long long written, double end) {

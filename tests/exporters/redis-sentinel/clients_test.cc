@@ -308,6 +308,30 @@ TEST(NewClient, ConnectsOnlyWhileTheServerRespondsToPolls) {
   EXPECT_EQ(next.status, absl::OkStatus());
 }
 
+TEST(NewClient, RetriesAFullServerOnlyOnceThePollsShowAFreeSlot) {
+  Peer server([](const Socket& s) {
+    if (HeardCommand(s, {"INFO", "server"})) Say(s, "-ERR max number of clients reached\r\n");
+  });
+  RedisConnectionOptions options;
+  options.stream = {"127.0.0.1", server.port(), {}};
+  auto board = std::make_shared<DeploymentBoard>(Deployment(WithoutSentinel({k1})), kDeploymentRenderer);
+  NewClientEye eye(board, k1, options);
+  auto look_when_due = [&, due = Instant::min()](long long clients) mutable {
+    Info info = MasterInfo();
+    info.connected_clients = clients;
+    info.max_clients = 100;
+    board->Post({{"redis", Clock::now(), Clock::now()}, NodeLook{k1, absl::OkStatus(), info}});
+    while (Clock::now() < due) Deadline(due).Sleep();
+    const Next next = eye.Look(Deadline::In(std::chrono::minutes(1)));
+    due = next.at;
+    return next;
+  };
+  const Instant begin = Clock::now();
+  EXPECT_TRUE(IsOutOfClients(look_when_due(100).status));
+  EXPECT_TRUE(!look_when_due(100).tried || Clock::now() - begin >= kNewClientInterval);
+  EXPECT_TRUE(look_when_due(99).tried);
+}
+
 class FullMemory : public Clients {
  protected:
   void Write(int percent_used, int accepted, int rejected) {
