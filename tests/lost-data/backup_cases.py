@@ -13,6 +13,7 @@ from trial import Trial
 
 DAY_SECONDS = 86400
 SETTLED = 0.005  # So many days ago, a file is old enough to be read whatever its size.
+GRACE_SECONDS = 3600
 ROWS = 5000
 TICKET = "BackupDataMayBeLost"
 GZIP, ZSTD, CUSTOM = ("| gzip", ".sql.gz"), ("| zstd -q", ".sql.zst"), ("-Fc", ".dump")
@@ -20,6 +21,13 @@ FORMATS = [("-Ft", ".tar"), ("--column-inserts", ".sql"), ("-Fc -Z0", ".dump"), 
            (">$PGDATABASE.sql; python3 -m zipfile -c $PGDATABASE.zip $PGDATABASE.sql; cat $PGDATABASE.zip", ".zip"), ZSTD]
 SERVERS: list[Postgres] = []  # The cases share one, and each has a database in it.
 SERVER_LOCK = threading.Lock()
+
+
+def shared_server(trial: Trial) -> Postgres:
+    with SERVER_LOCK:
+        if not SERVERS:
+            SERVERS.append(Postgres(trial.machine("db", "postgres")))
+        return SERVERS[0]
 
 
 class Dumps(Store):
@@ -33,10 +41,8 @@ class Dumps(Store):
                  import_nights: int = 0) -> None:
         super().__init__(trial)
         self.form, self.names, self.database = form, names, trial.name
+        self.server = shared_server(trial)
         with SERVER_LOCK:
-            if not SERVERS:
-                SERVERS.append(Postgres(trial.machine("db", "postgres")))
-            self.server = SERVERS[0]
             self.server.sql(f'create database "{self.database}"')
         self.folder = self.server.host.path(self.database)
         self.sql = functools.partial(self.server.sql, dbname=self.database)
@@ -94,6 +100,53 @@ class Dumps(Store):
         self.trial.expect_end()
 
 
+class ServerDumps:
+    """A nightly job that dumps each database of its case. It has run on three nights."""
+
+    def __init__(self, trial: Trial, *databases: str) -> None:
+        self.trial, self.server = trial, shared_server(trial)
+        self.folder = self.server.host.path(trial.name)
+        self.server.host.run("mkdir", "-p", self.folder + "/daily")
+        for database in databases:
+            self.create(database)
+        # The grace period of tonight's run ends two minutes from now.
+        self.tonight = int(time.time()) - GRACE_SECONDS + 120
+        for days_ago in (3, 2, 1):
+            self.run(self.tonight - days_ago * DAY_SECONDS)
+
+    def quoted(self, database: str) -> str:
+        return f'"{self.trial.name}:{database}"'
+
+    def create(self, database: str, rows: int = ROWS) -> None:
+        with SERVER_LOCK:
+            self.server.sql(f"create database {self.quoted(database)}")
+        self.sql(database, f"create table data as select n, md5(n::text) from generate_series(1, {rows}) n")
+
+    def drop(self, database: str) -> None:
+        self.server.sql(f"drop database {self.quoted(database)}")
+
+    def sql(self, database: str, statement: str) -> None:
+        self.server.sql(statement, dbname=f"{self.trial.name}:{database}")
+
+    def run(self, start: int, without: str = "") -> None:
+        for full_name, in self.server.sql("select datname from pg_database order by 1"):
+            case, _, database = full_name.partition(":")
+            if case != self.trial.name or database == without:
+                continue
+            path = f"{self.folder}/daily/db_{database}_{start}.sql.gz"
+            self.server.host.run("bash", "-eo", "pipefail", "-c", f"pg_dump -h {self.server.address} -U postgres {full_name} | gzip >{path}")
+            os.utime(path, (start, start))
+
+    def watch(self) -> None:
+        self.trial.watch(None, [f"BACKUP_DIRECTORY={self.folder}", "BACKUP_FILES=**"])
+
+    def run_tonight(self, without: str = "") -> None:
+        """Returns once a database that the run lacks is overdue."""
+        self.run(self.tonight, without)
+        self.watch()
+        self.trial.tolerate(self.tonight + GRACE_SECONDS - time.time() - 3)
+
+
 TABLE = Table("backup-status", "backup", Dumps)
 
 
@@ -121,11 +174,67 @@ def lost_with_uuid(trial: Trial) -> None:
 
 @TABLE.add
 def lost_with_new_name(trial: Trial) -> None:
-    """Until the old name is overdue, the new one may be that of another database."""
-    dumps = Dumps(trial)
-    dumps.names = ["shop_{time}"]
-    dumps.lose()
-    trial.expect_ticket(TICKET, "has shrunk from")
+    job = ServerDumps(trial, "orders")
+    job.drop("orders")
+    job.create("shop", rows=0)
+    job.run_tonight()
+    trial.expect_ticket(TICKET, "db_orders is no longer dumped")
+
+
+@TABLE.add
+def tenant_not_dumped(trial: Trial) -> None:
+    """A new tenant begins in the same night."""
+    job = ServerDumps(trial, "tenant1", "tenant2")
+    job.create("tenant3")
+    job.run_tonight(without="tenant2")
+    trial.expect_ticket(TICKET, "db_tenant2 is no longer dumped")
+    job.run(int(time.time() - SETTLED * DAY_SECONDS))
+    trial.expect_end()
+
+
+def end_with_advice(trial: Trial, advice: str) -> None:
+    job = ServerDumps(trial, "orders", "my-app")
+    job.drop("my-app")
+    job.run_tonight()
+    trial.expect_ticket(TICKET, "db_my-app is no longer dumped")
+    trial.set_variable(trial.advice(advice))
+    trial.expect_end()
+
+
+TABLE.add(lambda trial: end_with_advice(trial, f"{Dumps.ACCEPTANCE}={ANY_TIME}"), "drop_accepted")
+TABLE.add(lambda trial: end_with_advice(trial, r"SENTINEL_TRANSIENT=\S+"), "drop_made_transient")
+
+
+@TABLE.ordinary(transient="jobs", expects=Dumps.PAGE)
+def empty_queue(trial: Trial) -> None:
+    job = ServerDumps(trial, "orders", "jobs")
+    job.watch()
+    job.sql("jobs", "delete from data")
+    job.run(int(time.time()))
+
+
+@TABLE.ordinary(transient="preview*", expects=TICKET)
+def dropped_preview(trial: Trial) -> None:
+    job = ServerDumps(trial, "orders", "preview17")
+    job.drop("preview17")
+    job.create("preview18", rows=0)
+    job.run_tonight()
+
+
+@TABLE.ordinary(transient="my-app", expects=TICKET)
+def renamed(trial: Trial) -> None:
+    job = ServerDumps(trial, "orders", "my-app")
+    job.server.sql(f"alter database {job.quoted('my-app')} rename to {job.quoted('shop')}")
+    job.run_tonight()
+
+
+@TABLE.ordinary(transient="orders")
+def migration(trial: Trial) -> None:
+    """The rows move to a new table."""
+    job = ServerDumps(trial, "orders")
+    job.watch()
+    job.sql("orders", "create table data_v2 as select *, false as paid from data; drop table data")
+    job.run(int(time.time() - SETTLED * DAY_SECONDS))
 
 
 @TABLE.add
@@ -153,12 +262,11 @@ def same_data_in_each_format(trial: Trial) -> None:
     trial.expect_quiet()
 
 
-@TABLE.add
+@TABLE.ordinary(transient="orders", expects=TICKET)
 def import_dropped(trial: Trial) -> None:
     dumps = Dumps(trial, import_nights=3)
     dumps.sql("drop table import")
     dumps.back_up(SETTLED)
-    trial.expect_quiet()
 
 
 @TABLE.add
