@@ -55,9 +55,19 @@ UsualFlag ReadUsualFlag(const UsualExporter& usual, const std::string& word) {
   return {FirstSetting(usual, is_negated), dashed, "false"};
 }
 
+// Kubernetes sets NAME_SERVICE_HOST, NAME_PORT=tcp://ADDRESS and NAME_PORT_9121_TCP_ADDR in every container, for each
+// Service of its namespace.
+bool IsInjected(const std::string& name) {
+  const auto has = [&](std::string_view part) { return name.find(part) != name.npos; };
+  if (name.ends_with("_SERVICE_HOST") || has("_SERVICE_PORT") || has("_PORT_")) return true;
+  return name.ends_with("_PORT") && VariableText(name).find("://") != std::string::npos;
+}
+
+// Those that the user has set.
 std::vector<std::string> SetVariables() {
   std::vector<std::string> names;
   for (char** entry = environ; *entry != nullptr; ++entry) names.emplace_back(Split(*entry, '=').front());
+  std::erase_if(names, IsInjected);
   std::ranges::sort(names);
   return names;
 }
@@ -75,12 +85,9 @@ bool UsesDefaultServer(const Exporter& exporter) {
            (exporter.second_variable_suffices && name == exporter.variables.at(1).first);
   };
   const auto is_usual = [&](const std::string& name) {
-    // Kubernetes sets NAME_PORT and NAME_SERVICE_HOST in every container, for each Service of its namespace.
-    const bool is_injected = name.find("_PORT") != name.npos || name.ends_with("_SERVICE_HOST");
     // Credentials alone are the exporter's own settings for its own default server.
     const bool is_shared = IsOwnVariable(exporter, name.substr(0, name.rfind("_FILE")));
-    return !is_injected && !is_shared && IsSet(name) &&
-           FirstSetting(usual, [&](auto& s) { return MatchesSetting(s.variable, name); });
+    return !is_shared && IsSet(name) && FirstSetting(usual, [&](auto& s) { return MatchesSetting(s.variable, name); });
   };
   const std::vector<std::string> names = SetVariables();
   return usual.has_default_server && std::ranges::none_of(names, is_address) && std::ranges::any_of(names, is_usual);
@@ -184,11 +191,11 @@ absl::StatusOr<SplitArguments> TakeUsualFlags(const Exporter& exporter, const st
     }
     const std::string variable(flag.setting->variable);
     if (!flag.value) return absl::InvalidArgumentError("flag " + flag.name + " needs a value");
-    // A command line with the login of the scrape has always started.
-    const bool has_credentials = flag.setting->use != UsualSetting::kWebPassword && HoldsCredentials(*flag.value);
-    if ((flag.setting->use == UsualSetting::kSecret && !flag.value->empty()) || has_credentials)
-      return absl::InvalidArgumentError("flag " + flag.name + " has a secret, which every user can read on a command " +
-                                        "line: set the variable " + variable + " instead");
+    const bool is_secret =
+        flag.setting->use == UsualSetting::kSecret || flag.setting->use == UsualSetting::kWebPassword;
+    if ((is_secret && !flag.value->empty()) || HoldsCredentials(*flag.value))
+      split.flag_warnings.push_back("flag " + flag.name + " has a secret, which every user can read on a command " +
+                                    "line: set the variable " + variable + " instead");
     setenv(variable.c_str(), flag.value->c_str(), 1);
   }
   return split;

@@ -81,11 +81,29 @@ TEST_F(DropIn, IgnoredFlagsAreNamedWithoutTheirValues) {
                           HasSubstr("--no-collector.b "), HasSubstr("--collector.a.limit ")));
 }
 
-TEST_F(DropIn, ASecretOnTheCommandLineIsRefused) {
-  EXPECT_THAT(Error({"x", "--x.secret", "hunter2"}), testing::AllOf(HasSubstr("X_SECRET"), Not(HasSubstr("hunter2"))));
-  EXPECT_THAT(Error({"x", "--x.addr=x://:hunter2@db"}), testing::AllOf(HasSubstr("X_ADDR"), Not(HasSubstr("hunter2"))));
-  EXPECT_EQ(Error({"x", "--x.secret="}), "");
+TEST_F(DropIn, ASecretOnTheCommandLineIsObeyedWithAWarning) {
+  const auto warning_names = [](const char* variable) {
+    return ElementsAre(testing::AllOf(HasSubstr(variable), Not(HasSubstr("hunter2"))));
+  };
+  EXPECT_THAT(TakeUsualFlags(exporter_, {"x", "--x.secret", "hunter2"})->flag_warnings, warning_names("X_SECRET"));
+  EXPECT_STREQ(std::getenv("X_SECRET"), "hunter2");
+  EXPECT_THAT(TakeUsualFlags(exporter_, {"x", "--x.addr=x://:hunter2@db"})->flag_warnings, warning_names("X_ADDR"));
+  EXPECT_TRUE(TakeUsualFlags(exporter_, {"x", "--x.secret="})->flag_warnings.empty());
   EXPECT_EQ(Error({"x", "--x.addr"}), "flag --x.addr needs a value");
+}
+
+TEST_F(DropIn, TheVariablesOfKubernetesRaiseNoWarning) {
+  const Variables injected = {{"X_MORE_SERVICE_HOST", "10.0.0.1"},
+                              {"X_MORE_SERVICE_PORT_METRICS", "9000"},
+                              {"X_MORE_PORT", "tcp://10.0.0.1:9000"},
+                              {"X_MORE_PORT_9000_TCP_PROTO", "tcp"}};
+  Set(injected);
+  EXPECT_TRUE(IgnoredVariables(exporter_, "").empty());
+  Set({{"X_ADDR", "db"}});
+  EXPECT_TRUE(IgnoredVariables(exporter_, "").empty());
+  Set({{"X_ADDR", "db"}, {"X_MORE_PORT", "true"}});
+  EXPECT_THAT(IgnoredVariables(exporter_, ""), ElementsAre(HasSubstr("X_MORE_PORT ")));
+  for (const auto& [name, value] : injected) unsetenv(name.c_str());
 }
 
 TEST_F(DropIn, NamesEveryVariableThatHasNoEffect) {

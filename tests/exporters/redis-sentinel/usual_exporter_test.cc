@@ -188,8 +188,9 @@ TEST(RedisDropIn, NamesWhatChangesTheScrapeAndLeavesOurOwnFlags) {
   EXPECT_THAT(split.value().flag_warnings,
               ElementsAre(HasSubstr("not served"), HasSubstr("--log.level"), HasSubstr("never scanned"),
                           HasSubstr("always begin with redis_")));
-  EXPECT_THAT(std::string(TakeUsualFlags(exporter, {"exporter", "--redis.password=x"}).status().message()),
-              HasSubstr("REDIS_PASSWORD"));
+  EXPECT_THAT(TakeUsualFlags(exporter, {"exporter", "--redis.password=x"}).value().flag_warnings,
+              ElementsAre(HasSubstr("REDIS_PASSWORD")));
+  unsetenv("REDIS_PASSWORD");
 }
 
 Replay DropInAt(const std::string& server) {
