@@ -192,7 +192,8 @@ TEST(Peers, PollEachOtherWithoutLoopsAndNotForVisitors) {
   auto service = [](const Exporting& exporter) { return Ask(exporter.port(), "/service").body; };
   EXPECT_TRUE(Eventually([&] {
     return service(first).find("http://" + to_second + "/") != std::string::npos &&
-           service(first).find("no report") != std::string::npos;
+           service(first).find("no report") != std::string::npos &&
+           service(first).find("has not been polled yet") == std::string::npos;
   }));
   EXPECT_TRUE(Eventually([&] { return service(second).find(to_first + "/") != std::string::npos; }));
   const std::string page = service(first);

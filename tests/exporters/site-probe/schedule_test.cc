@@ -107,8 +107,8 @@ TEST(PublicEye, WaitingForTheBoardIsNoTimeout) {
   EXPECT_TRUE(std::get<CheckLook>(board->posted[0].observation).result.passed());
 }
 
-// A lost packet must not count for five minutes, and a check that fails occasionally must not run more often.
-TEST(CheckEye, ConfirmsAFailureEarlyAndSkipsTheNextPoll) {
+// A lost packet must not count for five minutes, and a relapse must not wait for ten.
+TEST(CheckEye, ConfirmsAFailureEarlyAndKeepsItsInterval) {
   bool works = true;
   Peer server([&](const Socket& s) {
     ReadRequest(s);
@@ -120,7 +120,7 @@ TEST(CheckEye, ConfirmsAFailureEarlyAndSkipsTheNextPoll) {
   works = false;
   EXPECT_LE(next() - Clock::now(), 31s);
   works = true;
-  EXPECT_GT(next() - Clock::now(), 5min - 1s);
+  EXPECT_LE(next() - Clock::now(), 5min);
   works = false;
   EXPECT_LE(next() - Clock::now(), 31s);
   // While the check keeps failing, it polls in its regular slot.
