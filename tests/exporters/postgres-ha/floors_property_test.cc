@@ -98,6 +98,8 @@ TEST(Floors, VanishedDataPagesForGoodAndAnUpgradeDoesNot) {
     const Change& change = kChanges[seed % std::size(kChanges)];
     SCOPED_TRACE(testing::Message() << change.name << ", seed " << seed);
     WatchedCluster c(random() % 2 == 0);
+    c.options.sites[0].connection.database = "shop";
+    c.set->Configure(c.options);
     c.Run(5 + static_cast<int>(random() % 60));
     if (random() % 2 == 0) c.KillExporter();
     c.Replace(change.server(c, c.leader()));

@@ -42,7 +42,7 @@ TEST(RedisFloors, VanishedDataIsReportedIfItIsMeantToLast) {
     server.info.databases = {{0, 1, 0}};
     server.Run(10);
     if (random() % 2 == 0) server.RestartExporter(static_cast<double>(random() % 100));
-    server.Run(static_cast<int>(10 + random() % 4000));
+    server.Run(static_cast<int>(kReloadSeconds) + static_cast<int>(random() % 4000));
 
     const std::string faults = server.Faults().substr(server.Faults().rfind(',') + 1);  // "evicted" may precede it.
     EXPECT_EQ(faults.substr(0, faults.find(' ')), set_up.after[removal]) << "seed " << seed;
