@@ -23,6 +23,9 @@ NO_FACTS = ("boot_id", "saved_boot_seconds", "saved_unix_seconds", "reader", "fi
 GROWING = (".episodes[].begin_ago", ".episodes[].failed_seconds", ".episodes[].outages")
 # The value of each of these keys is now somewhere below another key of the same object.
 MOVED = {"lost_unix_seconds": "losses"}
+# No observation, but a conclusion from the sizes beside it, which no rule draws any more.
+OBSOLETE = ".databases.histories[].nearly_all"
+MASK = ".losses[].databases"  # Its bits are now a list of numbers.
 ROUNDED = ".seen_unix_seconds"  # Each save rounds it down to a whole second.
 TOLERANCE = 0.01
 YEAR = 365 * 86400
@@ -54,6 +57,10 @@ def values_below(value: Any) -> list[Any]:
 
 def lost_facts(old: Any, new: Any, path: str = "") -> Iterator[str]:
     """Yields what `old` has and `new` lacks. An item of a list may have moved, and a list may have grown."""
+    if path.endswith(OBSOLETE):
+        return
+    if path.endswith(MASK) and isinstance(old, int):
+        old = [number for number in range(old.bit_length()) if old >> number & 1]
     if isinstance(old, dict):
         members = new if isinstance(new, dict) else {}
         for key in old.keys() - NO_FACTS:
