@@ -51,7 +51,7 @@ std::vector<Situation> Situations() {
       {"monthly_stopped", "BackupMissed", monthly + names, 52 * kDays, 1, {{name, gzip}}},
       {"not_for_us", "BackupUnreadable", Daily() + names, 5 * kHours, 3, {{name, "gzip -c then chmod 0 $0"}}},
       {"one_left_out",
-       "BackupFailed",
+       "BackupDataMayBeLost",
        Daily() + ", files: {names: '*_%Y%m%d.sql.gz'}",
        5 * kHours,
        20,
@@ -149,7 +149,7 @@ std::string RuleTest(const Page& page, const std::vector<Situation>& situations)
   };
   add("up", {}, 1);
   for (auto& sample : page.samples)  // the test begins at 0
-    if (sample.name.starts_with("backup_"))
+    if (sample.name.starts_with("backup_") || sample.name == "ha_cause_level_info")
       add(sample.name, sample.labels, sample.value - (sample.name.ends_with("_timestamp_seconds") ? now : 0));
   test +=
       "    promql_expr_test:\n      - expr: count by (alertname, backup) (ALERTS{alertstate=\"firing\"})\n        "
