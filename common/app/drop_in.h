@@ -13,11 +13,11 @@
 struct SplitArguments {
   std::vector<std::string> own;            // The command line without the flags of the usual exporter.
   std::vector<std::string> usual_flags;    // Those flags, without their values.
-  std::vector<std::string> flag_warnings;  // One for each that is ignored.
+  std::vector<std::string> flag_warnings;  // One for each that is ignored, or has a secret.
 };
 
 // Takes the usual exporter's flags out of a command line, and sets the variables of those that are obeyed. Fails if one
-// lacks its value, or has a secret.
+// lacks its value.
 absl::StatusOr<SplitArguments> TakeUsualFlags(const Exporter& exporter, const std::vector<std::string>& arguments);
 
 // Whether a variable of the usual exporter names a server.

@@ -12,7 +12,7 @@ struct UsualSetting {
   enum Use {
     kServer,         // It names the server. The exporter is a drop-in if one of these is set.
     kObeyed,         // UsualExporter::configuration reads it.
-    kSecret,         // Likewise, but its flag is refused, because every user can read a command line.
+    kSecret,         // Likewise, but its flag raises a warning, because every user can read a command line.
     kListenAddress,  // [HOST]:PORT of the usual series. --web.listen-address is then the usual exporter's flag, too.
     kListenHost,
     kListenPort,
