@@ -313,7 +313,7 @@
    old: "2 * ha_last_outage_high", new: "999 * ha_last_outage_high"}
 - {rule: "postgres:last_outage_low_seconds", alert: PostgresRtoMissed, name: an outage of long ago,
    old: "and time() - postgres:end_timestamp_seconds < scalar(postgres:event_window_seconds)", new: ""}
-- {rule: "postgres:outage_limit_seconds", alert: PostgresRtoMissed, name: who has just started is a witness,
+- {rule: "postgres:outage_limit_seconds", alert: PostgresRtoMissed, name: an exporter that started during the outage limits it,
    old: "< on (service, scope) group_left () postgres:outage_start_timestamp_seconds", new: "< 1e12"}
 - {rule: "postgres:outage_limit_seconds", alert: PostgresRtoMissed, name: a wide range is a limit,
    old: "2 * ha_last_outage_high_seconds - ha_last_outage_low_seconds", new: "ha_last_outage_high_seconds + 0"}
@@ -607,7 +607,7 @@
 - {rule: "redis:outage_limit_seconds", alert: RedisRtoMissed, name: the highest of the bounds, old: "2 * ha_last_outage_high", new: "999 * ha_last_outage_high"}
 - {rule: "redis:last_outage_low_seconds", alert: RedisRtoMissed, name: for ever,
    old: "and time() - redis:end_timestamp_seconds < scalar(redis:event_window_seconds)", new: ""}
-- {rule: "redis:outage_limit_seconds", alert: RedisRtoMissed, name: who saw nothing is not heard,
+- {rule: "redis:outage_limit_seconds", alert: RedisRtoMissed, name: an exporter that saw no outage is ignored,
    old: "or 0 * (", new: "or 9999 + 0 * ("}
 - {rule: RedisRtoMissed, name: boundary, old: "(redis:reportable_outage_seconds > on", new: "(redis:reportable_outage_seconds >= on"}
 - {rule: RedisRtoMissed, name: not while it is open,
@@ -745,9 +745,9 @@
 - {rule: "pihole:outage_limit_seconds", alert: PiholeRtoMissed, name: the highest of the bounds, old: "2 * ha_last_outage_high", new: "999 * ha_last_outage_high"}
 - {rule: "pihole:last_outage_low_seconds", alert: PiholeRtoMissed, name: for ever,
    old: "and time() - pihole:end_timestamp_seconds < scalar(pihole:event_window_seconds)", new: ""}
-- {rule: "pihole:outage_limit_seconds", alert: PiholeRtoMissed, name: who saw nothing is not heard,
+- {rule: "pihole:outage_limit_seconds", alert: PiholeRtoMissed, name: an exporter that saw no outage is ignored,
    old: "or 0 * (", new: "or 9999 + 0 * ("}
-- {rule: "pihole:outage_limit_seconds", alert: PiholeRtoMissed, name: who is too young is heard,
+- {rule: "pihole:outage_limit_seconds", alert: PiholeRtoMissed, name: an exporter that started during the outage limits it,
    old: "< on (service, scope) group_left () pihole:outage_start_timestamp_seconds", new: "< 1e12"}
 - {rule: PiholeRtoMissed, name: a short outage ends it,
    old: "max_over_time(pihole:missed_outage_end_timestamp_seconds[1h])",
