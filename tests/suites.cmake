@@ -1,6 +1,7 @@
 # The tests of ALL_TESTS, which need servers, root, git, npm or micromamba. README.md explains their labels.
 set(tests ${CMAKE_CURRENT_SOURCE_DIR})
 set(idle ${tests}/tools/idle)  # Tests that compute give way to the labs beside them.
+file(GLOB golden RELATIVE ${PROJECT_SOURCE_DIR} exporters/*/golden.prom)
 # A lab takes so many of ctest's slots. The usual runs have about four slots for each core, and those of the sanitizers have one.
 set(lab_slots 3)
 if(SANITIZE)
@@ -82,7 +83,7 @@ checks(incidents_installed ${notifications} tests/alerts
 checks(incidents_returns ${notifications} tests/alerts COMMAND ${idle} ${tests}/incidents/returns)
 checks(scrape_phases ${notifications} tests/alerts tests/scrape-phases COMMAND ${idle} ${tests}/scrape-phases/run)
 checks(scrape_phases_judge tests/incidents tests/scrape-phases COMMAND ${idle} ${tests}/scrape-phases/run_test)
-checks(alerts alerts packaging/examples tests/alerts tests/golden tests/released COMMAND ${idle} ${tests}/alerts/run)
+checks(alerts alerts packaging/examples tests/alerts ${golden} tests/released COMMAND ${idle} ${tests}/alerts/run)
 checks(alerts_and_metrics basic COMMAND ${idle} ${tests}/alerts/check)
 checks(alerts_and_causes basic COMMAND ${tests}/alerts/causes_test)
 checks(alerts_and_healthy_cases basic COMMAND ${tests}/alerts/healthy_cases_test)
@@ -126,7 +127,7 @@ checks(month_mistakes all_rules COMMAND ${idle} ${tests}/month/rules --mistakes)
 set_property(TEST alerts alerts_all alerts_and_metrics alerts_and_causes PROPERTY ENVIRONMENT BUILD_DIR=${PROJECT_BINARY_DIR})
 
 # What has a subject of its own.
-checks(dashboards dashboards tests/dashboards tests/golden COMMAND ${tests}/dashboards/run)
+checks(dashboards dashboards tests/dashboards ${golden} COMMAND ${tests}/dashboards/run)
 checks(dashboards_all_versions release COMMAND ${idle} ${tests}/dashboards/run --all-versions)
 checks(dashboards_victoria_metrics release COMMAND ${idle} ${tests}/dashboards/run --victoria-metrics ${PROJECT_BINARY_DIR}/newer-programs)
 checks(dashboards_demo release COMMAND ${tests}/dashboards/demo_test ${PROJECT_BINARY_DIR})

@@ -466,9 +466,9 @@ def job_of(name, labels):
 
 def golden_pages():
     """Yields every sample of the golden pages as (job, name, labels as text, value)."""
-    for page in sorted((ROOT / "tests/golden").glob("*.prom")):
+    for page in sorted(ROOT.glob("tests/exporters/*/golden.prom")):
         for name, labels, value in re.findall(r"^([a-z]\w*)(?:\{(.*)\})? (\S+)$", page.read_text(), re.M):
-            yield page.stem, name, labels, value
+            yield page.parent.name, name, labels, value
 
 
 def label_names():

@@ -22,7 +22,7 @@ LABEL = re.compile(r'(\w+)=("(?:\\.|[^"\\])*")')
 
 def scraped(exporter, target_labels, honor_labels):
     """Yields the series of the golden page as Prometheus stores them."""
-    page = (ROOT / f"tests/golden/{exporter}.prom").read_text()
+    page = (ROOT / f"tests/exporters/{exporter}/golden.prom").read_text()
     for name, text, value in re.findall(r"^(\w+)(\{.*\})? ([-\d.e+]+)$", page, re.MULTILINE):
         labels = {label: quoted for label, quoted in LABEL.findall(text) if quoted != '""'}
         for label, wanted in (target_labels | {"job": exporter, "instance": "a"}).items():
@@ -44,7 +44,7 @@ def write_rules(folder, exporter, labels, kept):
 
 
 def promtool_test(folder, exporter, refused):
-    page = (ROOT / f"tests/golden/{exporter}.prom").read_text()
+    page = (ROOT / f"tests/exporters/{exporter}/golden.prom").read_text()
     used = {label for label, _ in LABEL.findall(page)} | set(suite.known().labels[exporter])
     # A label that begins with exported_ would itself clash with the labels that Prometheus renames.
     accepted = sorted(label for label in used - set(refused[exporter]) if not label.startswith("exported_"))

@@ -1,5 +1,5 @@
 // A whole page from recorded evidence at a fixed clock, compared byte by byte with
-// tests/golden/backup-status.prom; `tests/run --update` writes it anew.
+// tests/exporters/backup-status/golden.prom; `tests/run --update` writes it anew.
 #include "tests/support/golden.h"
 
 #include "exporters/backup-status/verdict/drills.h"
@@ -71,7 +71,7 @@ std::string GoldenPage() {
   return RenderPage({&verdict, &drills, &self}, Format::kText);
 }
 
-TEST(Golden, ThePageIsTheGoldenOne) { ExpectGolden("tests/golden/backup-status.prom", GoldenPage()); }
+TEST(Golden, ThePageIsTheGoldenOne) { ExpectGolden("tests/exporters/backup-status/golden.prom", GoldenPage()); }
 
 TEST(Golden, HoldsEveryMetricOfTheCatalogue) { ExpectWholeCatalogue(GoldenPage()); }
 

@@ -1,5 +1,5 @@
 // A whole page from recorded answers at a fixed clock, compared byte by byte with
-// tests/golden/pihole.prom; `tests/run --update` writes it anew.
+// tests/exporters/pihole/golden.prom; `tests/run --update` writes it anew.
 #include <gtest/gtest.h>
 
 #include "tests/support/golden.h"
@@ -131,7 +131,7 @@ std::string Page() {
   return RenderPage({&verdict, &self}, Format::kText);
 }
 
-TEST(Golden, ThePageIsTheGoldenOne) { ExpectGolden("tests/golden/pihole.prom", Page()); }
+TEST(Golden, ThePageIsTheGoldenOne) { ExpectGolden("tests/exporters/pihole/golden.prom", Page()); }
 
 TEST(Golden, HoldsEveryMetricOfTheCatalogueThatNeedsNoData) {
   const std::string page = Page();

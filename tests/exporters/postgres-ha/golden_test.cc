@@ -1,5 +1,5 @@
 // A whole page from recorded answers at a fixed clock, compared byte by byte with
-// tests/golden/postgres-ha.prom; `tests/run --update` writes it anew.
+// tests/exporters/postgres-ha/golden.prom; `tests/run --update` writes it anew.
 #include <gtest/gtest.h>
 
 #include "exporters/postgres-ha/eyes/haproxy_stats.h"
@@ -203,7 +203,7 @@ std::string Page() {
   return RenderPage({&primary, &standby, &verdict, &loss, &stolen, &healthy, &blocked, &self}, Format::kText);
 }
 
-TEST(Golden, ThePageIsTheGoldenOne) { ExpectGolden("tests/golden/postgres-ha.prom", Page()); }
+TEST(Golden, ThePageIsTheGoldenOne) { ExpectGolden("tests/exporters/postgres-ha/golden.prom", Page()); }
 
 TEST(Golden, HoldsEveryMetricOfTheCatalogue) { ExpectWholeCatalogue(Page()); }
 

@@ -1,5 +1,5 @@
 // A whole page from recorded answers at a fixed clock, compared byte by byte with
-// tests/golden/redis-sentinel.prom; `tests/run --update` writes it anew.
+// tests/exporters/redis-sentinel/golden.prom; `tests/run --update` writes it anew.
 #include <gtest/gtest.h>
 #include <set>
 #include <string_view>
@@ -136,7 +136,7 @@ std::string Page() {
                     Format::kText);
 }
 
-TEST(Golden, ThePageIsTheGoldenOne) { ExpectGolden("tests/golden/redis-sentinel.prom", Page()); }
+TEST(Golden, ThePageIsTheGoldenOne) { ExpectGolden("tests/exporters/redis-sentinel/golden.prom", Page()); }
 
 TEST(Golden, HoldsEveryMetricOfTheCatalogue) { ExpectWholeCatalogue(Page()); }
 

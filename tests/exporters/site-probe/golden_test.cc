@@ -1,5 +1,5 @@
 // A whole page from invented evidence at a fixed clock, compared byte by byte with
-// tests/golden/site-probe.prom; `tests/run --update` writes it anew.
+// tests/exporters/site-probe/golden.prom; `tests/run --update` writes it anew.
 #include "tests/support/golden.h"
 
 #include "tests/exporters/site-probe/replay.h"
@@ -86,7 +86,7 @@ std::string Page() {
   return RenderPage({&verdict, &self}, Format::kText);
 }
 
-TEST(Golden, ThePageIsTheGoldenOne) { ExpectGolden("tests/golden/site-probe.prom", Page()); }
+TEST(Golden, ThePageIsTheGoldenOne) { ExpectGolden("tests/exporters/site-probe/golden.prom", Page()); }
 
 TEST(Golden, ContainsEveryMetricThatAppliesToSites) {
   const std::string page = Page();

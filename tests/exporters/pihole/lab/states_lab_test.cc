@@ -266,7 +266,7 @@ TEST_F(PiholeStatesLab, TheLivePageIsCleanAndHasOnlyWhatIsOnTheGoldenOne) {
     return p.Has("pihole_config_drift_items") && p.Has("pihole_upstream_sent_total") &&
            p.Has("pihole_database_size_bytes");
   });
-  auto golden = Shapes(ReadPage(TextOf("tests/golden/pihole.prom")));
+  auto golden = Shapes(ReadPage(TextOf("tests/exporters/pihole/golden.prom")));
   ASSERT_GT(golden.size(), 80u);
   for (auto& shape : Shapes(page))
     EXPECT_TRUE(golden.count(shape)) << "only on the live page: " << shape;

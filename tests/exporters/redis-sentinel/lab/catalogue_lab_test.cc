@@ -43,7 +43,7 @@ const std::vector<std::string> kSometimes = {
     "sentinel_exporter_samples_dropped"};
 
 TEST_F(RedisCatalogueLab, TheLivePageHasTheShapeOfTheGoldenOne) {
-  auto golden = Shapes(ReadPage(TextOf("tests/golden/redis-sentinel.prom")));
+  auto golden = Shapes(ReadPage(TextOf("tests/exporters/redis-sentinel/golden.prom")));
   ASSERT_GT(golden.size(), 100u);
   RedisExporter exporter("s1", {"sites: [{name: here, networks: [127.0.0.0/8]}]", "persistence: any"});
   exporter.AwaitHealthy();
