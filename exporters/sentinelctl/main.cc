@@ -60,7 +60,7 @@ std::vector<Flag> CommandFlags() {
           {"max-age", "DURATION", "the age at which a forecast in Prometheus is stale", "90s"},
           {"last", "", "report the last incident, which is the default"},
           {"at", "TIME", "report the incident at this time, or the next one within a day"},
-          {"record", "DIR", "also save the exporters' series, in the format of tests/incidents"},
+          {"record", "DIR", "also save the exporters' series, in the format of tests/alerts/incidents"},
           {"from", "TIME", "ignore what ended before this time; default for month: its first day"},
           {"to", "TIME", "the end of the period, exclusive; default: now"},
           {"target", "PERCENT", "the availability target", "99.9"},

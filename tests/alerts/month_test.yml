@@ -1,4 +1,4 @@
-# Whether the month may go on like that. The sums themselves: tests/month.
+# Whether the month may go on like that. The sums themselves: tests/alerts/month.
 rule_files: [../../alerts/month.yml]  # Not addresses.rules, whose sample would expire between two evaluations.
 evaluation_interval: 1h
 tests:

@@ -9,7 +9,7 @@ import re
 
 from rig.exporter import Exporter
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
+ROOT = pathlib.Path(__file__).resolve().parents[3]
 TIME = re.compile(r"_(timestamp|start_time)_seconds(\{|$)")
 READ = set(re.findall(r"\b[a-z_]+\b", "".join(path.read_text() for path in ROOT.glob("alerts/**/*.yml"))))
 READ -= {"ha_open_outage_seconds", "sentinel_exporter_time_seconds",  # These only track the passage of time.

@@ -11,7 +11,7 @@ import yaml
 
 from installations import Target
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
+ROOT = pathlib.Path(__file__).resolve().parents[3]
 sys.path.append(str(ROOT / "tests/alerts"))
 from rules import FAST_GO, groups_in, records_in  # noqa: E402
 

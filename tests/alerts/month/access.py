@@ -9,7 +9,7 @@ import subprocess
 import sys
 from typing import Iterator
 
-sys.path.append(str(pathlib.Path(__file__).resolve().parent.parent))
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[2]))
 
 from rig import receiver  # noqa: E402
 from rig.certificates import NEW_CERTIFICATE  # noqa: E402
