@@ -107,9 +107,9 @@ checks(replacing_exposure lab COMMAND ${tests}/replacing/exposure ${PROJECT_BINA
 checks(replacing_graphs lab COMMAND ${tests}/replacing/graphs ${PROJECT_BINARY_DIR} PROPERTIES COST 100 PROCESSORS ${lab_slots})
 checks(released_chart release COMMAND ${tests}/released/chart)
 checks(gate always COMMAND ${tests}/tools/gate_test)
-checks(docs programs COMMAND ${tests}/docs/check ${PROJECT_BINARY_DIR})
-checks(runbooks always COMMAND ${tests}/docs/runbooks)
-checks(runbook_logins servers alerts/runbooks/procedures tests/docs COMMAND ${tests}/docs/logins)
+checks(docs programs COMMAND ${tests}/packaging/docs/check ${PROJECT_BINARY_DIR})
+checks(runbooks always COMMAND ${tests}/packaging/docs/runbooks)
+checks(runbook_logins servers alerts/runbooks/procedures tests/packaging/docs COMMAND ${tests}/packaging/docs/logins)
 
 checks(lint_all release COMMAND ${idle} ${tests}/lint --all)
 checks(alerts_oldest_python release COMMAND ${tests}/alerts/oldest_python_test)
@@ -188,12 +188,12 @@ checks(lab servers tests/lab tests/rig COMMAND ${tests}/lab/lab_test.sh)
 set_tests_properties(lab PROPERTIES RUN_SERIAL ON)
 # The example of two sites, as it is, and with mistakes in it. They wait most of the time.
 foreach(incident down lost)
-  checks(sites_${incident} servers packaging/compose tests/two-sites
-    COMMAND ${tests}/two-sites/run ${incident})
+  checks(sites_${incident} servers packaging/compose tests/packaging/compose/two-sites
+    COMMAND ${tests}/packaging/compose/two-sites/run ${incident})
 endforeach()
-checks(sites_faults servers tests/two-sites COMMAND ${tests}/two-sites/faults)
-checks(sites_ended_pages servers packaging/compose alerts/src/wiring.py tests/two-sites COMMAND ${tests}/two-sites/ended-pages)
-checks(compose_example programs COMMAND ${tests}/reference-design/example_test ${PROJECT_BINARY_DIR})
+checks(sites_faults servers tests/packaging/compose/two-sites COMMAND ${tests}/packaging/compose/two-sites/faults)
+checks(sites_ended_pages servers packaging/compose alerts/src/wiring.py tests/packaging/compose/two-sites COMMAND ${tests}/packaging/compose/two-sites/ended-pages)
+checks(compose_example programs COMMAND ${tests}/packaging/compose/reference-design/example_test ${PROJECT_BINARY_DIR})
 
 # The release gate leaves these out, because lint_all, alerts_all, incidents_everywhere, incidents_restarts and dashboards_all_versions
 # contain them.

@@ -51,7 +51,7 @@ def upgrade_faults(release, site, values, keeps_config, build, scratch):
     shutil.copy(release / "example.env", pulled)
     after = Example(scratch / "after", site, source=pulled, **values)
     if is_first_version(release):
-        shutil.copytree(f"{ROOT}/tests/reference-design/project/prometheus", scratch / "prometheus")
+        shutil.copytree(f"{ROOT}/tests/packaging/compose/reference-design/project/prometheus", scratch / "prometheus")
     try:
         after.run_setup(scratch, *(["prometheus"] if is_first_version(release) else []))
     except RuntimeError as error:

@@ -49,7 +49,7 @@ class Example:
     def service(self, name: str) -> dict[str, Any]:
         """Serves the tests that run without Compose, whose variables have the syntax of the shell.
 
-        tests/reference-design/run compares the result with that of Compose."""
+        tests/packaging/compose/reference-design/run compares the result with that of Compose."""
         service = self._interpolated(self._services()[name])
         if "env_file" in service:
             service["environment"] = self.variables() | service.get("environment", {})
