@@ -66,7 +66,7 @@ lab_tests(sentinelctl 1200 sentinelctl PkgConfig::SECCOMP
   SLOW AsRoot/*/reduced AsRoot/*/minimal BarmanCloudLab.* PromotionLab.*)
 
 # A failover and a failback, beside the truth of clients.
-checks(site-probe_failover lab COMMAND ${tests}/drill/run --only sites-once --exporter $<TARGET_FILE:site-probe-exporter>
+checks(site-probe_failover lab COMMAND ${tests}/scenarios/outages/run --only sites-once --exporter $<TARGET_FILE:site-probe-exporter>
   PROPERTIES TIMEOUT 400 COST 400 PROCESSORS ${lab_slots})
 
 checks(alerts_behaviour basic COMMAND ${idle} ${tests}/alerts/test_rules PROPERTIES COST 2000)
@@ -142,17 +142,17 @@ set_tests_properties(demo_all PROPERTIES RUN_SERIAL ON TIMEOUT 1800)
 checks(scored_drill exporters/sentinelctl packaging/sentinel-backup-run tests/exporters/sentinelctl/scored-drill
   COMMAND ${tests}/exporters/sentinelctl/scored-drill/run_test ${PROJECT_BINARY_DIR})
 checks(bench_judge always COMMAND ${tests}/bench/judge_test.py)
-checks(forecasts_score always COMMAND ${tests}/forecasts/score_test.py)
-checks(calm_judge always COMMAND ${tests}/false-alarms/judge_test.py)
-checks(calm servers tests/false-alarms tests/rig COMMAND ${tests}/false-alarms/run_test ${PROJECT_BINARY_DIR})
+checks(forecasts_score always COMMAND ${tests}/scenarios/whatif/score_test.py)
+checks(calm_judge always COMMAND ${tests}/scenarios/alerts/judge_test.py)
+checks(calm servers tests/scenarios/alerts tests/rig COMMAND ${tests}/scenarios/alerts/run_test ${PROJECT_BINARY_DIR})
 foreach(setup postgres-alone redis-alone checks)
-  checks(distant_${setup} lab COMMAND ${tests}/false-alarms/run --build ${PROJECT_BINARY_DIR} --only distant-${setup} --seconds 20
+  checks(distant_${setup} lab COMMAND ${tests}/scenarios/alerts/run --build ${PROJECT_BINARY_DIR} --only distant-${setup} --seconds 20
     PROPERTIES COST 100 PROCESSORS ${lab_slots})
 endforeach()
-file(GLOB tables RELATIVE ${tests}/lost-data ${tests}/lost-data/*_cases.py)
+file(GLOB tables RELATIVE ${tests}/scenarios/lost-data ${tests}/scenarios/lost-data/*_cases.py)
 foreach(table ${tables})
   string(REPLACE _cases.py "" store ${table})
-  checks(lost_data_${store} release COMMAND ${tests}/lost-data/run --build ${PROJECT_BINARY_DIR} --only ${store}-
+  checks(lost_data_${store} release COMMAND ${tests}/scenarios/lost-data/run --build ${PROJECT_BINARY_DIR} --only ${store}-
     PROPERTIES COST 500 PROCESSORS ${lab_slots})
 endforeach()
 checks(site-probe_blackbox servers tests/exporters/site-probe/blackbox_setups exporters/site-probe/probe/standard_series.cc
@@ -176,7 +176,7 @@ checks(postgres-ha_probe_versions release COMMAND ${tests}/exporters/postgres-ha
 set_tests_properties(postgres-ha_probe_versions PROPERTIES TIMEOUT 3600)
 checks(newest_servers release COMMAND ${tests}/lab/run-newest ${PROJECT_BINARY_DIR})
 set_tests_properties(newest_servers PROPERTIES TIMEOUT 3600)
-checks(maintenance_judge tests/maintenance COMMAND ${tests}/maintenance/judge_test.py)
+checks(maintenance_judge tests/scenarios/maintenance COMMAND ${tests}/scenarios/maintenance/judge_test.py)
 checks(fake_pihole tests/lab/fake_pihole COMMAND ${tests}/lab/pihole_test)
 checks(fake_pihole_dns tests/lab/fake_pihole COMMAND ${tests}/lab/pihole_dns_test)
 checks(service_page servers common/app common/pages tests/common/service_page

@@ -1,6 +1,6 @@
 # For each alert that pages, the most ordinary healthy system that comes close to its condition. Each key is a file below
 # tests/, and the name of a case in it.
-false-alarms/routine_setups.py:
+scenarios/alerts/routine_setups.py:
   pg_routine_reboot: [PostgresNoLeader, PostgresPromoteByHand]
   pg_routine_switchover_and_back:
     [PostgresWriteRouteReadOnly, PostgresDataLost, PostgresMemberDiverged, PostgresDcsAlarm]
@@ -10,36 +10,36 @@ false-alarms/routine_setups.py:
   site_routine_deployment: [SiteDown, SitesDown, SiteAddressDown, SiteStandbyNotReady]
   # One function writes all NoExporter rules.
   site_routine_rare_errors: [SiteRequestsFail, SiteNoExporter, PostgresNoExporter, RedisNoExporter, PiholeNoExporter]
-false-alarms/demo_setups.py:
+scenarios/alerts/demo_setups.py:
   patroni-etcd-hidden: [PostgresDcsWithoutQuorum]
   patroni-spans-sites: [PostgresSiteNotMonitored]
-false-alarms/postgres_setups.py:
+scenarios/alerts/postgres_setups.py:
   pg-two-names: [PostgresSplitBrain]
   pg-archive-fed: [PostgresRpoAtRisk, PostgresSiteWithoutStandby]
   pg-standby-only: [PostgresNobodyLooking]
-false-alarms/postgres_incidents.py:
+scenarios/alerts/postgres_incidents.py:
   pg_healthy_batch_workers: [PostgresClientsBlocked]
   pg_healthy_replay_paused: [PostgresReplicationLag]
   pg_incident_proxy_off: [PostgresWriteRouteDown]
-false-alarms/redis_setups.py:
+scenarios/alerts/redis_setups.py:
   redis-switchover: [RedisSplitBrain, RedisSentinelsDisagree, RedisWritesLost]
   redis-alone: [RedisFailoverNotPossible]
   redis-sentinel-killed: [RedisNoSentinelAnswers]
-false-alarms/redis_incidents.py:
+scenarios/alerts/redis_incidents.py:
   redis_healthy_default_failover: [RedisNoMaster]
   redis_healthy_failover_behind_proxy: [RedisWriteRouteDown]
   redis_healthy_managed: [RedisNobodyLooking]
-false-alarms/redis_busy_setups.py:
+scenarios/alerts/redis_busy_setups.py:
   redis_busy_stray_clients: [RedisWritesRefused, RedisReadOnlyErrors, RedisClientsRefused]
   redis_busy_keys_expire_in_a_restart: [RedisDatasetReset]
-false-alarms/dns_incidents.py:
+scenarios/alerts/dns_incidents.py:
   dns_healthy_address_moves: [PiholesDown]
   dns_healthy_replica_ignores_exporter: [PiholeNobodyLooking]
-false-alarms/site_advice.py:
+scenarios/alerts/site_advice.py:
   site_advice_link_restarts: [SiteLinkDown]
-false-alarms/site_repeated_incidents.py:
+scenarios/alerts/site_repeated_incidents.py:
   site_healthy_check_three_restarts: [SiteCheckDown]
-false-alarms/site_incidents.py:
+scenarios/alerts/site_incidents.py:
   site_incident_secondary_late: [SiteUnreachable, SiteClientsNotServed]
   site_healthy_slow_page: [SiteCheckDown]
   site_healthy_provider_url_closed: [SiteFailoverOverdue]

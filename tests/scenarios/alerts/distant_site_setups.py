@@ -2,7 +2,7 @@
 import time
 from typing import Any
 
-from drill import measured
+from scenarios.outages import measured
 from rig.certificates import Authority
 from rig.client import Client, longest_pause
 from rig.distance import FAR
