@@ -21,7 +21,7 @@ expect() {  # WHAT COMMAND...: the command must succeed within 30 s
 }
 inside() { nsenter -t "$init" -a -- env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin LANG=C.UTF-8 "$@"; }
 declare -A ports=([postgres-ha]=10061 [redis-sentinel]=10062 [pihole]=10063 [backup-status]=10064 [site-probe]=10065)
-old=tests/released/509139b
+old=tests/compatibility/releases/0.1.0-509139b
 has_state_of_before() {  # EXPORTER
   inside curl -sH 'Accept: application/openmetrics-text' "127.0.0.1:${ports[$1]}/metrics" >"$work/page" &&
     ! grep -vxFf "$work/page" "$old/state/$1.expected"

@@ -346,10 +346,10 @@ TEST(SizeSurvey, BacksOffWhileItFails) {
 }
 
 TEST(ReleasedState, OpensAndMissesNoData) {
-  for (const std::string file : {"5cb3c85/state/postgres-ha/postgres-ha-exporter-sentinel.json",
-                                 "f00b85f7/state/postgres-ha/postgres-ha-exporter-orders.json"}) {
+  for (const std::string file : {"0.1.0-5cb3c85/state/postgres-ha/postgres-ha-exporter-sentinel.json",
+                                 "0.4.0-f00b85f7/state/postgres-ha/postgres-ha-exporter-orders.json"}) {
     WatchedCluster c;
-    c.state_file = SourceText("tests/released/" + file);
+    c.state_file = SourceText("tests/compatibility/releases/" + file);
     c.StartExporter();
     c.Run(20);
     EXPECT_EQ(c.set->postgres().holder(), "pg1");
@@ -360,13 +360,14 @@ TEST(ReleasedState, OpensAndMissesNoData) {
 // The released file, with the identifier of this cluster and a gigabyte of data.
 std::string StateOfVersion05(const std::string& missing, const std::string& present_identifier) {
   const std::string present = R"("present":{"member":"pg2","system_identifier":")";
-  return absl::StrReplaceAll(SourceText("tests/released/93d0b4f9/state/postgres-ha/postgres-ha-exporter-orders.json"),
-                             {{present + "7725234091602873338", present + present_identifier},
-                              {"7725234091602873338", "7000"},
-                              {R"("timeline":2)", R"("timeline":1)"},
-                              {R"(bytes":0,)", R"(bytes":1e9,)"},
-                              {R"("bytes":0,"measured")", R"("bytes":0,"measured")"},
-                              {R"("missing":"")", R"("missing":")" + missing + '"'}});
+  return absl::StrReplaceAll(
+      SourceText("tests/compatibility/releases/0.5.0-93d0b4f9/state/postgres-ha/postgres-ha-exporter-orders.json"),
+      {{present + "7725234091602873338", present + present_identifier},
+       {"7725234091602873338", "7000"},
+       {R"("timeline":2)", R"("timeline":1)"},
+       {R"(bytes":0,)", R"(bytes":1e9,)"},
+       {R"("bytes":0,"measured")", R"("bytes":0,"measured")"},
+       {R"("missing":"")", R"("missing":")" + missing + '"'}});
 }
 
 TEST(ReleasedState, KeepsAnOpenLossUntilTheDataIsBack) {

@@ -448,9 +448,9 @@ TEST(Durability, ALossStaysOnThePageWhileTheServerIsDown) {
 
 // These files lack the earlier size, so their loss is an event.
 TEST(Durability, TheLossInAReleasedStateFileStaysOpen) {
-  for (const std::string release : {"f00b85f7", "93d0b4f9"}) {
-    const std::string saved =
-        SourceText("tests/released/" + release + "/state-with-faults/redis-sentinel/redis-sentinel-exporter-jobs.json");
+  for (const std::string release : {"0.4.0-f00b85f7", "0.5.0-93d0b4f9"}) {
+    const std::string saved = SourceText("tests/compatibility/releases/" + release +
+                                         "/state-with-faults/redis-sentinel/redis-sentinel-exporter-jobs.json");
     const Json file = Json::Parse(saved).value();
     const double now = file.view()["saved_unix_seconds"].Number().value();
     OpenLosses losses;

@@ -17,7 +17,7 @@ import time
 
 from json_keys import keys_of
 
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "dashboards"))
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "dashboards"))
 import server  # noqa: E402
 
 HOUR = 3600

@@ -40,6 +40,6 @@ def faults(release, alerts):
 
 
 if __name__ == "__main__":
-    found = [f"{name}: {fault}" for release in HERE.iterdir() for name, fault in faults(release, HERE.parent.parent / "alerts")]
+    found = [f"{name}: {fault}" for release in HERE.iterdir() for name, fault in faults(release, HERE.parents[2] / "alerts")]
     print("\n".join(found) or "all released recorded series are still there")
     sys.exit(bool(found))

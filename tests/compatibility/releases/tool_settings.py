@@ -7,7 +7,7 @@ import yaml
 
 import target_labels
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
+ROOT = pathlib.Path(__file__).resolve().parents[3]
 
 
 def sentinel_rules(*words):
