@@ -1,4 +1,4 @@
-# The nightly and release workflows call this one. It runs each part of a list in tests/gate/parts.txt on a runner of its own.
+# The nightly and release workflows call this one. It runs each part of a list in tests/tools/gate/parts.txt on a runner of its own.
 name: parts
 on:
   workflow_call:
@@ -15,7 +15,7 @@ jobs:
       - uses: actions/checkout@v5
         with: {persist-credentials: false}
       - id: list
-        run: echo "names=$(awk -v list="$LIST" '$1 == list { print $2 }' tests/gate/parts.txt | jq -cRn '[inputs]')" >>"$GITHUB_OUTPUT"
+        run: echo "names=$(awk -v list="$LIST" '$1 == list { print $2 }' tests/tools/gate/parts.txt | jq -cRn '[inputs]')" >>"$GITHUB_OUTPUT"
   test:
     needs: parts
     strategy:

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# What tests/run and tests/gate/run share: building a preset, and running its tests. They start in the top folder.
+# What tests/run and tests/tools/gate/run share: building a preset, and running its tests. They start in the top folder.
 
 jobs=$(nproc)
 # shellcheck disable=SC2034  # The scripts use it.
