@@ -182,6 +182,7 @@ checks(fake_pihole_dns tests/lab/fake_pihole COMMAND ${tests}/lab/pihole_dns_tes
 checks(service_page servers common/app common/pages tests/common/service_page
   COMMAND ${tests}/common/service_page ${PROJECT_BINARY_DIR})
 checks(tests_run always COMMAND ${tests}/tools/run_test)
+checks(tests_suites always COMMAND ${tests}/tools/suite_test)
 checks(tests_lint tests/lint tests/tools COMMAND ${tests}/tools/lint_test)
 # The lab itself starts three at once, which is no quiet neighbour.
 checks(lab servers tests/lab tests/rig COMMAND ${tests}/lab/lab_test.sh)

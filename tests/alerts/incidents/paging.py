@@ -12,7 +12,7 @@ import yaml
 from installations import Target
 
 ROOT = pathlib.Path(__file__).resolve().parents[3]
-sys.path.append(str(ROOT / "tests/alerts"))
+sys.path += [str(ROOT / "tests/alerts"), str(ROOT / "tests")]
 from rules import FAST_GO, groups_in, records_in  # noqa: E402
 
 STEP_S = 15
