@@ -1,10 +1,12 @@
 #!/usr/bin/python3 -B
-"""Checks which ratios fail a benchmark, and that tests/bench/run passes a failure on."""
+"""Checks which ratios fail a benchmark, that tests/bench/run passes a failure on, and what its programs inherit."""
 import contextlib
+import importlib
 import io
 import pathlib
 import shutil
 import subprocess
+import sys
 import tempfile
 import unittest
 
@@ -55,6 +57,17 @@ class Run(unittest.TestCase):
     def test_one_failure_fails_the_run_and_the_others_still_run(self):
         self.assertEqual(self.run_with(0, 0), (0, ["0", "1"]))
         self.assertEqual(self.run_with(1, 0), (1, ["0", "1"]))
+
+
+class Environment(unittest.TestCase):
+    def test_no_program_loads_the_hosts_openssl_configuration(self):
+        sys.path.append(str(HERE.parent))
+        importlib.import_module("measuring")
+        from rig.host import loopback
+        from rig.lab import Lab
+        with Lab.temporary() as lab:
+            for host in lab.server("db"), loopback(lab.files):
+                self.assertEqual(host.run("printenv", "OPENSSL_CONF").strip(), "/dev/null")
 
 
 if __name__ == "__main__":

@@ -12,6 +12,9 @@ from rig.lab_exporters import exporter_program
 
 JUDGE = Judge()
 
+# The host's OpenSSL configuration may prefer curves that double the cost of a TLS login. All programs of a benchmark inherit this.
+os.environ["OPENSSL_CONF"] = os.devnull
+
 
 def parse_options(parser: argparse.ArgumentParser, kind: str) -> argparse.Namespace:
     """Adds the options of all benchmarks. `exporter` is then the path of KIND-exporter."""

@@ -209,9 +209,10 @@ class Lab:
 
     @property
     def environment(self) -> dict[str, str]:
-        """Servers get nothing from the caller's environment. LAB_PROGRAMS is a directory with other versions of them."""
+        """Servers get only OPENSSL_CONF from the caller's environment. LAB_PROGRAMS is a directory with other versions of them."""
         path = [self.option("PROGRAMS"), "/usr/local/bin:/usr/bin:/bin:/usr/sbin:/sbin"]
-        return {"PATH": ":".join(filter(None, path)), "LANG": "C.UTF-8"}
+        inherited = {name: value for name, value in os.environ.items() if name == "OPENSSL_CONF"}
+        return {"PATH": ":".join(filter(None, path)), "LANG": "C.UTF-8"} | inherited
 
     def open(self) -> None:
         """Makes the directory a lab, unless it is one. With LAB_PARENT=PID, the lab is removed when that process ends."""
