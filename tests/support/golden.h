@@ -1,6 +1,6 @@
 #pragma once
 // Golden pages: what an exporter says for recorded answers at a fixed clock, byte by byte.
-// `tests/run --update` writes them anew.
+// `tests/run --update-golden` writes them anew.
 #include <cstdlib>
 #include <memory>
 #include <set>
@@ -92,7 +92,7 @@ inline void ExpectGolden(const std::string& path, std::string text) {
   if (std::getenv("UPDATE_GOLDEN")) WriteText(file, text);
   const std::string golden = ReadText(file);
   EXPECT_TRUE(text == golden) << file << "\n"
-                              << FirstDifference(text, golden) << "\nif this is what you want: tests/run --update";
+                              << FirstDifference(text, golden) << "\nif this is what you want: tests/run --update-golden";
 }
 
 // METRICS.md of the exporter is its catalogue.

@@ -1,5 +1,5 @@
 // A whole page from recorded evidence at a fixed clock, compared byte by byte with
-// tests/exporters/backup-status/golden.prom; `tests/run --update` writes it anew.
+// tests/exporters/backup-status/golden.prom; `tests/run --update-golden` writes it anew.
 #include "tests/support/golden.h"
 
 #include "exporters/backup-status/verdict/drills.h"

@@ -1,5 +1,5 @@
 // A whole page from recorded answers at a fixed clock, compared byte by byte with
-// tests/exporters/postgres-ha/golden.prom; `tests/run --update` writes it anew.
+// tests/exporters/postgres-ha/golden.prom; `tests/run --update-golden` writes it anew.
 #include <gtest/gtest.h>
 
 #include "exporters/postgres-ha/eyes/haproxy_stats.h"

@@ -1,5 +1,5 @@
 // A whole page from recorded answers at a fixed clock, compared byte by byte with
-// tests/exporters/redis-sentinel/golden.prom; `tests/run --update` writes it anew.
+// tests/exporters/redis-sentinel/golden.prom; `tests/run --update-golden` writes it anew.
 #include <gtest/gtest.h>
 #include <set>
 #include <string_view>

@@ -1,5 +1,5 @@
 // A whole page from invented evidence at a fixed clock, compared byte by byte with
-// tests/exporters/site-probe/golden.prom; `tests/run --update` writes it anew.
+// tests/exporters/site-probe/golden.prom; `tests/run --update-golden` writes it anew.
 #include "tests/support/golden.h"
 
 #include "tests/exporters/site-probe/replay.h"
