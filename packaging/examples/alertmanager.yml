@@ -1,4 +1,4 @@
-# Who is notified of which alert, and how soon. One incident pages once: the alert on its cause holds back the others.
+# Who is notified of which alert, and how soon. The routes group the alerts of one incident, and the inhibit rules hold back its tickets.
 # You need not run all exporters. Fill in your addresses under `global` and `receivers`.
 # Check the file with `amtool check-config`. Needs Alertmanager 0.25 or later.
 global:
@@ -6,7 +6,7 @@ global:
   smtp_from: alertmanager@example.org
 
 route:
-  receiver: mail                       # P2: tomorrow
+  receiver: mail                       # P2: tickets for the next working day
   group_by: [alertname, site, pg_cluster, master_name, namespace, env, environment, team]
   group_wait: 1m
   group_interval: 5m
@@ -144,7 +144,7 @@ receivers:
     pagerduty_configs:
       - routing_key_file: /etc/prometheus/pagerduty.key
         severity: '{{ if eq .CommonLabels.priority "P0" }}critical{{ else }}error{{ end }}'
-        description: &title >-         # of five at most: "[P1] orders: the last backup failed."
+        description: &title >-         # the summaries of up to five alerts: "[P1] orders: the last backup failed."
           {{ if eq .Status "firing" }}[{{ .CommonLabels.priority }}]{{ else }}Over:{{ end }}
           {{- with or .Alerts.Firing .Alerts.Resolved }}{{ range $i, $one := . }}{{ if lt $i 5 }} {{ $one.Annotations.summary }}.{{ end }}
           {{- end }}{{ if gt (len .) 5 }} {{ len . }} in all.{{ end }}{{ end }}
@@ -161,10 +161,10 @@ receivers:
       - to: operators@example.org
         send_resolved: true
         headers: {Subject: *title}
-  - name: heartbeat                    # a service outside of all sites, which calls when nothing has come for 5 minutes
+  - name: heartbeat                    # a service outside of all sites, which notifies you if it receives nothing for 5 minutes
     webhook_configs: [{url: "https://heartbeat.example.org/YOURS", send_resolved: false}]
   - name: nobody
-  # Other ways to be told. Name one of them in `route`, or move its lines to `page` or `mail`.
+  # Other receivers. Name one of them in `route`, or move its lines to `page` or `mail`.
   - name: slack
     slack_configs:
       - api_url_file: /etc/prometheus/slack.url
@@ -175,7 +175,7 @@ receivers:
         text: '{{ range .Alerts.Firing }}{{ .Annotations.description }} {{ .Annotations.status_url }} {{ end }}'
   - name: telegram
     telegram_configs:
-      - bot_token: YOURS               # of Alertmanager 0.26 on: bot_token_file
+      - bot_token: YOURS               # or bot_token_file, with Alertmanager 0.26 or later
         chat_id: -1
         parse_mode: ""
         message: >-                    # the title, the runbook and the status page

@@ -17,7 +17,7 @@ only_generated_jobs: false
 # The Alertmanagers that `sentinel-rules patch` adds to a prometheus.yml that has none, as HOST or HOST:PORT.
 # alertmanagers: [10.0.0.9, 10.1.0.9]
 
-# Each site has a Prometheus and an Alertmanager that page for all sites. A site that loses its Internet connection then leaves
+# Set this if each site has a Prometheus and an Alertmanager that page for all sites. A site that loses its Internet connection then leaves
 # the page to the other one. Otherwise it sends its own pages when the connection is back. This needs site-probe's `anchors`.
 # prometheus_on_each_site: true
 
@@ -50,7 +50,7 @@ node_selector: 'job="node", instance=~"db.*"'
 # The links in notifications. A link without an address is left out.
 links:
   runbooks: http://10.0.0.9:10061/         # every exporter serves the runbooks; default: from `targets`
-  # status: https://status.example.org/service    # default: the page of the alert's exporter in `targets`
+  # status: https://status.example.org/service    # default: the status page of the alert's exporter in `targets`
   dashboards: https://grafana.example.org
 
 # `sentinel-rules thresholds` lists them all. Objectives such as RTO and RPO belong in the exporters' configuration.
