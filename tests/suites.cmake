@@ -8,16 +8,20 @@ if(SANITIZE)
   set(lab_slots 1)
 endif()
 
+# A lab has these subjects beside those of its exporters. CI runs all labs, and `tests/run --changed` those of the changed subjects.
+set(lab lab common CMakeLists.txt tests/suites.cmake tests/lab tests/rig tests/support)
+set(drop_ins exporters/postgres-ha exporters/redis-sentinel exporters/pihole)
+
 foreach(name postgres-ha redis-sentinel pihole site-probe)
   checks(${name}_simulation simulation common exporters/${name} tests/exporters/${name} tests/support
     COMMAND ${idle} $<TARGET_FILE:${name}_simulation_test>)
 endforeach()
 
-# lab_tests(NAME SECONDS [LIBRARY...] [BASIC TEST] [APART FILTER] [SLOW FILTER...]): tests/exporters/NAME/lab/*.cc as the
-# program NAME_lab_test, which tries the exporter on real servers. BASIC is the failure that every tests/run causes. The
-# tests of APART get servers of their own, to save time. SLOW tests wait long for what quick ones show too.
+# lab_tests(NAME SECONDS [LIBRARY...] [BASIC TEST] [APART FILTER] [SLOW FILTER...] [USES PATH...]): tests/exporters/NAME/lab/*.cc
+# as the program NAME_lab_test, which tries the exporter on real servers. BASIC is the failure that every tests/run causes. The
+# tests of APART get servers of their own, to save time. SLOW tests wait long for what quick ones show too. USES lists further subjects.
 function(lab_tests name seconds)
-  cmake_parse_arguments(PARSE_ARGV 2 the "" "BASIC;APART" "SLOW")
+  cmake_parse_arguments(PARSE_ARGV 2 the "" "BASIC;APART" "SLOW;USES")
   file(GLOB sources CONFIGURE_DEPENDS exporters/${name}/lab/*.cc)
   add_executable(${name}_lab_test ${sources})
   target_link_libraries(${name}_lab_test PRIVATE test_kit ${the_UNPARSED_ARGUMENTS})
@@ -25,17 +29,18 @@ function(lab_tests name seconds)
   precompiled(${name}_lab_test test_headers)
   add_dependencies(${name}_lab_test ${name}-exporter)
 
+  set(labels ${lab} exporters/${name} tests/exporters/${name} ${the_USES})
   list(JOIN the_SLOW ":" slow)
   set(run COMMAND ${tests}/lab/retried $<TARGET_FILE:${name}_lab_test>
     PROPERTIES TIMEOUT ${seconds} COST ${seconds} PROCESSORS ${lab_slots} ENVIRONMENT)
-  checks(${name}_lab lab ${run} GTEST_FILTER=*-${the_BASIC}:${the_APART}:${slow})
+  checks(${name}_lab ${labels} ${run} GTEST_FILTER=*-${the_BASIC}:${the_APART}:${slow})
   if(the_BASIC)
-    checks(${name}_lab_basic basic lab ${run} GTEST_FILTER=${the_BASIC})
+    checks(${name}_lab_basic basic ${labels} ${run} GTEST_FILTER=${the_BASIC})
     # GoogleTest succeeds if its filter matches nothing.
     set_property(TEST ${name}_lab_basic APPEND PROPERTY FAIL_REGULAR_EXPRESSION "Running 0 tests")
   endif()
   if(the_APART)
-    checks(${name}_lab_apart lab ${run} GTEST_FILTER=${the_APART}-${the_BASIC}:${slow})
+    checks(${name}_lab_apart ${labels} ${run} GTEST_FILTER=${the_APART}-${the_BASIC}:${slow})
   endif()
   if(slow)
     checks(${name}_lab_slow release ${run} GTEST_FILTER=${slow})
@@ -53,7 +58,8 @@ lab_tests(redis-sentinel 1200 redis-sentinel
 lab_tests(backup-status 1200 backup-status
   BASIC BackupWalLab.AGapThatPgbackrestMisses*
   SLOW BackupZooLab.EveryValidFileRestoresCompletely Release/PhysicalBackupLab.* BackupRecipesLab.CloudNativePgRecipeWorks
-  StandbyBackupLab.*)
+  StandbyBackupLab.*
+  USES exporters/sentinelctl alerts/backup-status.yml packaging/sentinel-backup-run packaging/systemd)
 add_dependencies(backup-status_lab_test sentinelctl-exporter)
 target_compile_definitions(backup-status_lab_test PRIVATE SENTINELCTL="$<TARGET_FILE:sentinelctl-exporter>")
 lab_tests(pihole 600
@@ -63,10 +69,12 @@ target_sources(pihole_lab_test PRIVATE exporters/pihole/fake_pihole.cc)
 lab_tests(site-probe 400 site-probe
   BASIC SiteOutagesLab.AnOutageContinuesAcrossARestart/Killed)
 lab_tests(sentinelctl 1200 sentinelctl PkgConfig::SECCOMP
-  SLOW AsRoot/*/reduced AsRoot/*/minimal BarmanCloudLab.* PromotionLab.*)
+  SLOW AsRoot/*/reduced AsRoot/*/minimal BarmanCloudLab.* PromotionLab.*
+  USES exporters/backup-status/DRILL.md packaging/sentinel-backup-run)
 
 # A failover and a failback, beside the truth of clients.
-checks(site-probe_failover lab COMMAND ${tests}/scenarios/outages/run --only sites-once --exporter $<TARGET_FILE:site-probe-exporter>
+checks(site-probe_failover ${lab} exporters/site-probe tests/scenarios/outages
+  COMMAND ${tests}/scenarios/outages/run --only sites-once --exporter $<TARGET_FILE:site-probe-exporter>
   PROPERTIES TIMEOUT 400 COST 400 PROCESSORS ${lab_slots})
 
 checks(alerts_behaviour basic COMMAND ${idle} ${tests}/alerts/test_rules PROPERTIES COST 2000)
@@ -93,7 +101,8 @@ checks(sentinelctl_commands programs COMMAND ${tests}/exporters/sentinelctl/comm
 checks(coverage_gaps programs COMMAND ${tests}/common/coverage_test ${PROJECT_BINARY_DIR})
 checks(coverage_gaps_servers servers tests/common/coverage_test exporters/postgres-ha/coverage.cc
   exporters/redis-sentinel/coverage.cc COMMAND ${tests}/common/coverage_test ${PROJECT_BINARY_DIR} --servers)
-checks(moved lab COMMAND ${tests}/common/moved_test ${PROJECT_BINARY_DIR} PROPERTIES COST 200 PROCESSORS ${lab_slots})
+checks(moved ${lab} exporters/postgres-ha exporters/redis-sentinel tests/common/moved_test
+  COMMAND ${tests}/common/moved_test ${PROJECT_BINARY_DIR} PROPERTIES COST 200 PROCESSORS ${lab_slots})
 checks(understood programs COMMAND ${tests}/common/understood_test ${PROJECT_BINARY_DIR})
 checks(secrets programs COMMAND ${tests}/common/secrets_test ${PROJECT_BINARY_DIR})
 checks(month_reports exporters/sentinelctl tests/alerts/month COMMAND ${tests}/alerts/month/reports ${PROJECT_BINARY_DIR})
@@ -101,10 +110,14 @@ checks(month_totals alerts exporters/sentinelctl tests/alerts/month COMMAND ${id
 checks(lint always COMMAND ${idle} ${tests}/lint)
 checks(odr always COMMAND ${tests}/tools/check-odr ${PROJECT_BINARY_DIR})
 checks(released programs COMMAND ${tests}/compatibility/releases/check ${PROJECT_BINARY_DIR})
-checks(released_probes lab COMMAND ${tests}/compatibility/releases/probes ${PROJECT_BINARY_DIR})
-checks(replacing lab COMMAND ${tests}/compatibility/drop-in/run ${PROJECT_BINARY_DIR} PROPERTIES COST 300 PROCESSORS ${lab_slots})
-checks(replacing_exposure lab COMMAND ${tests}/compatibility/drop-in/exposure ${PROJECT_BINARY_DIR})
-checks(replacing_graphs lab COMMAND ${tests}/compatibility/drop-in/graphs ${PROJECT_BINARY_DIR} PROPERTIES COST 100 PROCESSORS ${lab_slots})
+checks(released_probes ${lab} ${drop_ins} exporters/site-probe tests/compatibility/releases
+  COMMAND ${tests}/compatibility/releases/probes ${PROJECT_BINARY_DIR})
+checks(replacing ${lab} ${drop_ins} alerts tests/compatibility/drop-in
+  COMMAND ${tests}/compatibility/drop-in/run ${PROJECT_BINARY_DIR} PROPERTIES COST 300 PROCESSORS ${lab_slots})
+checks(replacing_exposure ${lab} ${drop_ins} packaging/healthy tests/compatibility/drop-in
+  COMMAND ${tests}/compatibility/drop-in/exposure ${PROJECT_BINARY_DIR})
+checks(replacing_graphs ${lab} exporters/postgres-ha exporters/redis-sentinel tests/compatibility/drop-in
+  COMMAND ${tests}/compatibility/drop-in/graphs ${PROJECT_BINARY_DIR} PROPERTIES COST 100 PROCESSORS ${lab_slots})
 checks(released_chart release COMMAND ${tests}/compatibility/releases/chart)
 checks(gate always COMMAND ${tests}/tools/gate_test)
 checks(docs programs COMMAND ${tests}/packaging/docs/check ${PROJECT_BINARY_DIR})
@@ -145,8 +158,11 @@ checks(bench_judge always COMMAND ${tests}/bench/judge_test.py)
 checks(forecasts_score always COMMAND ${tests}/scenarios/whatif/score_test.py)
 checks(calm_judge always COMMAND ${tests}/scenarios/alerts/judge_test.py)
 checks(calm servers tests/scenarios/alerts tests/rig COMMAND ${tests}/scenarios/alerts/run_test ${PROJECT_BINARY_DIR})
-foreach(setup postgres-alone redis-alone checks)
-  checks(distant_${setup} lab COMMAND ${tests}/scenarios/alerts/run --build ${PROJECT_BINARY_DIR} --only distant-${setup} --seconds 20
+set(distant_setups postgres-alone redis-alone checks)
+set(distant_exporters postgres-ha redis-sentinel site-probe)
+foreach(setup name IN ZIP_LISTS distant_setups distant_exporters)
+  checks(distant_${setup} ${lab} exporters/${name} alerts tests/scenarios/alerts
+    COMMAND ${tests}/scenarios/alerts/run --build ${PROJECT_BINARY_DIR} --only distant-${setup} --seconds 20
     PROPERTIES COST 100 PROCESSORS ${lab_slots})
 endforeach()
 file(GLOB tables RELATIVE ${tests}/scenarios/lost-data ${tests}/scenarios/lost-data/*_cases.py)
@@ -182,6 +198,7 @@ checks(fake_pihole_dns tests/lab/fake_pihole COMMAND ${tests}/lab/pihole_dns_tes
 checks(service_page servers common/app common/pages tests/common/service_page
   COMMAND ${tests}/common/service_page ${PROJECT_BINARY_DIR})
 checks(tests_run always COMMAND ${tests}/tools/run_test)
+checks(tests_changed always COMMAND ${tests}/tools/changed_test ${PROJECT_BINARY_DIR})
 checks(tests_suites always COMMAND ${tests}/tools/suite_test)
 checks(tests_lint tests/lint tests/tools COMMAND ${tests}/tools/lint_test)
 # The lab itself starts three at once, which is no quiet neighbour.
@@ -193,7 +210,8 @@ foreach(incident down lost)
     COMMAND ${tests}/packaging/compose/two-sites/run ${incident})
 endforeach()
 checks(sites_faults servers tests/packaging/compose/two-sites COMMAND ${tests}/packaging/compose/two-sites/faults)
-checks(sites_ended_pages servers packaging/compose alerts/src/wiring.py tests/packaging/compose/two-sites COMMAND ${tests}/packaging/compose/two-sites/ended-pages)
+checks(sites_ended_pages servers packaging/compose alerts/src/wiring.py tests/packaging/compose/two-sites
+  COMMAND ${tests}/packaging/compose/two-sites/ended-pages)
 checks(compose_example programs COMMAND ${tests}/packaging/compose/reference-design/example_test ${PROJECT_BINARY_DIR})
 
 # The release gate leaves these out, because lint_all, alerts_all, incidents_everywhere, incidents_restarts and dashboards_all_versions

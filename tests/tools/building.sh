@@ -21,6 +21,23 @@ compile() {
 # any LABEL...: the pattern for these labels.
 any() { (IFS='|' && echo "^($*)\$"); }
 
+# subjects_of <FILES: prints the labels of tests/suites.cmake that are one of these files, or a folder above one.
+subjects_of() {
+  awk -F/ '{ path = $1; print path; for (i = 2; i <= NF; ++i) print path = path "/" $i }' | sort -u |
+    comm -12 - <(ctest --test-dir "$build" --print-labels | sed -n 's/^  //p' | sort)
+}
+
+# names_of OPTION...: prints the tests that these options of ctest select.
+names_of() { ctest --test-dir "$build" --show-only "$@" | sed -n 's/^ *Test *#[0-9]*: //p'; }
+
+# daily_tests SUBJECT...: prints the tests of these subjects, and those that CI always runs, except for labs.
+daily_tests() {
+  {
+    names_of -L "$(any unit basic always programs)" -LE "$(any lab)"
+    (($# == 0)) || names_of -L "$(any "$@")"
+  } | sort -u
+}
+
 # check AT_ONCE OPTION...: runs the tests that these options of ctest select. --part K/N takes the Kth of N parts of them.
 check() {
   local status=0 log=$build/Testing/Temporary/LastTest.log options=()
