@@ -1,7 +1,9 @@
 """Checks the settings of a release's tools: the commands and keys of sentinel-rules, and the values of the Helm chart."""
+import json
 import pathlib
 import re
 import subprocess
+import tempfile
 
 import yaml
 
@@ -28,6 +30,16 @@ def rules_faults(folder):
         yield from target_labels.faults(folder / "refused-labels.json")
 
 
+def refused_alerts(release):
+    """Settings may name any alert of the release, also one that has since been merged into another."""
+    names = [alert["alert"] for alert in json.loads((release / "alerts.json").read_text())]
+    for settings in {"leave_out": names}, {"for": dict.fromkeys(names, "7m")}:
+        with tempfile.NamedTemporaryFile("w", suffix=".yml") as file:
+            print(yaml.safe_dump(settings), file=file, flush=True)
+            if (ran := sentinel_rules("check", "--settings", file.name)).returncode:
+                yield f"an alert of {release.name} is refused: {ran.stderr.strip()}"
+
+
 def lost_values(released, today, path):
     for key, value in released.items():
         if type(today.get(key)) is not type(value):
@@ -39,7 +51,7 @@ def lost_values(released, today, path):
 def faults(release):
     """Yields the name of a tool, and what it has lost."""
     if (release / "sentinel-rules").exists():
-        yield from (("sentinel-rules", text) for text in rules_faults(release / "sentinel-rules"))
+        yield from (("sentinel-rules", text) for text in (*rules_faults(release / "sentinel-rules"), *refused_alerts(release)))
     if (release / "chart-values.yaml").exists():
         released = yaml.safe_load((release / "chart-values.yaml").read_text())
         today = yaml.safe_load((ROOT / "packaging/helm/sentinel-exporters/values.yaml").read_text())
