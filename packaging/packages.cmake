@@ -125,7 +125,7 @@ install(FILES ${packages}/systemd/ping.conf DESTINATION /usr/lib/sysctl.d RENAME
 set(shared ${CMAKE_INSTALL_DATADIR}/sentinel-exporters)
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/alerts ${PROJECT_SOURCE_DIR}/dashboards DESTINATION ${shared} COMPONENT rules
   USE_SOURCE_PERMISSIONS PATTERN generate EXCLUDE PATTERN committed.py EXCLUDE PATTERN report_summaries.py EXCLUDE
-  PATTERN conditions.py EXCLUDE PATTERN __pycache__ EXCLUDE)
+  PATTERN conditions.py EXCLUDE REGEX "/src/README[.]md$" EXCLUDE PATTERN __pycache__ EXCLUDE)
 # The generator finds its modules through this link.
 file(RELATIVE_PATH generator /${CMAKE_INSTALL_BINDIR} /${shared}/alerts/src/sentinel-rules)
 file(CREATE_LINK ${generator} ${PROJECT_BINARY_DIR}/deb/sentinel-rules SYMBOLIC)

@@ -1050,7 +1050,7 @@
 - {rule: PiholeDegraded, name: beside PiholeDown, old: "unless on (pihole) pihole:not_resolving", new: ""}
 - {rule: "site:unready_sites", alert: SiteStandbyNotReady, name: the provider's check without an active site, old: "and on () site:active:fresh", new: ""}
 
-# ---- Floors
+# ---- Alerts that need no diagnosis
 - {rule: "redis:failing_again", alert: RedisOftenDown, name: one observer suffices, old: "min by", new: "max by"}
 - {rule: "redis:failing_again", alert: RedisOftenDown, name: begins after the end, old: "< bool scalar", new: "!= bool scalar"}
 - {rule: PostgresOftenDown, name: the higher share of two observers, old: "min by", new: "max by"}

@@ -3,7 +3,7 @@
 Agreement: the status and the alerts have the same level.
 Memory: an exporter that restarts with its state reaches the judgement of one that kept running. One without state may know
 less, but does not call a faulty service healthy.
-Floors: a fault on the status page raises an alert, what is often down is down, and vanished data is reported.
+Alerts that need no diagnosis: a fault on the status page raises an alert, what is often down is down, and vanished data is reported.
 Words: PostgreSQL without Patroni has no text on Patroni.
 """
 import re
