@@ -54,8 +54,8 @@ defaults:
   avoidPods: []
   tolerations: []
   priorityClassName: ""
-  # Give one exporter a `host` to publish its status pages and the runbooks. The pages show addresses and errors, so
-  # add your ingress controller's login in `annotations`.
+  # Give one exporter a `host` to publish its status page, /service and the runbooks. They show addresses and errors,
+  # so add your ingress controller's login in `annotations`.
   ingress: {host: "", className: "", tlsSecret: "", annotations: {}}
 
 # The page /service shows all exporters of this release, and these, such as those of the other site.
