@@ -286,7 +286,7 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # Exporters of one place find the same size at some time of a day, even if one of them sees a delayed copy.
+      # Exporters of one backup location find the same size at some time of a day, even if one of them sees a delayed copy.
       - alert: ServiceNameConflict
         expr: >-
           group by (namespace, env, environment, team, backup) (

@@ -95,8 +95,8 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # The lowest share of downtime if all exporters have just seen a failure, or else 0. One alone may have network
-      # problems. Thresholds: pihole:recent_failure_seconds = 75.
+      # The lowest share of downtime if all exporters have just seen a failure, or else 0. One exporter may have a broken
+      # network. Thresholds: pihole:recent_failure_seconds = 75.
       - record: pihole:failing_again
         expr: >-
           min by (namespace, env, environment, team, service, scope) (

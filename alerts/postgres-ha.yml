@@ -519,9 +519,9 @@ groups:
       # Each further write on the second leader will be lost. Once only one is left, PostgresSplitBrainOver is a ticket. The
       # counter also shows a split brain that ended between two scrapes. The rule subtracts instead of using increase(),
       # which extrapolates 7 s to 9 s at one scrape a minute. The counters of an exporter that has just started began at 0,
-      # so their first sample is new, too. Older exporters have only process_start_time_seconds. Every member reports its
-      # role, and at most one accepts writes. A member that does not respond may still accept writes. Thresholds:
-      # postgres:split_brain_window_seconds = 300, postgres:freshness_seconds = 90.
+      # so their first sample is new, too. Every member reports its role, and at most one accepts writes. A member that does
+      # not respond may still accept writes. Thresholds: postgres:split_brain_window_seconds = 300,
+      # postgres:freshness_seconds = 90.
       - alert: PostgresSplitBrain
         expr: >-
           max by (namespace, env, environment, team, service, scope) (
@@ -843,8 +843,8 @@ groups:
   - name: postgres-ha-2
     interval: 5s
     rules:
-      # The lowest share of downtime if all exporters have just seen a failure, or else 0. One alone may have network
-      # problems. Thresholds: postgres:recent_failure_seconds = 75.
+      # The lowest share of downtime if all exporters have just seen a failure, or else 0. One exporter may have a broken
+      # network. Thresholds: postgres:recent_failure_seconds = 75.
       - record: postgres:failing_again
         expr: >-
           min by (namespace, env, environment, team, service, scope) (
@@ -965,9 +965,9 @@ groups:
 
       # The counter also shows a split brain that ended between two scrapes. The rule subtracts instead of using increase(),
       # which extrapolates 7 s to 9 s at one scrape a minute. The counters of an exporter that has just started began at 0,
-      # so their first sample is new, too. Older exporters have only process_start_time_seconds. Every member reports its
-      # role, and at most one accepts writes. A member that does not respond may still accept writes. Thresholds:
-      # postgres:split_brain_window_seconds = 300, postgres:freshness_seconds = 90.
+      # so their first sample is new, too. Every member reports its role, and at most one accepts writes. A member that does
+      # not respond may still accept writes. Thresholds: postgres:split_brain_window_seconds = 300,
+      # postgres:freshness_seconds = 90.
       - alert: PostgresSplitBrainOver
         expr: >-
           max by (namespace, env, environment, team, service, scope) (
@@ -2968,10 +2968,9 @@ groups:
             )
 
       # The next backup or rewind may replace the last copy. A failover to an older timeline is reported once, as a timeline
-      # regression. The alert on an older copy ends when the exporter stops reporting it. Exporters before version 0.5 have
-      # neither that cause nor ha_downtime_ratio. Data that is gone, and neither restored nor accepted. Its amount is
-      # unknown, so the value is 0. An older timeline became the leader again. That proves a loss even if its amount is
-      # unknown. Thresholds: postgres:event_window_seconds = 3600.
+      # regression. The alert on an older copy ends when the exporter stops reporting it. Data that is gone, and neither
+      # restored nor accepted. Its amount is unknown, so the value is 0. An older timeline became the leader again. That
+      # proves a loss even if its amount is unknown. Thresholds: postgres:event_window_seconds = 3600.
       - alert: PostgresDataLost
         expr: >-
           (

@@ -605,8 +605,8 @@ groups:
 
       # The counter at the last scrape between two episodes. An episode continues while the exporter reports it, or while the
       # counter grows about as fast as the clock. The counter before this episode, or 0 if the exporter has just started. The
-      # counters of an exporter that has just started began at 0, so their first sample is new, too. Older exporters have
-      # only process_start_time_seconds. Thresholds: redis:uninterrupted_ratio = 0.9, redis:counter_window_seconds = 300.
+      # counters of an exporter that has just started began at 0, so their first sample is new, too. Thresholds:
+      # redis:uninterrupted_ratio = 0.9, redis:counter_window_seconds = 300.
       - record: redis:split_brain_seconds:before_episode
         expr: >-
           (
@@ -639,8 +639,7 @@ groups:
       # The writes to one master will be lost. Each old master that returns causes a short episode, and these must not add
       # up. Only the exporter can separate two episodes between two scrapes. The counter before this episode, or 0 if the
       # exporter has just started. The counters of an exporter that has just started began at 0, so their first sample is
-      # new, too. Older exporters have only process_start_time_seconds. Thresholds: redis:counter_window_seconds = 300,
-      # redis:demotion_seconds = 20.
+      # new, too. Thresholds: redis:counter_window_seconds = 300, redis:demotion_seconds = 20.
       - alert: RedisSplitBrain
         expr: >-
           max by (namespace, env, environment, team, service, scope) (
@@ -697,8 +696,8 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # The lowest share of downtime if all exporters have just seen a failure, or else 0. One alone may have network
-      # problems. Thresholds: redis:recent_failure_seconds = 75.
+      # The lowest share of downtime if all exporters have just seen a failure, or else 0. One exporter may have a broken
+      # network. Thresholds: redis:recent_failure_seconds = 75.
       - record: redis:failing_again
         expr: >-
           min by (namespace, env, environment, team, service, scope) (
@@ -1110,7 +1109,7 @@ groups:
               topk by (namespace, env, environment, team, job, instance, node) (1, redis_sentinel_node_up >= bool 0)
           ) > 0
 
-      # The exporter compares rejections with the accepted work. Older exporters do not, so all of theirs count.
+      # Whether the rejections are a large share of the work. Without this series, all rejections count.
       - record: redis:harmful_rejections
         expr: max by (namespace, env, environment, team, master_name, node, kind) (redis_sentinel_rejections_harmful)
 
@@ -1223,9 +1222,9 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # Only on masters. Health checks cause NOAUTH, which an older exporter cannot tell apart. Sentinels that cannot log in
-      # have an alert of their own. Errors count only while they continue, so that short bursts do not add up to a lasting
-      # failure. A node's own series do not name its master, so the rules add that label. Two sites may use one address.
+      # The requests that a master has rejected in three minutes. Sentinels that cannot log in have an alert of their own.
+      # Errors count only while they continue, so that short bursts do not add up to a lasting failure. A node's own series
+      # do not name its master, so the rules add that label. Two sites may use one address.
       - record: redis:refused_clients:increase3m
         expr: >-
           (
@@ -1393,9 +1392,9 @@ groups:
           )
 
       # The next snapshot may replace the last copy. The exporter reports the loss as a cause, which the first lines read.
-      # The rest is for older exporters, which only count resets, and leaves a failover to RedisWritesLost. The counters of
-      # an exporter that has just started began at 0, so their first sample is new, too. Older exporters have only
-      # process_start_time_seconds. Thresholds: redis:counter_window_seconds = 300, redis:failover_aftermath_seconds = 420.
+      # The rest applies only to an exporter that merely counts resets, and leaves a failover to RedisWritesLost. The
+      # counters of an exporter that has just started began at 0, so their first sample is new, too. Thresholds:
+      # redis:counter_window_seconds = 300, redis:failover_aftermath_seconds = 420.
       - alert: RedisDatasetReset
         expr: >-
           max by (namespace, env, environment, team, master_name, node) (
@@ -1849,8 +1848,7 @@ groups:
           )
 
       # Lost test writes prove a loss even if the old master is gone. The counters of an exporter that has just started began
-      # at 0, so their first sample is new, too. Older exporters have only process_start_time_seconds. Thresholds:
-      # redis:counter_window_seconds = 300.
+      # at 0, so their first sample is new, too. Thresholds: redis:counter_window_seconds = 300.
       - record: redis:canary_lost_writes
         expr: >-
           max by (namespace, env, environment, team, scope) (
@@ -2628,8 +2626,8 @@ groups:
   - name: redis-sentinel-normal-4
     interval: 15s
     rules:
-      # The counters of an exporter that has just started began at 0, so their first sample is new, too. Older exporters have
-      # only process_start_time_seconds. Thresholds: redis:counter_window_seconds = 300.
+      # The counters of an exporter that has just started began at 0, so their first sample is new, too. Thresholds:
+      # redis:counter_window_seconds = 300.
       - alert: RedisFailoverAborted
         expr: >-
           max by (namespace, env, environment, team, master_name, kind) (

@@ -106,9 +106,9 @@ groups:
           )
 
       # It notifies no receiver, but holds back other alerts. Until the objective has passed, a failover may restore all
-      # services of the lost site. It ends a minute after the objective. The shortest outage that an exporter reports. Older
-      # exporters report only its start, by their own clock. A server that presents a bad certificate or any other error is
-      # not lost either. A refusal or a reset may come from a router in front of the site, and the provider's URL from a CDN.
+      # services of the lost site. It ends a minute after the objective. The shortest outage that an exporter reports. A
+      # server that presents a bad certificate or any other error is not lost either. A refusal or a reset may come from a
+      # router in front of the site, and the provider's URL from a CDN.
       - alert: SiteFailoverAwaited
         expr: >-
           (
@@ -161,14 +161,14 @@ groups:
       # It notifies no receiver, but other alerts depend on it. It fires once for the site, and once for each PostgreSQL
       # cluster and Redis master with a server there. SiteDown, SitesDown or SiteStandbyNotReady must be about to report the
       # site. After a takeover it stays lost while its former leader must stay stopped, whichever other parts have been
-      # started. The shortest outage that an exporter reports. Older exporters report only its start, by their own clock. All
-      # sites are known to be down. A site whose state is unknown may be serving the users. One that lacks a dependency may
-      # only await its promotion, which must not change the pages on the lost site. SiteStandbyNotReady has begun to wait
-      # within three minutes. If it begins again and again, it may never fire, and does not count. A server that presents a
-      # bad certificate or any other error is not lost either. A refusal or a reset may come from a router in front of the
-      # site, and the provider's URL from a CDN. If servers on the site respond to other exporters, only the site's entry
-      # point is down. If this Prometheus has lost its own network, all other sites are lost to it. Anchors that have not
-      # responded for a day prove nothing. The value is -1. Thresholds: site:other_prometheus_servers = 0.
+      # started. The shortest outage that an exporter reports. All sites are known to be down. A site whose state is unknown
+      # may be serving the users. One that lacks a dependency may only await its promotion, which must not change the pages
+      # on the lost site. SiteStandbyNotReady has begun to wait within three minutes. If it begins again and again, it may
+      # never fire, and does not count. A server that presents a bad certificate or any other error is not lost either. A
+      # refusal or a reset may come from a router in front of the site, and the provider's URL from a CDN. If servers on the
+      # site respond to other exporters, only the site's entry point is down. If this Prometheus has lost its own network,
+      # all other sites are lost to it. Anchors that have not responded for a day prove nothing. The value is -1. Thresholds:
+      # site:other_prometheus_servers = 0.
       - alert: SiteLost
         expr: >-
           (
@@ -311,8 +311,8 @@ groups:
       # A restart or upgrade of a database may take as long as its RTO, and PostgresNoLeader pages if it takes longer. A site
       # that responds with errors meanwhile has no page of its own, until its own RTO has passed. Nor does it have one while
       # its database or Redis pages, because it recovers only after them. A page that was already older than the site's RTO
-      # when the site failed is about something else. The shortest outage that an exporter reports. Older exporters report
-      # only its start, by their own clock. Thresholds: site:database_margin_seconds = 30.
+      # when the site failed is about something else. The shortest outage that an exporter reports. Thresholds:
+      # site:database_margin_seconds = 30.
       - record: site:database_awaited
         expr: >-
           (
@@ -414,8 +414,7 @@ groups:
           )
 
       # No user is served. The alert lasts until all of these sites are up again. `answers` keeps its first value, because
-      # another value would be another alert and another page. The shortest outage that an exporter reports. Older exporters
-      # report only its start, by their own clock.
+      # another value would be another alert and another page. The shortest outage that an exporter reports.
       - alert: SitesDown
         expr: >-
           (
@@ -516,11 +515,11 @@ groups:
             )
           )
 
-      # Users are not served until DNS moves them, and the standby site may need an operator. At a failback, users arrive
-      # shortly before the database, so a site that has long been down gets a minute from then. The shortest outage that an
-      # exporter reports. Older exporters report only its start, by their own clock. All sites are known to be down. A site
-      # whose state is unknown may be serving the users. One that lacks a dependency may only await its promotion, which must
-      # not change the pages on the lost site.
+      # Users are not served until DNS moves them, and the standby site may need an operator. At a failback, DNS returns the
+      # users shortly before the database follows. So a site that responds gets a minute from the users' arrival. The
+      # shortest outage that an exporter reports. All sites are known to be down. A site whose state is unknown may be
+      # serving the users. One that lacks a dependency may only await its promotion, which must not change the pages on the
+      # lost site.
       - alert: SiteDown
         expr: >-
           (
@@ -868,11 +867,11 @@ groups:
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
       # The name is missing, or points to a wrong address or to a standby that was not promoted. After a site has returned,
-      # DNS gets the time that it needs to follow. A site that is down has its own alerts, and so has a database. But the
-      # first page did not say that users fail on the standby, or that the lost site has taken them back without serving
-      # them. Each resolver has a series that shows whether its clients are served. All sites are known to be down. A site
-      # whose state is unknown may be serving the users. One that lacks a dependency may only await its promotion, which must
-      # not change the pages on the lost site.
+      # DNS gets the time that it needs to follow. A site that is down has its own alerts, and so has a database. This alert
+      # still follows SiteDown if users fail on the standby, or if the lost site has taken them back without serving them.
+      # Each resolver has a series that shows whether its clients are served. All sites are known to be down. A site whose
+      # state is unknown may be serving the users. One that lacks a dependency may only await its promotion, which must not
+      # change the pages on the lost site.
       - alert: SiteUnreachable
         expr: >-
           (
@@ -1076,8 +1075,8 @@ groups:
   - name: site-probe-2
     interval: 5s
     rules:
-      # The lowest share of downtime if all exporters have just seen a failure, or else 0. One alone may have network
-      # problems. Thresholds: site:recent_failure_seconds = 75.
+      # The lowest share of downtime if all exporters have just seen a failure, or else 0. One exporter may have a broken
+      # network. Thresholds: site:recent_failure_seconds = 75.
       - record: site:public_name_failing_again
         expr: >-
           min by (namespace, env, environment, team, service, scope) (
@@ -1363,8 +1362,8 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # The lowest share of downtime if all exporters have just seen a failure, or else 0. One alone may have network
-      # problems. Thresholds: site:recent_failure_seconds = 75.
+      # The lowest share of downtime if all exporters have just seen a failure, or else 0. One exporter may have a broken
+      # network. Thresholds: site:recent_failure_seconds = 75.
       - record: site:failing_again
         expr: >-
           min by (namespace, env, environment, team, service, scope) (
@@ -1392,8 +1391,7 @@ groups:
           )
 
       # Single failures between successes point to one broken server of several. The lower bound of their share decides, and
-      # the value is the measured share, which older exporters lack. Thresholds: site:failure_ratio = 0.05,
-      # site:recent_failure_seconds = 75.
+      # the value is the measured share. Thresholds: site:failure_ratio = 0.05, site:recent_failure_seconds = 75.
       - record: site:single_failures:ratio
         expr: >-
           (
@@ -1714,7 +1712,7 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # Checks that should page and cannot. One that only waits for its first turn has no cause.
+      # The checks with `page: true` that have no result, except those that await their first poll.
       - record: site:paging_check_unknown
         expr: >-
           group by (namespace, env, environment, team, target_site, check, is) (

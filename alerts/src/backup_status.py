@@ -282,5 +282,5 @@ RULES: list[Rule] = [
           > min by (backup, place, target_site) (max_over_time(backup_place_bytes[1d]) and backup:watched_for_a_day)
         )""",
         "{{ $labels.backup }}",
-        why="Exporters of one place find the same size at some time of a day, even if one of them sees a delayed copy."),
+        why="Exporters of one backup location find the same size at some time of a day, even if one of them sees a delayed copy."),
 ]

@@ -262,9 +262,8 @@ def young_exporters(prefix: str, job: str, window: str) -> Named:
     older = f'process_start_time_seconds{{job="{job}"}}'
     return define(
         f"{prefix}:young_exporters",
-        why="""
-            The counters of an exporter that has just started began at 0, so their first sample is new, too. Older
-            exporters have only process_start_time_seconds.""",
+        why="The counters of an exporter that has just started began at 0, so their first sample is new, too.",
+        # Older exporters have only process_start_time_seconds.
         expr=f"""
             (
               sentinel_exporter_time_seconds - (sentinel_exporter_start_time_seconds or {older})

@@ -1,4 +1,4 @@
-"""The rules that need no diagnosis. METHOD.md explains them.
+"""The alerts that need no diagnosis. ../METHOD.md explains them under that heading.
 
 - A lasting fault on the status page raises an alert.
 - What is often down is down.
@@ -98,7 +98,7 @@ def counted_downtime(services: str, inside: str) -> str:
 def share_after_failure(file: RuleFile, name: str, services: str, inside: str) -> Rule:
     return record(
         name, stays_true=True,
-        why="The lowest share of downtime if all exporters have just seen a failure, or else 0. One alone may have network problems.",
+        why="The lowest share of downtime if all exporters have just seen a failure, or else 0. One exporter may have a broken network.",
         expr=f"""
             min by (service, scope) (
               {counted_downtime(services, inside)}

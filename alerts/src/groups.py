@@ -1,4 +1,13 @@
-"""Compiles the rules of a file for the user's settings, and arranges them in groups."""
+"""Compiles the rules of a file for the user's settings, and arranges them in groups.
+
+tests/alerts/portability checks these guarantees on the generated files:
+
+- Every aggregation, join and template query keeps environments apart, and no join fails because a series has copies.
+- No rule reads other jobs' series, except for the node alerts. `up` and `push_time_seconds` only show which targets are foreign.
+- A P0 or P1 reads the exporters' series through at most MOST_DEPTH recording rules.
+- No group has more than MOST_RULES rules. A P0 or P1 reads recorded series only from its own group, and a ticket also from a
+  more frequent one.
+"""
 from __future__ import annotations
 
 import re

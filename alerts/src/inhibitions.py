@@ -5,6 +5,12 @@ They never hold back a page, because an Alertmanager that has just started may r
 
 Alertmanager sends a consequence as soon as the alert on its cause has ended, even if only keep_firing_for still holds it. So each
 ticket either ends first, or does not begin meanwhile (`covered_by`). tests/alerts/inhibitions_test checks that for every pair.
+
+A ticket must not begin meanwhile if it counts the errors of an outage, if its fault usually outlasts the cause, or if it reports a
+part of a lost site. The others end first, because keep_firing_for is three minutes for a lost site or link, two for an outage, and
+one for a P1 or P2 that can be held back, or up to 105 s if that holds back others.
+
+tests/alerts/incidents/returns replays the incidents of two sites in the worst order in which Alertmanager may receive the alerts.
 """
 import json
 import re

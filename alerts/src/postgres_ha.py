@@ -526,8 +526,8 @@ RULES: list[Rule] = [
     alert(
         "PostgresReplicationLag", P1, for_="90s", keep="1m", site=TARGET_SITE,
         when="""
-            a standby has lagged by more than the objective for 90 s; a paused replay or a broken spare is a ticket if no
-            reader depends on it""",
+            a standby has lagged by more than the objective for 90 s; a paused replay, or a broken standby beside a
+            healthy one, is a ticket if no reader depends on it""",
         why="""
             Readers get old data, and a failover to this standby would lose writes or wait for their replay. The exceptions are
             intended, or have other alerts.""",
@@ -1383,8 +1383,8 @@ RULES: list[Rule] = [
             or an older copy""",
         why="""
             The next backup or rewind may replace the last copy. A failover to an older timeline is reported once, as a timeline
-            regression. The alert on an older copy ends when the exporter stops reporting it. Exporters before version 0.5 have
-            neither that cause nor ha_downtime_ratio.""",
+            regression. The alert on an older copy ends when the exporter stops reporting it.""",
+        # Exporters before version 0.5 have neither the cause older_data nor ha_downtime_ratio.
         expr="""
             postgres:lost_bytes:max1h > 0
             unless on (pg_cluster, kind) (

@@ -549,7 +549,8 @@ RULES: list[Rule] = [
               unless redis:errors_stopped) {WITH_MASTER}) > 0)"""),
     record(
         "redis:harmful_rejections",
-        why="The exporter compares rejections with the accepted work. Older exporters do not, so all of theirs count.",
+        why="Whether the rejections are a large share of the work. Without this series, all rejections count.",
+        # Older exporters do not compare rejections with the accepted work.
         expr="max by (master_name, node, kind) (redis_sentinel_rejections_harmful)"),
     _single_burst("redis:refusals_have_ended", "RedisWritesRefused"),
     alert(
@@ -594,9 +595,8 @@ RULES: list[Rule] = [
               ha_active{service="redis"} == 1, "node", "$1", "holder", "(.+)"), "master_name", "$1", "scope", "(.+)")"""),
     record(
         "redis:refused_clients:increase3m",
-        why="""
-            Only on masters. Health checks cause NOAUTH, which an older exporter cannot tell apart. Sentinels that cannot
-            log in have an alert of their own.""",
+        why="The requests that a master has rejected in three minutes. Sentinels that cannot log in have an alert of their own.",
+        # Health checks cause NOAUTH, which an older exporter cannot tell apart.
         expr=f"""
             (
               max by (master_name, node, error) ((
@@ -643,7 +643,7 @@ RULES: list[Rule] = [
         when="data that must last is gone, and neither restored nor accepted",
         why="""
             The next snapshot may replace the last copy. The exporter reports the loss as a cause, which the first lines read.
-            The rest is for older exporters, which only count resets, and leaves a failover to RedisWritesLost.""",
+            The rest applies only to an exporter that merely counts resets, and leaves a failover to RedisWritesLost.""",
         expr="""
             max by (master_name, node) (
               """ + _nodes_with("lost_data", "RedisDatasetReset") + """

@@ -177,7 +177,8 @@ RULES: list[Rule] = [
             unless on () ha_active{service="site",scope="all"} == 1"""),
     define(
         "site:outage_seconds",
-        why="The shortest outage that an exporter reports. Older exporters report only its start, by their own clock.",
+        why="The shortest outage that an exporter reports.",
+        # Older exporters report only its start, by their own clock.
         expr="""
             min by (target_site) (label_join(
               fresh(ha_open_outage_seconds{service="site",scope!="all"})
@@ -404,8 +405,8 @@ RULES: list[Rule] = [
             the active site has been down for longer than `objectives.down`, plus 75 s if it still responds, and longer
             while a database outage is within its RTO""",
         why="""
-            Users are not served until DNS moves them, and the standby site may need an operator. At a failback, users arrive
-            shortly before the database, so a site that has long been down gets a minute from then.""",
+            Users are not served until DNS moves them, and the standby site may need an operator. At a failback, DNS returns the users
+            shortly before the database follows. So a site that responds gets a minute from the users' arrival.""",
         expr="""
             site:outage_seconds > on (target_site) group_left (answers) site:patience_seconds
             and on (target_site) site:active_down:fresh
@@ -474,8 +475,8 @@ RULES: list[Rule] = [
         when="a site is up, but DNS has sent no client to a site that serves it for 45 s",
         why="""
             The name is missing, or points to a wrong address or to a standby that was not promoted. After a site has returned, DNS
-            gets the time that it needs to follow. A site that is down has its own alerts, and so has a database. But the first page
-            did not say that users fail on the standby, or that the lost site has taken them back without serving them.""",
+            gets the time that it needs to follow. A site that is down has its own alerts, and so has a database. This alert
+            still follows SiteDown if users fail on the standby, or if the lost site has taken them back without serving them.""",
         expr="""
             max(site:clients_up:fresh) == 0
             unless on () (
@@ -559,7 +560,8 @@ RULES: list[Rule] = [
         "site:single_failures:ratio",
         why="""
             Single failures between successes point to one broken server of several. The lower bound of their share decides,
-            and the value is the measured share, which older exporters lack.""",
+            and the value is the measured share.""",
+        # Older exporters report only the lower bound.
         expr="""
             (
               min by (target_site) (label_replace(
@@ -821,7 +823,7 @@ RULES: list[Rule] = [
 
     record(
         "site:paging_check_unknown",
-        why="Checks that should page and cannot. One that only waits for its first turn has no cause.",
+        why="The checks with `page: true` that have no result, except those that await their first poll.",
         expr="""
             group by (target_site, check, is) (fresh(site_check_cause_info) and on (target_site, check) site_check_pages)
             unless on (target_site, check) site_check_up
