@@ -5,50 +5,67 @@
 namespace cause {
 
 // The fields are the name, the text after "pg1: ", the advice, the runbook, the level, and the alert if it has another
-// name than the runbook.
+// name than the runbook. Each function here makes one kind of cause, and fills in the fields that its causes share.
+
+namespace {
+
+using Text = std::string_view;
 
 constexpr char kTicket[] = "PostgresNeedsAttention";
+constexpr char kCandidate[] = "PostgresNoFailoverCandidate";
 
-const Cause kReadOnly{"read_only", "default_transaction_read_only is on",
-                      "Find out who set it. It may fence a former leader, or protect a full disk.", "PostgresNoLeader",
-                      FaultLevel::kOutage};
-const Cause kFewSynchronous{
+Cause RefusedWrites(Text name, Text is, Text advice, Text runbook = "PostgresNoLeader") {
+  return {name, is, advice, runbook, FaultLevel::kOutage, "PostgresNoLeader"};
+}
+Cause MissingLeader(Text name, Text is, Text advice = "") {
+  return {name, is, advice, "", FaultLevel::kOutage, "PostgresNoLeader"};
+}
+Cause MissingCandidate(Text name, Text is, Text advice = "") {
+  return {name, is, advice, kCandidate, FaultLevel::kDanger};
+}
+Cause ClientFault(Text name, Text is, Text advice) {
+  return {name, is, advice, "PostgresClientsBlocked", FaultLevel::kOutage};
+}
+Cause FailedWritePort(Text name, Text is, Text advice) {
+  return {name, is, advice, "PostgresWriteRouteDown", FaultLevel::kOutage};
+}
+Cause Lag(Text is, Text advice) { return {"data_old", is, advice, "PostgresReplicationLag", FaultLevel::kDanger}; }
+Cause Ticket(Text name, Text is, Text advice, Text runbook) {
+  return {name, is, advice, runbook, FaultLevel::kDefect, kTicket};
+}
+Cause FailedPoll(Text name, Text is, Text advice = "", Text runbook = "") {
+  return {name, is, advice, runbook, FaultLevel::kDefect, "PostgresStandbyMissing"};
+}
+
+}  // namespace
+
+const Cause kReadOnly = RefusedWrites("read_only", "default_transaction_read_only is on",
+                                      "Find out who set it. It may fence a former leader, or protect a full disk.");
+const Cause kFewSynchronous = RefusedWrites(
     "synchronous_standby",
-    "commits wait for a synchronous standby, and too few are streaming "
-    "(synchronous_standby_names)",
-    "Check that standby at its console, and repair it. If it was promoted, this server must not accept writes again.",
-    "PostgresNoLeader", FaultLevel::kOutage};
-const Cause kNoTransactionIds{
+    "commits wait for a synchronous standby, and too few are streaming (synchronous_standby_names)",
+    "Check that standby at its console, and repair it. If it was promoted, this server must not accept writes again.");
+const Cause kNoTransactionIds = RefusedWrites(
     "transaction_ids", "it assigns no transaction IDs until every database has been vacuumed (wraparound)",
-    "Follow the runbook to find out what holds VACUUM back.", "PostgresNoLeader", FaultLevel::kOutage};
-const Cause kDiskFull{"disk_full", "it cannot write a file, most often because its disk is full",
-                      "Free space on that disk, but delete nothing in the data directory.", "PostgresNoLeader",
-                      FaultLevel::kOutage};
-const Cause kCommitsHang{
-    "commits", "commits hang or fail",
-    "Follow the runbook to find out whether commits wait for a synchronous standby or for the WAL disk.",
-    "PostgresNoLeader", FaultLevel::kOutage};
-const Cause kNewSessionsFail{"new_sessions",
-                             "new sessions hang or are refused, while open sessions work",
-                             "Follow the runbook to find out what blocks them.",
-                             "PostgresHungPostmaster",
-                             FaultLevel::kOutage,
-                             "PostgresNoLeader"};
+    "Follow the runbook to find out what holds VACUUM back.");
+const Cause kDiskFull = RefusedWrites("disk_full", "it cannot write a file, most often because its disk is full",
+                                      "Free space on that disk, but delete nothing in the data directory.");
+const Cause kCommitsHang =
+    RefusedWrites("commits", "commits hang or fail",
+                  "Follow the runbook to find out whether commits wait for a synchronous standby or for the WAL disk.");
+const Cause kNewSessionsFail =
+    RefusedWrites("new_sessions", "new sessions hang or are refused, while open sessions work",
+                  "Follow the runbook to find out what blocks them.", "PostgresHungPostmaster");
 
-const Cause kNoSessionLeft{"new_sessions",
-                           "has reached max_connections, or its pooler's limit",
-                           "End idle sessions, as the runbook describes.",
-                           "PostgresConnectionsNearLimit",
-                           FaultLevel::kOutage,
-                           "PostgresNoLeader"};
-const Cause kCertificateExpired{"new_sessions",
-                                "its TLS certificate has expired, so clients that verify it cannot connect",
-                                "Install a new certificate, and run pg_reload_conf(). No restart is needed.",
-                                "PostgresNoLeader", FaultLevel::kOutage};
-const Cause kCommitsUnconfirmed{
+const Cause kNoSessionLeft =
+    RefusedWrites("new_sessions", "has reached max_connections, or its pooler's limit",
+                  "End idle sessions, as the runbook describes.", "PostgresConnectionsNearLimit");
+const Cause kCertificateExpired =
+    RefusedWrites("new_sessions", "its TLS certificate has expired, so clients that verify it cannot connect",
+                  "Install a new certificate, and run pg_reload_conf(). No restart is needed.");
+const Cause kCommitsUnconfirmed = RefusedWrites(
     "commits", "commits wait for a synchronous standby that no longer confirms them",
-    "Check that standby at its console, and repair it. If it was promoted, this server must not accept writes again.",
-    "PostgresNoLeader", FaultLevel::kOutage};
+    "Check that standby at its console, and repair it. If it was promoted, this server must not accept writes again.");
 const std::vector<const Cause*> kWriteRefusals = {&kReadOnly, &kFewSynchronous, &kNoTransactionIds,
                                                   &kDiskFull, &kCommitsHang,    &kNewSessionsFail};
 
@@ -88,45 +105,30 @@ const Cause kPaused{"paused", "Patroni is paused, so it promotes no member",
                     "Find out who paused it. The runbook says what to check before it is resumed.",
                     "PostgresFailoverPaused", FaultLevel::kDefect};
 
-const Cause kNoLeader{"no_leader", "no member is the leader", "", "", FaultLevel::kOutage, "PostgresNoLeader"};
-const Cause kShutDown{"shut_down",       "was the leader, and was shut down cleanly", "", "", FaultLevel::kOutage,
-                      "PostgresNoLeader"};
+const Cause kNoLeader = MissingLeader("no_leader", "no member is the leader");
+const Cause kShutDown = MissingLeader("shut_down", "was the leader, and was shut down cleanly");
 const Cause kDemoted{"demoted", "stepped down as the leader while Patroni's store was failing", "", "PostgresFailover",
                      FaultLevel::kNote};
-const Cause kAboutToTakeOver{"about_to_take_over", "Patroni can promote it", "Wait for the automatic failover.", "",
-                             FaultLevel::kOutage,  "PostgresNoLeader"};
-const Cause kBeingPromoted{"about_to_take_over",
-                           "Patroni is promoting it",
-                           "Wait, and leave the other members as they are. If it takes long, read that member's log: "
-                           "replay or a pre_promote script may delay it.",
-                           "",
-                           FaultLevel::kOutage,
-                           "PostgresNoLeader"};
-const Cause kWritesResume{
-    "about_to_take_over", "accepts writes, but not yet for long enough to end the outage", "", "", FaultLevel::kOutage,
-    "PostgresNoLeader"};
-const Cause kHoldsLock{
-    "successor_unknown",
-    "still holds the leader lock, so it may be running or restarting",
-    "Check that member's log and disk, and leave the others as they are while it holds the lock. If its "
-    "PostgreSQL cannot start, stopping Patroni there releases the lock.",
-    "",
-    FaultLevel::kOutage,
-    "PostgresNoLeader"};
-const Cause kMayRecover{"successor_unknown",   "a member may still become the leader without an operator",
-                        "Follow the runbook.", "",
-                        FaultLevel::kOutage,   "PostgresNoLeader"};
+const Cause kAboutToTakeOver =
+    MissingLeader("about_to_take_over", "Patroni can promote it", "Wait for the automatic failover.");
+const Cause kBeingPromoted = MissingLeader("about_to_take_over", "Patroni is promoting it",
+                                           "Wait, and leave the other members as they are. If it takes long, read that "
+                                           "member's log: replay or a pre_promote script may delay it.");
+const Cause kWritesResume =
+    MissingLeader("about_to_take_over", "accepts writes, but not yet for long enough to end the outage");
+const Cause kHoldsLock =
+    MissingLeader("successor_unknown", "still holds the leader lock, so it may be running or restarting",
+                  "Check that member's log and disk, and leave the others as they are while it holds the lock. If its "
+                  "PostgreSQL cannot start, stopping Patroni there releases the lock.");
+const Cause kMayRecover = MissingLeader("successor_unknown", "a member may still become the leader without an operator",
+                                        "Follow the runbook.");
 const Cause kAloneAfterwards{"alone_afterwards",
                              "once it is promoted, commits will wait for a synchronous standby, and none is left",
                              "Start another member.", "PostgresNoLeader", FaultLevel::kOutage};
-const Cause kNotTakenOver{"not_taken_over",
-                          "Patroni should have promoted it by now, and the reason for the delay is "
-                          "unknown",
-                          "Follow the runbook. Possible causes are the store, a lock that is still held, a watchdog, "
-                          "or a pre_promote script.",
-                          "",
-                          FaultLevel::kOutage,
-                          "PostgresNoLeader"};
+const Cause kNotTakenOver =
+    MissingLeader("not_taken_over", "Patroni should have promoted it by now, and the reason for the delay is unknown",
+                  "Follow the runbook. Possible causes are the store, a lock that is still held, a watchdog, or a "
+                  "pre_promote script.");
 const Cause kManualOnly{"only_by_hand",
                         "there is no automatic failover; this member can be promoted manually",
                         "Make sure, on its console or through its provider, that the old leader is off and stays off. "
@@ -134,66 +136,42 @@ const Cause kManualOnly{"only_by_hand",
                         "",
                         FaultLevel::kOutage,
                         "PostgresPromoteByHand"};
-const Cause kNoEligibleMember{"nobody_takes_over",   "no member is known to be eligible for automatic failover",
-                              "Follow the runbook.", "",
-                              FaultLevel::kOutage,   "PostgresNoLeader"};
-const Cause kSuccessorUnknown{"successor_unknown",   "it is unknown whether there is an automatic failover",
-                              "Follow the runbook.", "",
-                              FaultLevel::kOutage,   "PostgresNoLeader"};
+const Cause kNoEligibleMember = MissingLeader(
+    "nobody_takes_over", "no member is known to be eligible for automatic failover", "Follow the runbook.");
+const Cause kSuccessorUnknown =
+    MissingLeader("successor_unknown", "it is unknown whether there is an automatic failover", "Follow the runbook.");
 const Cause kNoPromotionQuorum{"no_promotion_quorum",
                                "too few quorum standbys are reachable to prove that a candidate has every commit",
                                "Start the missing standbys.", "PostgresNoLeader", FaultLevel::kOutage};
-const Cause kSiteSilent{"site_silent",
-                        "nothing responds on the leader's site, so either the site or the link to it is down",
-                        "First check that site by another path than this link: its public address, its console or its "
-                        "provider. If only the link is down, the leader still accepts writes. Before any manual "
-                        "promotion, the old leader must be off and stay off.",
-                        "",
-                        FaultLevel::kOutage,
-                        "PostgresNoLeader"};
+const Cause kSiteSilent =
+    MissingLeader("site_silent", "nothing responds on the leader's site, so either the site or the link to it is down",
+                  "First check that site by another path than this link: its public address, its console or its "
+                  "provider. If only the link is down, the leader still accepts writes. Before any manual promotion, "
+                  "the old leader must be off and stay off.");
 const Cause kFormerLeadersSite{
     "former_leader_site", "another site has the leader, and this one is not known to have been made a standby",
     "Keep the former leader's PostgreSQL and any failover manager there stopped, also after a reboot, until its site "
     "has been made a standby (procedures/site-lost.md). Otherwise there will be two leaders.",
     "PostgresStandbyMissing", FaultLevel::kDefect};
-const Cause kEtcdNotWatched{
-    "etcd_not_watched",
-    "the state of Patroni's store (etcd, Consul, ZooKeeper or Kubernetes) is unknown, because no etcd is configured in "
-    "the exporter",
-    "Check that store first. Patroni cannot promote a member without it.",
-    "",
-    FaultLevel::kOutage,
-    "PostgresNoLeader"};
+const Cause kEtcdNotWatched = MissingLeader("etcd_not_watched",
+                                            "the state of Patroni's store (etcd, Consul, ZooKeeper or Kubernetes) is "
+                                            "unknown, because no etcd is configured in the exporter",
+                                            "Check that store first. Patroni cannot promote a member without it.");
 
-const Cause kManagerCanPromote{"about_to_take_over",
-                               "the failover manager can promote it",
-                               "Wait for the automatic failover.",
-                               "",
-                               FaultLevel::kOutage,
-                               "PostgresNoLeader"};
-const Cause kManagerOverdue{"not_taken_over",
-                            "the failover manager has not promoted it within failover_time",
-                            "Check whether the manager runs, is paused, or lacks its witness or monitor.",
-                            "",
-                            FaultLevel::kOutage,
-                            "PostgresNoLeader"};
+const Cause kManagerCanPromote =
+    MissingLeader("about_to_take_over", "the failover manager can promote it", "Wait for the automatic failover.");
+const Cause kManagerOverdue =
+    MissingLeader("not_taken_over", "the failover manager has not promoted it within failover_time",
+                  "Check whether the manager runs, is paused, or lacks its witness or monitor.");
 
-const Cause kCanReplaceLeader{"nobody_takes_over",
-                              "no failover manager is configured, so only an operator can make it the leader",
-                              "Follow the runbook, which says when to repair the leader and when to replace it.",
-                              "",
-                              FaultLevel::kOutage,
-                              "PostgresNoLeader"};
-const Cause kNoStandbyLeft{"nobody_takes_over",   "no standby is ready to replace the leader",
-                           "Follow the runbook.", "",
-                           FaultLevel::kOutage,   "PostgresNoLeader"};
-const Cause kRunsAsStandby{"no_leader",
-                           "runs as a standby, so it accepts no writes",
-                           "Read in its log why it is in recovery. If another server has replaced it, follow the "
-                           "runbook.",
-                           "",
-                           FaultLevel::kOutage,
-                           "PostgresNoLeader"};
+const Cause kCanReplaceLeader =
+    MissingLeader("nobody_takes_over", "no failover manager is configured, so only an operator can make it the leader",
+                  "Follow the runbook, which says when to repair the leader and when to replace it.");
+const Cause kNoStandbyLeft =
+    MissingLeader("nobody_takes_over", "no standby is ready to replace the leader", "Follow the runbook.");
+const Cause kRunsAsStandby =
+    MissingLeader("no_leader", "runs as a standby, so it accepts no writes",
+                  "Read in its log why it is in recovery. If another server has replaced it, follow the runbook.");
 
 const Cause kForeign{"foreign", "belongs to another cluster and is ignored",
                      "Change neither server until you know which has the application's data: this one may be the last "
@@ -236,19 +214,12 @@ const Cause kMoreDatabasesLost{"size_collapsed", "more than three databases are 
                                kDataLost, FaultLevel::kDanger};
 const Cause kWritesLost{"writes_lost", "WAL was lost in a change of leader within the last hour", "", kDataLost,
                         FaultLevel::kDanger};
-const Cause kAcceptanceAhead{
-    "acceptance_ahead",
-    "accept_data_loss lies in the future, so it accepts nothing",
-    "Remove accept_data_loss or SENTINEL_ACCEPT_DATA_LOSS. After a loss, this page gives the time to set.",
-    kDataLost,
-    FaultLevel::kDefect,
-    kTicket};
-const Cause kChecksumFailures{"checksum_failures",
-                              "has read damaged pages, whose checksums are wrong",
-                              "Read in its log which files are damaged, check its disk, and keep the older backups.",
-                              kDataLost,
-                              FaultLevel::kDefect,
-                              kTicket};
+const Cause kAcceptanceAhead = Ticket(
+    "acceptance_ahead", "accept_data_loss lies in the future, so it accepts nothing",
+    "Remove accept_data_loss or SENTINEL_ACCEPT_DATA_LOSS. After a loss, this page gives the time to set.", kDataLost);
+const Cause kChecksumFailures =
+    Ticket("checksum_failures", "has read damaged pages, whose checksums are wrong",
+           "Read in its log which files are damaged, check its disk, and keep the older backups.", kDataLost);
 const Cause kLoginLost{
     "denied", "rejects a login that has worked: its password or rights have changed, or it is gone with the data",
     "Unless its password or pg_hba.conf has changed, check at once whether the server still has the application's "
@@ -270,30 +241,24 @@ const Cause kSiteUndiscovered{"site_not_monitored", "its Patroni has not respond
                               "Check that site, the link to it, and the key patroni.", kNotMonitored,
                               FaultLevel::kDanger};
 
-constexpr char kCandidate[] = "PostgresNoFailoverCandidate";
 const Cause kOtherSite{"other_site", "it is on another site, so it can only be promoted manually", "", kCandidate,
                        FaultLevel::kNote};
-const Cause kUnlisted{"unlisted", "Patroni does not list it, so it can only be promoted manually", "", kCandidate,
-                      FaultLevel::kDanger};
-const Cause kNoReplica{"no_replica", "Patroni does not list it as a replica", "", kCandidate, FaultLevel::kDanger};
-const Cause kNotRunning{"not_running", "Patroni reports that it is not running", "", kCandidate, FaultLevel::kDanger};
-const Cause kNoFailoverTag{"nofailover", "it has the tag nofailover", "", kCandidate, FaultLevel::kDanger};
-const Cause kNoWatchdog{"no_watchdog", "its Patroni requires a watchdog, but has none", "", kCandidate,
-                        FaultLevel::kDanger};
-const Cause kPatroniSilent{"patroni_silent", "its Patroni does not respond, so it can only be promoted manually", "",
-                           kCandidate, FaultLevel::kDanger};
-const Cause kNoResponse{"no_answer", "it does not respond", "", kCandidate, FaultLevel::kDanger};
-const Cause kNoStandby{"no_standby", "it is a primary, not a standby", "", kCandidate, FaultLevel::kDanger};
-const Cause kLowerLimits{"lower_limits",
-                         "it cannot be promoted, because max_connections or a similar limit is lower than on the "
-                         "leader",
-                         "", kCandidate, FaultLevel::kDanger};
-const Cause kNotSynchronous{"not_synchronous", "it is not a synchronous standby", "", kCandidate, FaultLevel::kDanger};
-const Cause kTooFarBehind{"too_far_behind", "it is too far behind", "", kCandidate, FaultLevel::kDanger};
-const Cause kNotConnected{"not_connected", "it is not connected to its upstream server",
-                          "Read its log. Possible causes are the network, the replication password, pg_hba.conf, a "
-                          "missing slot, or WAL that was removed.",
-                          kCandidate, FaultLevel::kDanger};
+const Cause kUnlisted = MissingCandidate("unlisted", "Patroni does not list it, so it can only be promoted manually");
+const Cause kNoReplica = MissingCandidate("no_replica", "Patroni does not list it as a replica");
+const Cause kNotRunning = MissingCandidate("not_running", "Patroni reports that it is not running");
+const Cause kNoFailoverTag = MissingCandidate("nofailover", "it has the tag nofailover");
+const Cause kNoWatchdog = MissingCandidate("no_watchdog", "its Patroni requires a watchdog, but has none");
+const Cause kPatroniSilent =
+    MissingCandidate("patroni_silent", "its Patroni does not respond, so it can only be promoted manually");
+const Cause kNoResponse = MissingCandidate("no_answer", "it does not respond");
+const Cause kNoStandby = MissingCandidate("no_standby", "it is a primary, not a standby");
+const Cause kLowerLimits = MissingCandidate(
+    "lower_limits", "it cannot be promoted, because max_connections or a similar limit is lower than on the leader");
+const Cause kNotSynchronous = MissingCandidate("not_synchronous", "it is not a synchronous standby");
+const Cause kTooFarBehind = MissingCandidate("too_far_behind", "it is too far behind");
+const Cause kNotConnected = MissingCandidate("not_connected", "it is not connected to its upstream server",
+                                             "Read its log. Possible causes are the network, the replication password, "
+                                             "pg_hba.conf, a missing slot, or WAL that was removed.");
 const Cause kNoManager{"no_manager", "no failover manager is configured", "", kCandidate, FaultLevel::kNote};
 
 bool ConcernsCandidate(const Cause& why) { return why.runbook == kCandidate; }
@@ -307,154 +272,119 @@ const Cause kDirectPathFails{"own_way_fails",
 const Cause kReadOnlyHidden{
     "read_only_hidden", "the exporter's role is read-only, which hides whether the whole server is",
     "Reset default_transaction_read_only for the exporter's role.", "PostgresNobodyLooking", FaultLevel::kNote};
-const Cause kDataOld{"data_old", "its replication lag exceeds the objective", "", "PostgresReplicationLag",
-                     FaultLevel::kDanger};
-const Cause kWritePortFails{"write_port_astray", "does not reach the leader", "", "PostgresWriteRouteDown",
-                            FaultLevel::kOutage};
+const Cause kDataOld = Lag("its replication lag exceeds the objective", "");
+const Cause kWritePortFails = FailedWritePort("write_port_astray", "does not reach the leader", "");
 const Cause kReadPortFails{"read_port_astray", "does not reach a replica", "", "PostgresReadRouteDown",
                            FaultLevel::kDefect};
 
-const Cause kLockQueue{
+const Cause kLockQueue = ClientFault(
     "lock_queue", "sessions queue behind a lock",
-    "If the blocker is idle in transaction, end its session (pg_terminate_backend). Otherwise call its owner.",
-    "PostgresClientsBlocked", FaultLevel::kOutage};
-const Cause kPoolExhausted{
-    "pool_exhausted", "clients wait in PgBouncer for a server connection",
-    "Find out what holds the connections of that pool, and whether PgBouncer is paused or cannot log in.",
-    "PostgresClientsBlocked", FaultLevel::kOutage};
-const Cause kStillBlocked{"still_blocked", "clients were blocked when the exporter stopped, and may still be", "",
-                          "PostgresClientsBlocked", FaultLevel::kOutage};
+    "If the blocker is idle in transaction, end its session (pg_terminate_backend). Otherwise call its owner.");
+const Cause kPoolExhausted =
+    ClientFault("pool_exhausted", "clients wait in PgBouncer for a server connection",
+                "Find out what holds the connections of that pool, and whether PgBouncer is paused or cannot log in.");
+const Cause kStillBlocked =
+    ClientFault("still_blocked", "clients were blocked when the exporter stopped, and may still be", "");
 const Cause kSlowLockQueue{"lock_queue", "sessions wait for their turn at a lock", "", "PostgresClientsBlocked",
                            FaultLevel::kNote};
 const Cause kSlowPool{"pool_exhausted", "clients wait for their turn in PgBouncer", "", "PostgresClientsBlocked",
                       FaultLevel::kNote};
-const Cause kOnlyReservedLeft{"new_sessions", "has reached max_connections",
-                              "End idle sessions, as the runbook describes.", "PostgresClientsBlocked",
-                              FaultLevel::kOutage};
-const Cause kTlsDistrusted{
+const Cause kOnlyReservedLeft =
+    ClientFault("new_sessions", "has reached max_connections", "End idle sessions, as the runbook describes.");
+const Cause kTlsDistrusted = ClientFault(
     "new_sessions", "its TLS certificate is no longer trusted or TLS is off, and no other client is seen to log in",
     "Restore its certificate and chain. If the clients trust its new CA, add that to the exporter's sslrootcert "
-    "(PGSSLROOTCERT).",
-    "PostgresClientsBlocked", FaultLevel::kOutage};
-const Cause kApplicationCannotConnect{"application", "the application gets no connection",
-                                      "Check the connection limits of its role, database and pool.",
-                                      "PostgresClientsBlocked", FaultLevel::kOutage};
-const Cause kApplicationRejected{"application", "the application's login is rejected",
-                                 "Check its password, VALID UNTIL, its database and pg_hba.conf. If its password was "
-                                 "changed, give the exporter the new one.",
-                                 "PostgresClientsBlocked", FaultLevel::kOutage};
-const Cause kApplicationTimesOut{"application", "the application's connection or statement times out",
-                                 "Look for a full pool, a lock, or an overloaded server.", "PostgresClientsBlocked",
-                                 FaultLevel::kOutage};
-const Cause kApplicationLockedOut{
+    "(PGSSLROOTCERT).");
+const Cause kApplicationCannotConnect = ClientFault("application", "the application gets no connection",
+                                                    "Check the connection limits of its role, database and pool.");
+const Cause kApplicationRejected = ClientFault("application", "the application's login is rejected",
+                                               "Check its password, VALID UNTIL, its database and pg_hba.conf. If its "
+                                               "password was changed, give the exporter the new one.");
+const Cause kApplicationTimesOut = ClientFault("application", "the application's connection or statement times out",
+                                               "Look for a full pool, a lock, or an overloaded server.");
+const Cause kApplicationLockedOut = ClientFault(
     "application", "the application's statement times out while a lock blocks sessions",
-    "If the blocker is idle in transaction, end its session (pg_terminate_backend). Otherwise call its owner.",
-    "PostgresClientsBlocked", FaultLevel::kOutage};
-const Cause kApplicationStatementFails{"application", "the application's statement fails",
-                                       "Check its privileges and the last migration.", "PostgresClientsBlocked",
-                                       FaultLevel::kOutage};
-const Cause kApplicationReadOnly{"application", "the application's transactions are read-only",
-                                 "Find out who set default_transaction_read_only for its role or its database.",
-                                 "PostgresClientsBlocked", FaultLevel::kOutage};
-const Cause kSequenceExhausted{"application", "a sequence has no value left, so inserts fail",
-                               "Call the database's owner. The runbook has two remedies.", "PostgresClientsBlocked",
-                               FaultLevel::kOutage};
+    "If the blocker is idle in transaction, end its session (pg_terminate_backend). Otherwise call its owner.");
+const Cause kApplicationStatementFails =
+    ClientFault("application", "the application's statement fails", "Check its privileges and the last migration.");
+const Cause kApplicationReadOnly =
+    ClientFault("application", "the application's transactions are read-only",
+                "Find out who set default_transaction_read_only for its role or its database.");
+const Cause kSequenceExhausted = ClientFault("application", "a sequence has no value left, so inserts fail",
+                                             "Call the database's owner. The runbook has two remedies.");
 
-const Cause kProxySilent{"proxy_silent", "this HAProxy does not respond",
-                         "Start HAProxy, or repair the network path to it.", "PostgresWriteRouteDown",
-                         FaultLevel::kOutage};
-const Cause kProxyDisabledLeader{"proxy_disabled", "it is disabled in HAProxy's write proxy",
-                                 "Find out who disabled that server in HAProxy, then enable it.",
-                                 "PostgresWriteRouteDown", FaultLevel::kOutage};
-const Cause kProxyCheckFails{"proxy_check", "HAProxy's health check of it fails, although it accepts writes",
-                             "Check that the service which HAProxy's check queries there runs and responds.",
-                             "PostgresWriteRouteDown", FaultLevel::kOutage};
-const Cause kProxyFull{"proxy_full", "HAProxy has reached its maxconn for it", "Raise maxconn, or end idle sessions.",
-                       "PostgresWriteRouteDown", FaultLevel::kOutage};
-const Cause kBehindProxyFails{"behind_proxy",
-                              "HAProxy's check passes, but its connections fail: a pooler such as PgBouncer is down or "
-                              "hangs, or the port is blocked",
-                              "Check what listens at the address to which HAProxy sends clients.",
-                              "PostgresWriteRouteDown", FaultLevel::kOutage};
+const Cause kProxySilent = FailedWritePort("proxy_silent", "this HAProxy does not respond",
+                                           "Start HAProxy, or repair the network path to it.");
+const Cause kProxyDisabledLeader = FailedWritePort("proxy_disabled", "it is disabled in HAProxy's write proxy",
+                                                   "Find out who disabled that server in HAProxy, then enable it.");
+const Cause kProxyCheckFails =
+    FailedWritePort("proxy_check", "HAProxy's health check of it fails, although it accepts writes",
+                    "Check that the service which HAProxy's check queries there runs and responds.");
+const Cause kProxyFull =
+    FailedWritePort("proxy_full", "HAProxy has reached its maxconn for it", "Raise maxconn, or end idle sessions.");
+const Cause kBehindProxyFails = FailedWritePort("behind_proxy",
+                                                "HAProxy's check passes, but its connections fail: a pooler such as "
+                                                "PgBouncer is down or hangs, or the port is blocked",
+                                                "Check what listens at the address to which HAProxy sends clients.");
 const Cause kPortLeadsAstray{"wrong_role",
                              "leads to a server that accepts no writes for this cluster",
                              "Point the proxy, virtual address or name at the leader.",
                              "PostgresWriteRouteDown",
                              FaultLevel::kOutage,
                              "PostgresWriteRouteReadOnly"};
-const Cause kPortClosed{"refused",
-                        "refuses connections: its proxy or pooler is stopped, the address has moved, or a firewall "
-                        "rejects them",
-                        "Start its proxy or pooler. If the address is a former leader's, keep that stopped, and point "
-                        "the clients at the leader.",
-                        "PostgresWriteRouteDown", FaultLevel::kOutage};
-const Cause kPortFull{"full", "has no connection left (max_client_conn of a pooler, or max_connections)",
-                      "End idle client connections, or raise the pooler's limit.", "PostgresWriteRouteDown",
-                      FaultLevel::kOutage};
-const Cause kPortCertificate{"certificate_invalid", "its TLS certificate has expired, or is not for its name",
-                             "Install a valid certificate on the pooler or server behind it.", "PostgresWriteRouteDown",
-                             FaultLevel::kOutage};
-const Cause kPortUnreachable{"unreachable", "its name does not resolve, or there is no route to its address",
-                             "Check its DNS record, and which machine holds the virtual address.",
-                             "PostgresWriteRouteDown", FaultLevel::kOutage};
-const Cause kPoolerLacksServer{"behind_proxy", "PgBouncer cannot connect to its server, or log in there",
-                               "Read PgBouncer's log. Check its server's address, its passwords and pg_hba.conf.",
-                               "PostgresWriteRouteDown", FaultLevel::kOutage};
-const Cause kPoolerStalls{"behind_proxy",
-                          "PgBouncer provides no server: it is paused or hangs, its pool is full, or it cannot log in",
-                          "Run SHOW POOLS and SHOW DATABASES on its console, and read its log.",
-                          "PostgresWriteRouteDown", FaultLevel::kOutage};
-const Cause kPortSilent{"unreachable",
-                        "does not respond: its machine is down, its proxy hangs, or a firewall drops the packets",
-                        "Check the machine that has this address.", "PostgresWriteRouteDown", FaultLevel::kOutage};
-const Cause kPortDrops{"behind_proxy", "closes or fails each connection",
-                       "Check the proxy's health checks, and the addresses of its servers.", "PostgresWriteRouteDown",
-                       FaultLevel::kOutage};
+const Cause kPortClosed = FailedWritePort(
+    "refused", "refuses connections: its proxy or pooler is stopped, the address has moved, or a firewall rejects them",
+    "Start its proxy or pooler. If the address is a former leader's, keep that stopped, and point the clients at the "
+    "leader.");
+const Cause kPortFull =
+    FailedWritePort("full", "has no connection left (max_client_conn of a pooler, or max_connections)",
+                    "End idle client connections, or raise the pooler's limit.");
+const Cause kPortCertificate =
+    FailedWritePort("certificate_invalid", "its TLS certificate has expired, or is not for its name",
+                    "Install a valid certificate on the pooler or server behind it.");
+const Cause kPortUnreachable =
+    FailedWritePort("unreachable", "its name does not resolve, or there is no route to its address",
+                    "Check its DNS record, and which machine holds the virtual address.");
+const Cause kPoolerLacksServer =
+    FailedWritePort("behind_proxy", "PgBouncer cannot connect to its server, or log in there",
+                    "Read PgBouncer's log. Check its server's address, its passwords and pg_hba.conf.");
+const Cause kPoolerStalls = FailedWritePort(
+    "behind_proxy", "PgBouncer provides no server: it is paused or hangs, its pool is full, or it cannot log in",
+    "Run SHOW POOLS and SHOW DATABASES on its console, and read its log.");
+const Cause kPortSilent = FailedWritePort(
+    "unreachable", "does not respond: its machine is down, its proxy hangs, or a firewall drops the packets",
+    "Check the machine that has this address.");
+const Cause kPortDrops = FailedWritePort("behind_proxy", "closes or fails each connection",
+                                         "Check the proxy's health checks, and the addresses of its servers.");
 
-const Cause kNotStreaming{"data_old", "it lags because it is not connected to its upstream server",
-                          kNotConnected.do_now, "PostgresReplicationLag", FaultLevel::kDanger};
-const Cause kReceivesLate{"data_old", "it lags because WAL does not reach it, or too slowly",
-                          "Check the network between the servers, and the rate of writes.", "PostgresReplicationLag",
-                          FaultLevel::kDanger};
-const Cause kReplayBlocked{"data_old", "it lags because a query on it blocks replay (max_standby_streaming_delay)",
-                           "Wait for that query, or end it.", "PostgresReplicationLag", FaultLevel::kDanger};
-const Cause kReplayPaused{"data_old", "it lags because replay is paused",
-                          "Run pg_wal_replay_resume() there, unless a dump still needs the pause.",
-                          "PostgresReplicationLag", FaultLevel::kDanger};
-const Cause kReplaySlow{"data_old", "it receives WAL in time, but replays it late", "", "PostgresReplicationLag",
-                        FaultLevel::kDanger};
-const Cause kReplayPausedSafely{"replay_paused",
-                                "its replay is paused, while WAL still arrives",
-                                "Run pg_wal_replay_resume() there when the dump or other work is done.",
-                                "PostgresReplicationLag",
-                                FaultLevel::kDefect,
-                                kTicket};
+const Cause kNotStreaming = Lag("it lags because it is not connected to its upstream server", kNotConnected.do_now);
+const Cause kReceivesLate = Lag("it lags because WAL does not reach it, or too slowly",
+                                "Check the network between the servers, and the rate of writes.");
+const Cause kReplayBlocked =
+    Lag("it lags because a query on it blocks replay (max_standby_streaming_delay)", "Wait for that query, or end it.");
+const Cause kReplayPaused =
+    Lag("it lags because replay is paused", "Run pg_wal_replay_resume() there, unless a dump still needs the pause.");
+const Cause kReplaySlow = Lag("it receives WAL in time, but replays it late", "");
+const Cause kReplayPausedSafely =
+    Ticket("replay_paused", "its replay is paused, while WAL still arrives",
+           "Run pg_wal_replay_resume() there when the dump or other work is done.", "PostgresReplicationLag");
 constexpr char kCheckPause[] =
     "Read in its log why replay has paused, and leave it paused until then. Continuing shuts the server down after "
     "insufficient parameter settings, and promotes it at a recovery target.";
-const Cause kReplayPausedUnverified{"data_old", kReplayPaused.is, kCheckPause, "PostgresReplicationLag",
-                                    FaultLevel::kDanger};
-const Cause kReplayPausedSafelyUnverified{"replay_paused",          kReplayPausedSafely.is, kCheckPause,
-                                          "PostgresReplicationLag", FaultLevel::kDefect,    kTicket};
+const Cause kReplayPausedUnverified = Lag(kReplayPaused.is, kCheckPause);
+const Cause kReplayPausedSafelyUnverified =
+    Ticket("replay_paused", kReplayPausedSafely.is, kCheckPause, "PostgresReplicationLag");
 
-namespace {
-
-Cause StoppedReplay(std::string_view is) {
-  return {"data_old", is,
-          "Raise each of these settings there to the leader's value, and then restart that standby. It cannot "
-          "continue without a restart.",
-          "PostgresReplicationLag", FaultLevel::kDanger};
-}
-
+constexpr char kRaiseLimits[] =
+    "Raise each of these settings there to the leader's value, and then restart that standby. It cannot continue "
+    "without a restart.";
 const std::array kStoppedByLimit = {
-    StoppedReplay("its replay has stopped, because max_connections is lower than on the leader"),
-    StoppedReplay("its replay has stopped, because max_worker_processes is lower than on the leader"),
-    StoppedReplay("its replay has stopped, because max_wal_senders is lower than on the leader"),
-    StoppedReplay("its replay has stopped, because max_prepared_transactions is lower than on the leader"),
-    StoppedReplay("its replay has stopped, because max_locks_per_transaction is lower than on the leader"),
+    Lag("its replay has stopped, because max_connections is lower than on the leader", kRaiseLimits),
+    Lag("its replay has stopped, because max_worker_processes is lower than on the leader", kRaiseLimits),
+    Lag("its replay has stopped, because max_wal_senders is lower than on the leader", kRaiseLimits),
+    Lag("its replay has stopped, because max_prepared_transactions is lower than on the leader", kRaiseLimits),
+    Lag("its replay has stopped, because max_locks_per_transaction is lower than on the leader", kRaiseLimits),
 };
-
-}  // namespace
 
 const Cause& OfLowerLimit(std::size_t index) {
   return index < kStoppedByLimit.size() ? kStoppedByLimit[index] : kLowerLimits;
@@ -463,30 +393,20 @@ const Cause& OfLowerLimit(std::size_t index) {
 const Cause kFedFromArchive{"data_old", "it lags because it is fed from an archive", "", "PostgresReplicationLag",
                             FaultLevel::kNote};
 
-const Cause kNewSessionsUnknown{"new_sessions_unknown",
-                                "the exporter's open session works, but its new connections do not get there",
-                                "Check DNS, firewalls and connection tracking, and whether other clients can connect.",
-                                "PostgresDetailsHidden",
-                                FaultLevel::kDefect,
-                                kTicket};
+const Cause kNewSessionsUnknown = Ticket(
+    "new_sessions_unknown", "the exporter's open session works, but its new connections do not get there",
+    "Check DNS, firewalls and connection tracking, and whether other clients can connect.", "PostgresDetailsHidden");
 const Cause kReadPortLacksReplica{
     "route_unverified", "serves no reads, and its site has no replica; the check /read-only admits the leader", "", "",
     FaultLevel::kNote};
-const Cause kRouteUnverified{"route_unverified",
-                             "rejects the exporter, so it is not checked",
-                             "Correct the key database, or admit the exporter's role there.",
-                             "PostgresNobodyLooking",
-                             FaultLevel::kDefect,
-                             kTicket};
+const Cause kRouteUnverified =
+    Ticket("route_unverified", "rejects the exporter, so it is not checked",
+           "Correct the key database, or admit the exporter's role there.", "PostgresNobodyLooking");
 const Cause kWritePortRejects{"write_port_denied", "no longer admits the exporter",
                               "Check whether other clients can still connect there.", "PostgresNobodyLooking",
                               FaultLevel::kDanger};
-const Cause kEtcdUnreachable{"etcd_unreachable",
-                             "etcd does not respond to the exporter",
-                             "Check etcd, and the exporter's access to it.",
-                             "PostgresDcsWithoutQuorum",
-                             FaultLevel::kDefect,
-                             kTicket};
+const Cause kEtcdUnreachable = Ticket("etcd_unreachable", "etcd does not respond to the exporter",
+                                      "Check etcd, and the exporter's access to it.", "PostgresDcsWithoutQuorum");
 const Cause kDetailsHidden{"details_hidden", "hides its sessions and its replication from the exporter",
                            "Grant pg_monitor to the exporter's role.", "PostgresDetailsHidden", FaultLevel::kDefect};
 const Cause kDetailsNotShown{"details_hidden",
@@ -498,25 +418,17 @@ const Cause kTargetSilent{"target_silent", "does not respond to the exporter", "
 const Cause kPoolerUnreadable{"pooler_unreadable", "the exporter cannot read this PgBouncer's pools",
                               "Check that it runs, and that stats_users lists the exporter's user.",
                               "PostgresTargetSilent", FaultLevel::kDefect};
-const Cause kApplicationUnverified{
-    "application_unverified",
-    "the check with the application's identity has not yet succeeded",
-    "Correct the key application. If it is right, the application fails in the same way.",
-    "PostgresTargetSilent",
-    FaultLevel::kDefect,
-    kTicket};
+const Cause kApplicationUnverified = Ticket(
+    "application_unverified", "the check with the application's identity has not yet succeeded",
+    "Correct the key application. If it is right, the application fails in the same way.", "PostgresTargetSilent");
 
 const Cause kLoginLimit{"logins_refused", "has reached its CONNECTION LIMIT, so further logins fail",
                         "End idle sessions, or raise that limit.", "PostgresConnectionsNearLimit", FaultLevel::kDefect};
-const Cause kLoginsDisabled{"logins_refused",
-                            "has open sessions, but new logins are disabled",
-                            "Allow them again (LOGIN, ALLOW_CONNECTIONS), unless that is intended.",
-                            "PostgresConnectionsNearLimit",
-                            FaultLevel::kDefect,
-                            kTicket};
-const Cause kPasswordExpired{"logins_refused",          "has open sessions, but its password has expired",
-                             "Extend its VALID UNTIL.", "PostgresConnectionsNearLimit",
-                             FaultLevel::kDefect,       kTicket};
+const Cause kLoginsDisabled =
+    Ticket("logins_refused", "has open sessions, but new logins are disabled",
+           "Allow them again (LOGIN, ALLOW_CONNECTIONS), unless that is intended.", "PostgresConnectionsNearLimit");
+const Cause kPasswordExpired = Ticket("logins_refused", "has open sessions, but its password has expired",
+                                      "Extend its VALID UNTIL.", "PostgresConnectionsNearLimit");
 const Cause kLongLockWait{"lock_wait", "a transaction has kept other sessions waiting for more than a minute", "",
                           "PostgresOldTransaction", FaultLevel::kDefect};
 const Cause kArchivingFails{"archiving_fails", "archiving of WAL fails or hangs",
@@ -524,23 +436,17 @@ const Cause kArchivingFails{"archiving_fails", "archiving of WAL fails or hangs"
                             FaultLevel::kDanger};
 const Cause kSlotRetains{"slot_retains", "retains more WAL than the objective allows, or nearly max_slot_wal_keep_size",
                          "", "PostgresSlotRetention", FaultLevel::kDefect};
-const Cause kSlotUnusable{"slot_lost",
-                          "is lost, so its reader cannot continue",
-                          "Drop the slot, which retains nothing. The runbook says how to set up its reader again.",
-                          "PostgresSlotRetention",
-                          FaultLevel::kDefect,
-                          kTicket};
+const Cause kSlotUnusable = Ticket(
+    "slot_lost", "is lost, so its reader cannot continue",
+    "Drop the slot, which retains nothing. The runbook says how to set up its reader again.", "PostgresSlotRetention");
 const Cause kSequenceRunsOut{
     "sequence_runs_out", "has used more than 90% of its values",
     "Plan to change the column and its sequence to bigint, which locks the table while it is rewritten.",
     "PostgresSequenceRunningOut", FaultLevel::kDefect};
 
-const Cause kArchivingSlow{"archiving_slow",
-                           "archives WAL more slowly than it writes it",
-                           "Watch the free space of pg_wal, and archive in parallel.",
-                           "PostgresArchiverFailing",
-                           FaultLevel::kDefect,
-                           kTicket};
+const Cause kArchivingSlow =
+    Ticket("archiving_slow", "archives WAL more slowly than it writes it",
+           "Watch the free space of pg_wal, and archive in parallel.", "PostgresArchiverFailing");
 const Cause kManyConnections{"many_connections", "uses more of its connections than the objective allows", "",
                              "PostgresConnectionsNearLimit", FaultLevel::kDefect};
 const Cause kPoolNearLimit{"pool_near_limit", "uses more of its pool than the objective allows", "",
@@ -552,17 +458,14 @@ const Cause kWraparoundNear{"wraparound_near", "is running out of transaction or
 const Cause kClockWrong{"clock_offset", "its clock differs from the exporter's by more than the objective allows", "",
                         "PostgresClockOffset", FaultLevel::kDefect};
 
-const Cause kNoCandidate{"no_candidate", "no standby is ready to be promoted", "", kCandidate, FaultLevel::kDanger};
-const Cause kStandbyGone{"standby_gone", "no longer streams to a standby",
-                         "Check that standby, and read its log. If it was removed on purpose, silence the alert for "
-                         "a day, or set expected_members (SENTINEL_EXPECTED_MEMBERS) to 1.",
-                         kCandidate, FaultLevel::kDanger};
-const Cause kWithoutUpstream{"few_members",
-                             kNotConnected.is,
-                             "Check that the server which it follows is up, and read the standby's log.",
-                             "PostgresStandbyMissing",
-                             FaultLevel::kDefect,
-                             kTicket};
+const Cause kNoCandidate = MissingCandidate("no_candidate", "no standby is ready to be promoted");
+const Cause kStandbyGone =
+    MissingCandidate("standby_gone", "no longer streams to a standby",
+                     "Check that standby, and read its log. If it was removed on purpose, silence the alert for a day, "
+                     "or set expected_members (SENTINEL_EXPECTED_MEMBERS) to 1.");
+const Cause kWithoutUpstream =
+    Ticket("few_members", kNotConnected.is, "Check that the server which it follows is up, and read the standby's log.",
+           "PostgresStandbyMissing");
 const Cause kSiteWithoutStandby{"site_without_standby", "none of its members follows the leader", "",
                                 "PostgresSiteWithoutStandby", FaultLevel::kDanger};
 const Cause kRpoAtRisk{"rpo_at_risk", "its best standby lacks more writes than the recovery point objective allows", "",
@@ -577,15 +480,11 @@ const Cause kStandbyRefuses{"new_sessions", "refuses new sessions, while open se
 const Cause kFewMembers{"few_members", "fewer of its members follow the leader than expected", "",
                         "PostgresStandbyMissing", FaultLevel::kDefect};
 // PostgresStandbyMissing needs a leader that some exporter sees.
-const Cause kFewMembersOfStandbyCluster{"few_members",       kFewMembers.is, "", "PostgresStandbyMissing",
-                                        FaultLevel::kDefect, kTicket};
-const Cause kCommitsWouldWait{
-    "alone_afterwards",
-    "after a failover to it, commits would wait for a synchronous standby, and too few would remain",
-    "Add a standby, or require fewer synchronous standbys, as the runbook describes.",
-    "PostgresWeakened",
-    FaultLevel::kDefect,
-    kTicket};
+const Cause kFewMembersOfStandbyCluster = Ticket("few_members", kFewMembers.is, "", "PostgresStandbyMissing");
+const Cause kCommitsWouldWait =
+    Ticket("alone_afterwards",
+           "after a failover to it, commits would wait for a synchronous standby, and too few would remain",
+           "Add a standby, or require fewer synchronous standbys, as the runbook describes.", "PostgresWeakened");
 const Cause kCommitsWouldWaitInPair{"alone_afterwards", kCommitsWouldWait.is, "", "PostgresNoLeader",
                                     FaultLevel::kNote};
 const Cause kProxyMismatch{"proxy_mismatch", "HAProxy's view of it contradicts its role", "", "PostgresHaproxyMismatch",
@@ -614,84 +513,41 @@ const Cause kClientsSometimesFail{"clients_sometimes_fail", "clients wait or fai
 const Cause kBeingCloned{"creating_replica", "Patroni is copying the leader's data to it (creating replica)",
                          "Wait for the copy. If it fails again and again, read Patroni's log there.",
                          "PostgresStandbyMissing", FaultLevel::kDefect};
-const Cause kDatabaseDenied{
-    "denied",
-    "does not admit the exporter to its database",
-    "Set the key database, or the database in DATA_SOURCE_NAME or DATA_SOURCE_URI, to one that the "
-    "exporter's role may connect to.",
-    "PostgresNobodyLooking",
-    FaultLevel::kDefect,
-    "PostgresStandbyMissing"};
+const Cause kDatabaseDenied = FailedPoll("denied", "does not admit the exporter to its database",
+                                         "Set the key database, or the database in DATA_SOURCE_NAME or "
+                                         "DATA_SOURCE_URI, to one that the exporter's role may connect to.",
+                                         "PostgresNobodyLooking");
 
 namespace {
 
-const Cause kPollRefused{"refused",
-                         "refuses connections: PostgreSQL is stopped, does not listen there, or is behind a firewall",
-                         "",
-                         "",
-                         FaultLevel::kDefect,
-                         "PostgresStandbyMissing"};
-const Cause kPollSilent{"silent",
-                        "does not respond in time (see query_timeout or SENTINEL_QUERY_TIMEOUT)",
-                        "",
-                        "",
-                        FaultLevel::kDefect,
-                        "PostgresStandbyMissing"};
-const Cause kPollUnreachable{
-    "unreachable", "cannot be reached from the exporter", "", "", FaultLevel::kDefect, "PostgresStandbyMissing"};
-const Cause kPollStarting{"starting",
-                          "accepts no connections: it is starting or stopping, or hot_standby is off",
-                          "",
-                          "",
-                          FaultLevel::kDefect,
-                          "PostgresStandbyMissing"};
-const Cause kPollFull{"full",
-                      "has reached max_connections, or its pooler's limit",
-                      "End idle sessions, as the runbook describes.",
-                      "PostgresConnectionsNearLimit",
-                      FaultLevel::kDefect,
-                      "PostgresStandbyMissing"};
-const Cause kPollFailing{"failing",
-                         "refuses sessions with an error of its own",
-                         "Act on that error, and read its log. Delete nothing in the data directory.",
-                         "",
-                         FaultLevel::kDefect,
-                         "PostgresStandbyMissing"};
-const Cause kPollDenied{"denied",
-                        "rejects the exporter's login",
-                        "Correct the exporter's user, password, database or certificates, or its entry in "
-                        "pg_hba.conf. If these have not changed, check whether other clients can connect.",
-                        "PostgresNobodyLooking",
-                        FaultLevel::kDefect,
-                        "PostgresStandbyMissing"};
-const Cause kPollDistrusted{
-    "denied",
-    "the exporter no longer trusts its TLS certificate, or it offers no TLS",
-    "Check its certificate. If it has a new CA on purpose, add that to sslrootcert (PGSSLROOTCERT).",
-    "PostgresNobodyLooking",
-    FaultLevel::kDefect,
-    "PostgresStandbyMissing"};
-const Cause kPollExpired{"new_sessions",      kCertificateExpired.is,  kCertificateExpired.do_now, "",
-                         FaultLevel::kDefect, "PostgresStandbyMissing"};
-const Cause kPollLimited{"limited",
-                         "has no connection left for the exporter's user",
-                         "Raise the connection limit of the exporter's role or database.",
-                         "PostgresNobodyLooking",
-                         FaultLevel::kDefect,
-                         "PostgresStandbyMissing"};
-const Cause kPollBroken{"broken",
-                        "returns a response that the exporter does not understand",
-                        "",
-                        "PostgresNobodyLooking",
-                        FaultLevel::kDefect,
-                        "PostgresStandbyMissing"};
-const Cause kPollImpossible{"exporter",
-                            "the exporter lacks the file descriptors, memory or address that it needs to "
-                            "poll it",
-                            "",
-                            "PostgresNobodyLooking",
-                            FaultLevel::kDefect,
-                            "PostgresStandbyMissing"};
+const Cause kPollRefused =
+    FailedPoll("refused", "refuses connections: PostgreSQL is stopped, does not listen there, or is behind a firewall");
+const Cause kPollSilent =
+    FailedPoll("silent", "does not respond in time (see query_timeout or SENTINEL_QUERY_TIMEOUT)");
+const Cause kPollUnreachable = FailedPoll("unreachable", "cannot be reached from the exporter");
+const Cause kPollStarting =
+    FailedPoll("starting", "accepts no connections: it is starting or stopping, or hot_standby is off");
+const Cause kPollFull = FailedPoll("full", "has reached max_connections, or its pooler's limit",
+                                   "End idle sessions, as the runbook describes.", "PostgresConnectionsNearLimit");
+const Cause kPollFailing = FailedPoll("failing", "refuses sessions with an error of its own",
+                                      "Act on that error, and read its log. Delete nothing in the data directory.");
+const Cause kPollDenied = FailedPoll("denied", "rejects the exporter's login",
+                                     "Correct the exporter's user, password, database or certificates, or its entry in "
+                                     "pg_hba.conf. If these have not changed, check whether other clients can connect.",
+                                     "PostgresNobodyLooking");
+const Cause kPollDistrusted =
+    FailedPoll("denied", "the exporter no longer trusts its TLS certificate, or it offers no TLS",
+               "Check its certificate. If it has a new CA on purpose, add that to sslrootcert (PGSSLROOTCERT).",
+               "PostgresNobodyLooking");
+const Cause kPollExpired = FailedPoll("new_sessions", kCertificateExpired.is, kCertificateExpired.do_now);
+const Cause kPollLimited =
+    FailedPoll("limited", "has no connection left for the exporter's user",
+               "Raise the connection limit of the exporter's role or database.", "PostgresNobodyLooking");
+const Cause kPollBroken =
+    FailedPoll("broken", "returns a response that the exporter does not understand", "", "PostgresNobodyLooking");
+const Cause kPollImpossible =
+    FailedPoll("exporter", "the exporter lacks the file descriptors, memory or address that it needs to poll it", "",
+               "PostgresNobodyLooking");
 
 }  // namespace
 
