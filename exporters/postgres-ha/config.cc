@@ -9,8 +9,8 @@
 #include "common/config/server.h"
 #include "common/config/transient.h"
 #include "common/endpoint/host_port.h"
+#include "common/text/strings.h"
 #include "common/verdict/lost_data.h"
-#include "exporters/postgres-ha/config_site.h"
 
 using namespace std::chrono_literals;
 
@@ -73,39 +73,98 @@ DataSetOptions& DataSetOf(std::vector<DataSetOptions>& all, const std::string& n
   return all.back();
 }
 
-// How often to look, and how long to wait.
-struct Pacing {
-  QueryTimeout timeout;
-  Duration interval, route_interval, canary_interval, heartbeat_interval;
-  std::optional<Duration> lone_interval;
-  bool tests_disk;
-};
-
-Pacing ReadPacing(Fields& top, Fields& defaults) {
-  Fields watch = top.Map("watch"), heartbeat = top.Map("heartbeat");
-  Pacing p;
-  p.timeout = ReadQueryTimeout(defaults);
-  p.interval = watch.Time("interval", 250ms, 50ms, 1h);
-  if (!watch.Has("interval")) p.lone_interval = 1s;
-  p.route_interval = watch.Time("route_interval", 5s, 250ms, 1h);
-  p.canary_interval = watch.Time("canary_interval", 15s, 0s, 1h);
-  if (p.canary_interval > 0s && p.canary_interval < 1s)
+// What every site has unless its entry says otherwise: the login, how often to poll, and how long to wait.
+SiteOptions ReadSiteDefaults(Fields& defaults, Fields& watch, Fields& heartbeat) {
+  SiteOptions site;
+  site.connection.database = "postgres";
+  site.connection.is_default_database = true;
+  ReadConnection(defaults, site.connection);
+  site.query_timeout = ReadQueryTimeout(defaults);
+  site.look_deadline = site.query_timeout.limit;
+  site.look_interval = watch.Time("interval", 250ms, 50ms, 1h);
+  site.route_interval = watch.Time("route_interval", 5s, 250ms, 1h);
+  site.canary_interval = watch.Time("canary_interval", 15s, 0s, 1h);
+  if (site.canary_interval > 0s && site.canary_interval < 1s)
     watch.Error("canary_interval", "must be at least 1s, or 0s to switch that check off");
-  p.tests_disk = watch.Bool("disk_test", true);
-  p.heartbeat_interval = heartbeat.Time("interval", 1s, 100ms, 1h);
-  if (!heartbeat.Bool("enabled", false)) p.heartbeat_interval = 0s;
-  else if (p.canary_interval == 0s) heartbeat.Error("enabled", "needs watch.canary_interval");
-  return p;
+  site.tests_disk = watch.Bool("disk_test", true);
+  site.heartbeat_interval = heartbeat.Time("interval", 1s, 100ms, 1h);
+  if (!heartbeat.Bool("enabled", false)) site.heartbeat_interval = 0s;
+  else if (site.canary_interval == 0s) heartbeat.Error("enabled", "needs watch.canary_interval");
+  return site;
 }
 
-void SetIntervals(const Pacing& pacing, SiteOptions& site) {
-  site.look_interval = pacing.interval;
-  site.query_timeout = pacing.timeout;
-  site.look_deadline = pacing.timeout.limit;
-  site.route_interval = pacing.route_interval;
-  site.canary_interval = pacing.canary_interval;
-  site.tests_disk = pacing.tests_disk;
-  site.heartbeat_interval = pacing.heartbeat_interval;
+HttpAccess ReadHttpAccess(Fields& fields) {
+  return {.tls = ReadTls(fields), .user = ReadUserWithPassword(fields), .password = fields.Secret("password")};
+}
+
+void ReadRoutes(Fields fields, SiteOptions& site) {
+  for (auto [key, kind] : {std::pair("rw", RouteKind::kReadWrite), {"ro", RouteKind::kReadOnly}}) {
+    std::string text = fields.String(key);
+    if (text.empty()) continue;
+    // Without a host, libpq connects to the local socket, where a pooler may listen.
+    const auto local = ParseHostPort(text);
+    if (local.ok() && local->host.empty() && local->port != 0) site.routes.push_back({kind, "", local->port});
+    else if (auto address = ReadHostPort(fields, key, text)) site.routes.push_back({kind, address->host, address->port});
+  }
+  site.read_only_accepts_primary = fields.Bool("ro_accepts_primary", false);
+  if (fields.Has("hosts")) site.route_hosts = fields.Strings("hosts");
+  site.route_switch_time = fields.Time("switch_time", site.route_switch_time, 0s, 1h);
+}
+
+std::vector<HaproxyOptions> ReadHaproxies(Fields& cluster) {
+  std::vector<HaproxyOptions> all;
+  std::set<std::string> urls;
+  for (Fields& fields : cluster.Maps("haproxy")) {
+    HaproxyOptions o;
+    o.url = fields.Required("url");
+    bool socket = o.url.starts_with("unix:/");
+    if (!o.url.empty() && !socket) o.url = ReadExactUrl(fields, "url", o.url, "http://10.0.0.10:7000");
+    if (!socket && !o.url.empty()) o.unmasked_url = Trim(fields.Confidential("url"));
+    fields.Once(urls, "url", o.url, "HAProxy");
+    o.rw_proxy = fields.String("rw_proxy", std::string(kUsualWriteProxy));
+    o.ro_proxy = fields.String("ro_proxy", std::string(kUsualReadProxy));
+    o.http = ReadHttpAccess(fields);
+    all.push_back(std::move(o));
+  }
+  return all;
+}
+
+// Patroni's scope is `name`, unless it is given.
+EtcdOptions ReadEtcd(Fields fields, const std::string& name) {
+  EtcdOptions o;
+  std::set<std::string> given;
+  for (auto& text : fields.Strings("endpoints")) {
+    std::string url = ReadUrl(fields, "endpoints", text, "http://10.0.0.21:2379");
+    fields.Once(given, "endpoints", url);
+    o.endpoints.push_back(std::move(url));
+  }
+  o.watch = fields.Bool("watch", false);
+  if (o.watch && o.endpoints.empty()) fields.Error("watch", "needs 'endpoints'");
+  std::string space = fields.String("namespace", "/service/");
+  if (!space.starts_with('/')) space = '/' + space;
+  if (!space.ends_with('/')) space += '/';
+  o.prefix = space + fields.String("scope", name) + '/';
+  o.http = ReadHttpAccess(fields);
+  return o;
+}
+
+// All but rto and rpo.
+Objectives ReadObjectives(Fields& fields) {
+  auto seconds = [&](std::string_view key, double or_else) {
+    return Seconds(fields.Time(key, FromSeconds(or_else), 1ms, 24h * 365));
+  };
+  Objectives o;
+  o.replication_lag_seconds = seconds("replication_lag", o.replication_lag_seconds);
+  o.connections_ratio = fields.Number("connections", o.connections_ratio, 0, 1);
+  if (o.connections_ratio == 0) fields.Error("connections", "must be more than 0");
+  if (fields.Has("application_connections"))
+    o.application_connections = fields.Integer("application_connections", 1, 1, 1'000'000);
+  o.slot_retained_bytes = fields.Size("slot_retained", o.slot_retained_bytes, 1, 1e18);
+  o.transaction_seconds = seconds("transaction", o.transaction_seconds);
+  o.clock_offset_seconds = seconds("clock_offset", o.clock_offset_seconds);
+  o.client_wait_seconds = Seconds(fields.Time("client_wait", FromSeconds(o.client_wait_seconds), 1s, 2min));
+  o.lock_queue_sessions = fields.Integer("lock_queue", o.lock_queue_sessions, 1, 1'000'000);
+  return o;
 }
 
 void ReadStoreServers(Fields& fields, SiteOptions& site) {
@@ -169,10 +228,9 @@ ProbeOptions ReadProbe(Fields fields) {
   return probe;
 }
 
-void ReadCluster(Fields& fields, const ConnectionOptions& defaults, Pacing pacing,
-                 std::vector<DataSetOptions>& all) {
+void ReadCluster(Fields& fields, const SiteOptions& defaults, std::vector<DataSetOptions>& all) {
   DataSetOptions& set = DataSetOf(all, fields.Has("name") ? fields.Required("name") : "postgres");
-  SiteOptions site;
+  SiteOptions site = defaults;
   site.name = fields.String("site", "local");
   for (auto& other : set.sites)
     if (other.name == site.name)
@@ -182,7 +240,6 @@ void ReadCluster(Fields& fields, const ConnectionOptions& defaults, Pacing pacin
   site.members = ReadMembers(fields);
   if (site.patroni.empty() && site.members.empty() && !fields.Has("members"))
     fields.Error("", "cluster '" + set.name + "' needs 'patroni' or 'members'");
-  site.connection = defaults;
   ReadConnection(fields, site.connection);
   Fields patroni_tls = fields.Map("patroni_tls");
   site.http.tls = ReadTls(patroni_tls);
@@ -210,23 +267,13 @@ void ReadCluster(Fields& fields, const ConnectionOptions& defaults, Pacing pacin
     if (set.application) fields.Error("application", "is given for another site already, and applies to all sites");
     set.application = ReadApplication(fields.Map("application"), site.connection);
   }
-  pacing.timeout = ReadQueryTimeout(fields, set.sites.empty() ? pacing.timeout : pacing.timeout.AtLeast(kRemoteDeadline));
-  if (site.probe.direct) pacing.timeout.key = "query_timeout or SENTINEL_QUERY_TIMEOUT";
-  SetIntervals(pacing, site);
+  QueryTimeout& timeout = site.query_timeout;
+  timeout = ReadQueryTimeout(fields, set.sites.empty() ? timeout : timeout.AtLeast(kRemoteDeadline));
+  if (site.probe.direct) timeout.key = "query_timeout or SENTINEL_QUERY_TIMEOUT";
+  site.look_deadline = timeout.limit;
   set.sites.push_back(std::move(site));
   for (auto& each : set.sites)
     each.connection.is_application_database = std::ranges::count(set.table_databases, each.connection.database) > 0;
-}
-
-void UseLocalDefault(std::vector<DataSetOptions>& all, const ConnectionOptions& defaults,
-                     const Pacing& pacing) {
-  DataSetOptions& set = DataSetOf(all, "postgres");
-  SiteOptions site;
-  site.name = "local";
-  site.patroni = {"http://127.0.0.1:8008"};
-  site.connection = defaults;
-  SetIntervals(pacing, site);
-  set.sites.push_back(std::move(site));
 }
 
 }  // namespace
@@ -272,15 +319,13 @@ Duration LongestLookDeadline(const DataSetOptions& options) {
 
 absl::StatusOr<std::vector<DataSetOptions>> ReadConfig(Fields& fields) {
   std::vector<DataSetOptions> all;
-  ConnectionOptions connection;
-  connection.database = "postgres";
-  connection.is_default_database = true;
-  Fields defaults = fields.Map("defaults");
-  ReadConnection(defaults, connection);
-  const Pacing pacing = ReadPacing(fields, defaults);
-  for (Fields& cluster : fields.Maps("clusters")) ReadCluster(cluster, connection, pacing, all);
+  Fields defaults = fields.Map("defaults"), watch = fields.Map("watch"), heartbeat = fields.Map("heartbeat");
+  const SiteOptions site_defaults = ReadSiteDefaults(defaults, watch, heartbeat);
+  for (Fields& cluster : fields.Maps("clusters")) ReadCluster(cluster, site_defaults, all);
   if (fields.LeftOut("clusters")) {
-    UseLocalDefault(all, connection, pacing);
+    SiteOptions& local = DataSetOf(all, "postgres").sites.emplace_back(site_defaults);
+    local.name = "local";
+    local.patroni = {"http://127.0.0.1:8008"};
     if (IsSet("PGHOST"))
       fields.Warn("", "PGHOST is ignored, and the Patroni on this host is monitored: for one server, set DATA_SOURCE_URI "
                       "to HOST:PORT/DATABASE");
@@ -299,7 +344,7 @@ absl::StatusOr<std::vector<DataSetOptions>> ReadConfig(Fields& fields) {
     set.objectives = further;
     set.forget_after = forget_after;
     if (fields.Has("forget_after")) set.forget_standby_after = forget_after;
-    set.lone_interval = pacing.lone_interval;
+    if (!watch.Has("interval")) set.lone_interval = 1s;
     set.anchors = anchors;
   }
   if (all.empty()) fields.Error("clusters", "needs at least one cluster");

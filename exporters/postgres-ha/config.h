@@ -36,6 +36,8 @@ struct HttpAccess {
 
 // If HAProxy has no proxy of this name, the write proxy is recognised by its servers.
 constexpr std::string_view kUsualWriteProxy = "primary";
+// This one is not missed if HAProxy has none of that name.
+constexpr std::string_view kUsualReadProxy = "replicas";
 
 struct HaproxyOptions {
   std::string url;                    // unix:/path/of/stats.sock, or http://host:port/;csv

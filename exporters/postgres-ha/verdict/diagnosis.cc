@@ -6,7 +6,6 @@
 #include "absl/strings/match.h"
 #include "exporters/postgres-ha/verdict/plain_standbys.h"
 #include "exporters/postgres-ha/verdict/promotion.h"
-#include "exporters/postgres-ha/verdict/replay.h"
 #include "exporters/postgres-ha/verdict/takeover.h"
 
 namespace {
@@ -35,13 +34,12 @@ Causes Explaining(const Cause& fault, Causes causes) {
 }
 
 bool AnyRespondsOnLeadingSite(const ClusterSnapshot& cluster) {
-  return std::any_of(cluster.members.begin(), cluster.members.end(),
-                     [&](auto& m) { return m.id.site == cluster.leading_site_name && m.responds; });
+  return std::ranges::any_of(cluster.members,
+                             [&](auto& m) { return m.id.site == cluster.leading_site_name && m.responds; });
 }
 
 const MemberSnapshot* FirstWithPromotion(const ClusterSnapshot& cluster, Tri promoted) {
-  auto found = std::find_if(cluster.members.begin(), cluster.members.end(),
-                            [&](auto& m) { return WouldBePromoted(m) == promoted; });
+  auto found = std::ranges::find_if(cluster.members, [&](auto& m) { return WouldBePromoted(m) == promoted; });
   return found == cluster.members.end() ? nullptr : &*found;
 }
 

@@ -32,6 +32,11 @@ Causes WithoutAdviceToStart(Causes of_store);
 // Names the sites that must stay stopped after a takeover.
 Causes OfFormerLeadersSites(const ClusterSnapshot& cluster);
 
+// Names each of the standby's limits that is lower than the leader's.
+Causes OfLowerLimits(const ClusterSnapshot& cluster, const MemberSnapshot& standby);
+// The cause for a standby that reports a pause. `is_harmless` says that no client suffers from it.
+const Cause& CauseOfPause(const ClusterSnapshot& cluster, const MemberSnapshot& standby, bool is_harmless);
+
 Causes OfMissingData(const DataStatus& data);
 // Adds what is missing of the data, which applies whether or not the cluster is up.
 Causes WithMissingData(const ClusterSnapshot& cluster, Causes causes);

@@ -188,7 +188,7 @@ void FailoverHistory::RecordFailover(const Poll& poll, const Member* old_leader)
   }
   const PollTime promotion{poll.before.sql ? poll.before.poll.last.begin : time.begin, time.end};
   poll.service.Failover({poll.now.Unix(promotion.middle()), poll.service.last_holder(), poll.label, kind, {}});
-  open_loss_.Forget();
+  open_loss_.reset();
   if (!tenure_) return;
 
   const int timeline = poll.member.sql->timeline.value_or(tenure_->timeline);
@@ -252,15 +252,32 @@ void FailoverHistory::RecordIncident(std::string_view kind, const std::string& m
   incidents_.Happened(kind, members, poll.now.Unix(poll.member.poll.last.end));
 }
 
-void FailoverHistory::RecordLoss(OpenLoss::Case loss, const Poll& poll) {
+void FailoverHistory::RecordLoss(OpenLoss loss, const Poll& poll) {
   loss.until = poll.member.poll.last.end + kHistoryTimeout;
-  open_loss_.Begin(std::move(loss));
-  open_loss_.Tell(wal_.timeline_ends, poll.service, incidents_);
+  open_loss_ = std::move(loss);
+  ReportLoss(poll.service);
+}
+
+void FailoverHistory::ReportLoss(Service& service) {
+  const auto fork = open_loss_ ? wal_.timeline_ends.Of(open_loss_->ended_timeline) : std::nullopt;
+  if (!fork) return;
+  const Loss loss = LossOf(open_loss_->departure, *fork);
+  if (open_loss_->failover && !service.failovers().empty()) {
+    FailoverFact fact = service.failovers().back();
+    fact.loss = loss;
+    service.Amend(std::move(fact));
+  }
+  if (!open_loss_->incident.empty()) incidents_.Lost(open_loss_->incident, loss);
+  if (fork->exact()) open_loss_.reset();
+}
+
+void FailoverHistory::Expire(Instant now) {
+  if (open_loss_ && now > open_loss_->until) open_loss_.reset();
 }
 
 void FailoverHistory::ObserveHistory(const std::vector<Promotion>& history, Service& service) {
   wal_.timeline_ends.Learn(history);
-  open_loss_.Tell(wal_.timeline_ends, service, incidents_);
+  ReportLoss(service);
 }
 
 void FailoverHistory::ObserveLock(const std::string& site, const DcsLook& look, Instant end, Service& service) {
@@ -299,5 +316,5 @@ void FailoverHistory::Reset(ClusterIdentity::Change change) {
   if (leader_was_foreign_) leader_ = {};
   tenure_.reset();
   wal_ = {};
-  open_loss_.Forget();
+  open_loss_.reset();
 }

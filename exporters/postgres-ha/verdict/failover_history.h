@@ -4,13 +4,26 @@
 #include <string>
 #include <vector>
 
+#include "common/verdict/incidents.h"
 #include "common/verdict/service.h"
 #include "common/verdict/split_brain.h"
-#include "exporters/postgres-ha/incidents.h"
 #include "exporters/postgres-ha/verdict/cluster_identity.h"
+#include "exporters/postgres-ha/verdict/leader_loss.h"
 #include "exporters/postgres-ha/verdict/lock_story.h"
 #include "exporters/postgres-ha/verdict/membership.h"
-#include "exporters/postgres-ha/verdict/open_loss.h"
+
+// What can happen to a data set without a change of leader. The story of split_brain names
+// who gave way, that of two_leaders both, and the others who leads afterwards.
+inline const std::vector<IncidentKind> kPostgresIncidents = {
+    {"in_place_recovery", " crashed and recovered"},
+    {"restart", " was restarted"},
+    {"demotion", " was demoted and promoted again"},
+    {"timeline_regression", " was promoted with an older timeline than the last leader had", "PostgresDataLost", true},
+    {"split_brain", " no longer accepts writes: the split brain is over", "PostgresSplitBrain", true},
+    {"older_data", " came back with older data than it had", "PostgresDataLost", true},
+    // Nothing is counted before one of them gives way.
+    {"two_leaders", " both accept writes: SPLIT BRAIN", "PostgresSplitBrain", false, false},
+};
 
 // The WAL of a data set's successive leaders. Replication lag and data loss are measured against it.
 struct WalHistory {
@@ -43,7 +56,7 @@ class FailoverHistory {
   // Marks transactions of the member as heartbeats, which do not count as lost writes.
   void IgnoreHeartbeats(const MemberId& id, const std::vector<long long>& transactions);
   // Stops waiting for the exact position of an old data loss.
-  void Expire(Instant now) { open_loss_.Expire(now); }
+  void Expire(Instant now);
   // Drops a member that no longer represents a server of the data set.
   void Forget(const MemberId& id);
   void Rename(const MemberId& from, const MemberId& to);
@@ -66,7 +79,7 @@ class FailoverHistory {
   const Incidents& incidents() const { return incidents_; }
   const LockStory* LockOf(const std::string& site) const;  // Null unless the site's etcd is watched.
   // Whether a new timeline has begun whose exact start the site's Patroni has not yet reported.
-  bool WantsHistory(const std::string& site) const { return open_loss_.WantsHistory(site); }
+  bool WantsHistory(const std::string& site) const { return open_loss_ && open_loss_->site == site; }
 
  private:
   // One SQL poll of one member.
@@ -84,6 +97,15 @@ class FailoverHistory {
     int timeline = 0;
     bool complete = false;  // It was seen as a standby before, so `written` covers all of its writes.
   };
+  // The loss of the last failover or incident. It is reported again until the point of divergence is exact.
+  struct OpenLoss {
+    FormerLeader departure;
+    int ended_timeline = 0;
+    std::string site;       // Its Patroni will report where that timeline ended.
+    bool failover = false;  // It is the loss of the last failover.
+    std::string incident;   // Unless empty, it is the loss of the last incident of this kind.
+    Instant until;          // It may become more exact until then.
+  };
 
   bool ObserveWritable(const Membership& members, const Poll& poll);
   void DetectDemotion(const Poll& poll);
@@ -94,7 +116,8 @@ class FailoverHistory {
   void TrackRival(const Poll& poll);
   void DetectEndOfRival(const Poll& poll);
   void RecordIncident(std::string_view kind, const std::string& members, const Poll& poll);
-  void RecordLoss(OpenLoss::Case loss, const Poll& poll);
+  void RecordLoss(OpenLoss loss, const Poll& poll);
+  void ReportLoss(Service& service);
 
   MemberId leader_;
   std::optional<Tenure> tenure_;
@@ -107,6 +130,6 @@ class FailoverHistory {
   std::map<MemberId, Rival> rivals_;
   SplitBrain split_brain_;
   Incidents incidents_{kPostgresIncidents};
-  OpenLoss open_loss_;
+  std::optional<OpenLoss> open_loss_;
   std::map<std::string, LockStory> locks_;  // By site.
 };

@@ -13,6 +13,7 @@ constexpr std::size_t kStallsOfSlowServer = 3;
 constexpr Duration kStallWindow = 1min;
 constexpr Duration kBetweenStalls = 2s;
 
+// The shorter a pause between logins is, the narrower are the bounds of an outage, and the more the server has to work.
 constexpr Duration kPauseWhileMixed = 50ms;
 constexpr Duration kPauseAfterChange = 250ms;
 constexpr Duration kPauseWhileFailing = 1s;

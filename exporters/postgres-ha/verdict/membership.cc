@@ -164,15 +164,13 @@ std::map<std::string, PatroniLook> Membership::SplitBySite(const std::string& po
 // A member was renamed if its name is no longer listed and another name has its address. Containers get a new name
 // whenever they are recreated.
 std::vector<Membership::Rename> Membership::FindRenames(const std::string& site, const PatroniLook& look) const {
-  auto is_listed = [&](const std::string& name) {
-    return std::any_of(look.members.begin(), look.members.end(), [&](auto& m) { return m.name == name; });
-  };
   std::vector<Rename> renames;
   for (auto& [id, member] : members_) {
     const bool is_from_patroni = member.patroni.entry || member.address.server_name.empty();
-    if (id.site != site || member.address.configured || !is_from_patroni || is_listed(id.name)) continue;
-    auto successor = std::find_if(look.members.begin(), look.members.end(),
-                                  [&address = member.address](auto& m) { return !m.host.empty() && IsAt(address, m); });
+    const bool is_listed = std::ranges::count(look.members, id.name, &PatroniMember::name) > 0;
+    if (id.site != site || member.address.configured || !is_from_patroni || is_listed) continue;
+    auto successor = std::ranges::find_if(
+        look.members, [&address = member.address](auto& m) { return !m.host.empty() && IsAt(address, m); });
     if (successor != look.members.end()) renames.push_back({id, {site, successor->name}});
   }
   return renames;

@@ -1,7 +1,6 @@
 #include "exporters/postgres-ha/verdict/patroni_against_sql.h"
 
 #include <algorithm>
-#include <functional>
 
 namespace {
 

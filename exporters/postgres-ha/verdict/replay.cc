@@ -1,4 +1,6 @@
-#include "exporters/postgres-ha/verdict/replay.h"
+// Why a standby's replay stands still. PostgreSQL reports every such state as a pause, although resuming shuts the
+// server down after a limit was too low, and promotes it at a recovery target.
+#include "exporters/postgres-ha/verdict/diagnosis.h"
 
 namespace {
 

@@ -84,8 +84,6 @@ class Routes {
   // Decides before Step() whether a read port lacks a replica. Such a port is neither up nor down.
   void ObserveReadPort(const std::string& site, const RouteLook& look, const Members& members, const std::string& leading);
 
-  // postgres_rw and postgres_ro, those that have a route.
-  std::vector<const Service*> services() const;
   const Service* service(RouteKind kind) const;  // null without such a route
 
  private:

@@ -5,7 +5,6 @@
 #include <variant>
 #include <vector>
 
-#include "exporters/postgres-ha/incidents.h"
 #include "exporters/postgres-ha/verdict/canary_facts.h"
 #include "exporters/postgres-ha/verdict/clients.h"
 #include "exporters/postgres-ha/verdict/data_watch.h"
@@ -152,24 +151,3 @@ struct ClusterSnapshot {
 
 // What a failover to the site's best standby would lose, in seconds. Absent if that is unknown.
 std::optional<double> LeastLossOn(const ClusterSnapshot& cluster, const std::string& site);
-
-class Availability;
-class StuckStandbys;
-class UnlistedStandby;
-struct WriteChecks;
-
-// The parts of a DataSet that contribute to a snapshot.
-struct SnapshotSources {
-  const Membership& members;
-  const Availability& availability;
-  const WriteChecks& write_checks;
-  const FailoverHistory& history;
-  const Routes& routes;
-  const PatroniFacts& patroni;
-  const HaproxyFacts& haproxy;
-  const EtcdFacts& etcd;
-  const StuckStandbys& stuck_standbys;
-  const UnlistedStandby& unlisted_standby;
-};
-
-ClusterSnapshot TakeSnapshot(const SnapshotSources& from, const std::string& leading_site, const Now& now);

@@ -10,9 +10,6 @@ namespace {
 // After an edge everything is looked at faster, for long enough to see the end of most failovers.
 constexpr Duration kFastFor = std::chrono::seconds(120);
 
-// An election begins when the lock is free, and its winner shows within two polls of Patroni.
-constexpr Duration kElectionShowsWithin = std::chrono::seconds(5);
-
 SqlLook PollOfLostAddress() {
   SqlLook look;
   look.answer = Answer::kUnreachable;
@@ -324,7 +321,7 @@ bool DataSet::AnswersSql(const MemberId& id, Instant now) const {
 }
 
 bool DataSet::IsSecondOpinionWanted(const MemberId& id, Instant now) const {
-  return write_checks_.FailsUnderOtherName(members_, id, now);
+  return std::ranges::any_of(members_.OtherNames(id), [&](auto& name) { return write_checks_.canaries.Fails(name, now); });
 }
 
 bool DataSet::MayHaveMoved(const MemberId& id) const {
@@ -341,26 +338,6 @@ std::optional<MemberAddress> DataSet::AddressForClients(Instant now) const {
   const Member& leader = members_.all().at(history_.leader());
   if (!leader.sql->direct_path_error.empty()) return std::nullopt;
   return leader.address;
-}
-
-ClusterSnapshot DataSet::Snapshot(const Now& now) const {
-  ClusterSnapshot cluster = TakeSnapshot(
-      {members_, availability_, write_checks_, history_, routes_, patroni_, haproxy_, etcd_, stuck_standbys_,
-       unlisted_standby_},
-      LeadingSite().name, now);
-  cluster.clients = clients_.Status(now.at);
-  if (auto blockage = client_outages_.RestoredBlockage(now); blockage && cluster.state.up == true)
-    cluster.clients.blockages.push_back(*std::move(blockage));
-  cluster.data = data_.Status(now);
-  cluster.login_has_worked = login_.has_worked();
-  cluster.watched_since_unix_seconds = watched_since_unix_seconds_.value_or(now.unix_seconds);
-  for (auto& [address, backend] : backends_.all()) cluster.backends.push_back(backend);
-  cluster.write_port_has_worked = write_port_.has_worked();
-  if (!cluster.leads_elsewhere) cluster.client_outages = client_outages_.service();
-  cluster.outage_causes = outage_.causes();
-  cluster.needs_operator = failover_ruled_out_since_ && now.at - *failover_ruled_out_since_ >= kElectionShowsWithin &&
-                           IsFailoverRuledOut(cluster);
-  return cluster;
 }
 
 int DataSet::DetailsRevision() const {
@@ -405,8 +382,9 @@ void DataSet::RestoreDetails(JsonView file, const Now& now) {
 }
 
 std::vector<const Service*> DataSet::Services() const {
-  std::vector<const Service*> all = routes_.services();
-  all.insert(all.begin(), &postgres());
+  std::vector<const Service*> all = {&postgres()};
+  for (RouteKind kind : {RouteKind::kReadWrite, RouteKind::kReadOnly})
+    if (const Service* port = routes_.service(kind)) all.push_back(port);
   all.push_back(&client_outages_.service());
   return all;
 }

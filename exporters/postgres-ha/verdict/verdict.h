@@ -1,5 +1,4 @@
 #pragma once
-#include <string>
 #include <vector>
 
 #include "common/verdict/board.h"
@@ -27,7 +26,7 @@
 //   StuckStandbys     which lag and divergence an earlier process knew
 //   UnlistedStandby   whether the only member should have a standby
 //   DataWatch         whether the leader still has the data
-//   LostLogin         whether the exporter's role is gone with it
+//   VerifiedCheck     whether a login has ever worked
 //   BlockedClients    whether other clients wait or fail all the same
 //   ClientOutages     for how long they did
 //   Routes            whether the ports that clients use lead to the right server
@@ -87,6 +86,8 @@ class DataSet final : public ServiceVerdict {
   void UpdateBackends(Instant now);
   void DropFormerMembers();
   const SiteOptions& LeadingSite() const;  // The site of the last leader, or else the first one.
+  SiteSnapshot SnapshotOfSite(const SiteOptions& options, const Roles& roles, const Now& now) const;
+  MemberSnapshot SnapshotOfMember(const MemberId& id, const Now& now) const;
   void ExplainOutage(Instant end, const Now& now);
   std::vector<const Service*> Services() const override;
   int DetailsRevision() const override;

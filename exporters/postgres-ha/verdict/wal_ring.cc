@@ -80,14 +80,9 @@ void WalRing::Thin(Instant now) {
 
 std::optional<double> WalRing::LagSeconds(long long position, Instant at) const {
   if (samples_.empty()) return std::nullopt;
-  auto lacking = std::upper_bound(samples_.begin(), samples_.end(), position,
-                                  [](long long p, const Sample& s) { return p < s.position; });
-  if (lacking == samples_.end()) return 0;
-  Instant written = lacking->at;
-  if (lacking != samples_.begin()) {
-    Instant before = std::prev(lacking)->at;
-    written = before + (written - before) / 2;
-  }
+  const auto lacking = Passed(position);
+  if (!lacking) return 0;
+  const Instant written = lacking->first + (lacking->second - lacking->first) / 2;
   return std::max(0.0, Seconds(at - written));
 }
 

@@ -79,8 +79,3 @@ const Cause* WriteChecks::RefusalOf(const Membership& members, const MemberId& i
   const auto trouble = TroubleOf(members, id, now);
   return trouble ? trouble->cause : nullptr;
 }
-
-bool WriteChecks::FailsUnderOtherName(const Membership& members, const MemberId& id, Instant now) const {
-  const std::vector<MemberId> names = members.OtherNames(id);
-  return std::any_of(names.begin(), names.end(), [&](auto& name) { return canaries.Fails(name, now); });
-}

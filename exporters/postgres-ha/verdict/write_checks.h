@@ -35,6 +35,4 @@ struct WriteChecks {
   std::optional<WriteTrouble> TroubleOf(const Membership& members, const MemberId& id, Instant now) const;
   // Why a primary that responds accepts no writes: one of cause::kWriteRefusals, or null if it accepts them.
   const Cause* RefusalOf(const Membership& members, const MemberId& id, Instant now) const;
-  // Whether new sessions fail under another name of the member's server. This name should then be tried, too.
-  bool FailsUnderOtherName(const Membership& members, const MemberId& id, Instant now) const;
 };
