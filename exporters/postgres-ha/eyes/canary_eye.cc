@@ -91,7 +91,7 @@ absl::Status CanaryEye::OpenNew(const Deadline& deadline) {
   const bool is_compared = IsCompared();
   const bool describes = is_compared && !in_trouble_ && !session_.connection().open();
   if (session_.connection().shares_session()) properties_ = {};  // Each session of a pool has settings of its own.
-  auto statements = describes ? properties_.Statements() : std::vector<std::vector<Statement>>();
+  auto statements = describes ? properties_.Statements() : StatementGroups();
   if (tests_disk_) statements.insert(statements.begin(), {kRoom});
   auto answers = heartbeat_interval_ > 0s ? session_.SeeAnd(statements, deadline, look)
                                           : session_.SeeRoleAnd(statements, deadline, look);

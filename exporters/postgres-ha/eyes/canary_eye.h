@@ -1,7 +1,6 @@
 #pragma once
 #include <memory>
 #include <string>
-#include <vector>
 
 #include "common/scrape/scrape.h"
 #include "exporters/postgres-ha/eyes/properties.h"

@@ -364,7 +364,7 @@ absl::Status Connection::Drain(const Deadline& deadline) {
   return absl::OkStatus();
 }
 
-absl::Status Connection::Ask(const std::vector<std::vector<Statement>>& groups) {
+absl::Status Connection::Ask(const StatementGroups& groups) {
   PGconn* conn = pq_->conn;
   for (auto& group : groups) {
     for (auto& [name, text, prepare] : group) {
@@ -427,14 +427,13 @@ absl::Status Connection::ReceiveSync(const Deadline& deadline) {
   return absl::OkStatus();
 }
 
-absl::StatusOr<std::vector<absl::StatusOr<Rows>>> Connection::Run(
-    const std::vector<std::vector<Statement>>& groups, const Deadline& deadline) {
+absl::StatusOr<Responses> Connection::Run(const StatementGroups& groups, const Deadline& deadline) {
   if (auto opened = Open(deadline); !opened.ok()) return opened;
   if (pq_->owned || shares_session() || !options_.session_settings) return Exchange(groups, deadline);
 
   // A process ID that a pooler has invented may look like a real one, so the server compares it with its own.
   const std::string text = ClaimStatement(PQbackendPID(pq_->conn));
-  std::vector<std::vector<Statement>> all = {{kReadCommitted, {"claim", text.c_str()}}};
+  StatementGroups all = {{kReadCommitted, {"claim", text.c_str()}}};
   all.insert(all.end(), groups.begin(), groups.end());
   auto results = Exchange(all, deadline);
   if (!results.ok()) return results;
@@ -446,8 +445,7 @@ absl::StatusOr<std::vector<absl::StatusOr<Rows>>> Connection::Run(
   return results;
 }
 
-absl::StatusOr<std::vector<absl::StatusOr<Rows>>> Connection::Exchange(
-    const std::vector<std::vector<Statement>>& groups, const Deadline& deadline) {
+absl::StatusOr<Responses> Connection::Exchange(const StatementGroups& groups, const Deadline& deadline) {
   // Answers to questions that nobody waits for any more take nothing from the time of the new ones.
   if (auto drained = Drain(patience_.ForQuery(deadline)); !drained.ok()) return patience_.NoteResult(drained, deadline);
   NoteResponse();
@@ -458,14 +456,13 @@ absl::StatusOr<std::vector<absl::StatusOr<Rows>>> Connection::Exchange(
   return results;
 }
 
-absl::StatusOr<std::vector<absl::StatusOr<Rows>>> Connection::Query(
-    const std::vector<std::vector<Statement>>& groups, const Deadline& deadline) {
+absl::StatusOr<Responses> Connection::Query(const StatementGroups& groups, const Deadline& deadline) {
   std::set<std::string> known = pq_->prepared;
   auto asked = Ask(groups);
   if (asked.ok()) asked = Flush(deadline);
   if (!asked.ok()) return asked;
 
-  std::vector<absl::StatusOr<Rows>> results;
+  Responses results;
   for (auto& group : groups) {
     for (auto& statement : group) {
       absl::Status prepared;

@@ -31,6 +31,10 @@ struct Statement {
   bool prepare = true;  // False for a text that differs from call to call.
 };
 
+// Each group is one transaction. The responses are one for each statement, in order.
+using StatementGroups = std::vector<std::vector<Statement>>;
+using Responses = std::vector<absl::StatusOr<Rows>>;
+
 // A session that is opened when it is first needed, and opened again when it is lost. Everything is
 // asked in pipeline mode, so that any number of statements takes one round trip.
 //
@@ -55,8 +59,7 @@ class Connection {
   // Runs all groups in one round trip; one result per statement, in order. A failing statement takes
   // the rest of its group with it, not the other groups. The outer status is the connection's: after
   // an error of it the session is either pending (DeadlineExceeded) or closed.
-  absl::StatusOr<std::vector<absl::StatusOr<Rows>>> Run(
-      const std::vector<std::vector<Statement>>& groups, const Deadline& deadline);
+  absl::StatusOr<Responses> Run(const StatementGroups& groups, const Deadline& deadline);
 
   // Runs one command by the simple protocol, the only one that PgBouncer's console speaks. An error closes the session.
   absl::StatusOr<Rows> RunSimple(const Statement& statement, const Deadline& deadline);
@@ -116,11 +119,9 @@ class Connection {
   absl::Status LogIn(const Deadline& deadline);
   absl::Status Proceed(const Deadline& deadline);
   absl::Status Drain(const Deadline& deadline);
-  absl::Status Ask(const std::vector<std::vector<Statement>>& groups);
-  absl::StatusOr<std::vector<absl::StatusOr<Rows>>> Exchange(const std::vector<std::vector<Statement>>& groups,
-                                                             const Deadline& deadline);
-  absl::StatusOr<std::vector<absl::StatusOr<Rows>>> Query(const std::vector<std::vector<Statement>>& groups,
-                                                          const Deadline& deadline);
+  absl::Status Ask(const StatementGroups& groups);
+  absl::StatusOr<Responses> Exchange(const StatementGroups& groups, const Deadline& deadline);
+  absl::StatusOr<Responses> Query(const StatementGroups& groups, const Deadline& deadline);
   absl::Status Flush(const Deadline& deadline);
   absl::Status AwaitResult(const Deadline& deadline);
   absl::StatusOr<absl::StatusOr<Rows>> Receive(const Statement& statement, const Deadline& deadline);

@@ -1,7 +1,5 @@
 #include "exporters/postgres-ha/eyes/lock_watch.h"
 
-#include "absl/strings/str_format.h"
-
 #include "common/net/patience.h"
 #include "common/text/base64.h"
 #include "common/text/json_writer.h"
@@ -17,7 +15,7 @@ constexpr Duration kMinBackOff = 1s, kMaxBackOff = 10s;
 JsonValue RangeRequest(const std::string& prefix, JsonObject options = {}) {
   std::string end = prefix;
   ++end.back();
-  options.insert(options.begin(), {{"key", ToBase64(prefix)}, {"range_end", ToBase64(end)}});
+  options.insert(options.begin(), {{"key", absl::Base64Escape(prefix)}, {"range_end", absl::Base64Escape(end)}});
   return options;
 }
 
@@ -106,7 +104,7 @@ absl::Status LockWatch::Listen(const Deadline& deadline) {
 
 absl::Status LockWatch::Check(const Deadline& deadline) {
   check_at_ = Clock::now() + check_interval_;
-  std::string key = ToBase64(prefix_ + "leader");
+  std::string key = absl::Base64Escape(prefix_ + "leader");
   auto body = clients_[current_]->Ask("/v3/kv/range", JsonValue(JsonObject{{"key", key}}).text(), deadline);
   if (!body.ok()) return body.status();
   auto changed = ParseEtcdRevision(*body);

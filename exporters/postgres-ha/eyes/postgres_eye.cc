@@ -105,7 +105,7 @@ Next PostgresEye::Look(const Deadline& due) {
   const bool listen = !standby_ && session_.connection().owns_session() && session != listening_;
   if (listen) listening_ = session;
   const bool waits = !standby_ && session != 0 && begin >= waits_due_;
-  std::vector<std::vector<Statement>> more;
+  StatementGroups more;
   if (waits) more.push_back({replicates_ ? kWaits : kDiskWaits});
   if (listen) more.push_back({kListen});
   const bool asks_name = !address_.empty() && (session == 0 || session != named_session_);
@@ -206,9 +206,8 @@ void PostgresEye::RenewSharedSession(Instant now) {
 
 // The page is to say how it is at that moment, so this is a look, too. One that is not answered
 // proves nothing: it may have had less time than a look has, and a look follows at once.
-absl::StatusOr<PostgresEye::Responses> PostgresEye::PollBetween(
-    const std::vector<std::vector<Statement>>& more, const Deadline& deadline,
-    const std::function<void(const Responses&, SqlLook&)>& read) {
+absl::StatusOr<Responses> PostgresEye::PollBetween(const StatementGroups& more, const Deadline& deadline,
+                                                   const std::function<void(const Responses&, SqlLook&)>& read) {
   const Instant begin = board_->Begin(eye_, deadline.AtMost(usual_timeout_));
   SqlLook look;
   auto answers = session_.SeeAnd(more, deadline, look);
@@ -224,7 +223,7 @@ absl::StatusOr<PostgresEye::Responses> PostgresEye::PollBetween(
   return answers;
 }
 
-absl::StatusOr<PostgresEye::Responses> PostgresEye::ReadDetails(bool standby, const Deadline& deadline) {
+absl::StatusOr<Responses> PostgresEye::ReadDetails(bool standby, const Deadline& deadline) {
   details_due_ = Clock::now() + kDetailsInterval;
   auto statements = DetailStatements(standby);
   if (!standby) statements.push_back({LoginBarriersStatement()});

@@ -22,8 +22,7 @@ class PostgresEye : public Collector {
   Next Look(const Deadline& due) override;
 
  private:
-  using Responses = std::vector<absl::StatusOr<Rows>>;
-  absl::StatusOr<Responses> PollBetween(const std::vector<std::vector<Statement>>& more, const Deadline& deadline,
+  absl::StatusOr<Responses> PollBetween(const StatementGroups& more, const Deadline& deadline,
                                         const std::function<void(const Responses&, SqlLook&)>& read);
   absl::StatusOr<Responses> ReadDetails(bool standby, const Deadline& deadline);
   void ReadWhatIsDue(const SqlLook& look, Instant poll_begin, const Deadline& deadline);

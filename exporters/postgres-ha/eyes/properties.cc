@@ -79,9 +79,8 @@ enum PropertyResponse : std::size_t { kOfStamp, kOfExtensions, kOfSlots, kOfAcce
 
 }  // namespace
 
-std::vector<std::vector<Statement>> PropertyReader::Statements() const {
-  std::vector<std::vector<Statement>> groups = {
-      {kPropertyStamp}, {kExtensionProperties}, {kSlotProperties}, {kAccessProperties}};
+StatementGroups PropertyReader::Statements() const {
+  StatementGroups groups = {{kPropertyStamp}, {kExtensionProperties}, {kSlotProperties}, {kAccessProperties}};
   if (!settings_) groups.insert(groups.end(), {{kSettingProperties}, {kCollationProperties}});
   return groups;
 }

@@ -21,7 +21,7 @@ class PropertyReader {
   };
 
   // Each statement is a group of its own.
-  std::vector<std::vector<Statement>> Statements() const;
+  StatementGroups Statements() const;
   // Takes the responses to those statements.
   Result Read(std::span<const absl::StatusOr<Rows>> responses);
 

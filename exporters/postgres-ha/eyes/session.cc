@@ -162,8 +162,7 @@ absl::Status Session::Resume(const Deadline& deadline) {
   return Clock::now() < not_before_ ? refusal_ : absl::OkStatus();
 }
 
-absl::StatusOr<Session::Responses> Session::AskRole(std::vector<std::vector<Statement>> groups, const Deadline& deadline,
-                                                    SqlLook& look) {
+absl::StatusOr<Responses> Session::AskRole(StatementGroups groups, const Deadline& deadline, SqlLook& look) {
   if (auto resumed = Resume(deadline); !resumed.ok()) return resumed;
   groups.insert(groups.begin(), {kRole});
   auto results = connection_.Run(groups, deadline);
@@ -176,14 +175,13 @@ absl::StatusOr<Session::Responses> Session::AskRole(std::vector<std::vector<Stat
   return results;
 }
 
-absl::StatusOr<Session::Responses> Session::Ask(const std::vector<std::vector<Statement>>& more, const Deadline& deadline,
-                                                SqlLook& look) {
+absl::StatusOr<Responses> Session::Ask(const StatementGroups& more, const Deadline& deadline, SqlLook& look) {
   if (auto resumed = Resume(deadline); !resumed.ok()) return resumed;
   const bool unknown = identified_ != connection_.sessions();
   const Statement* short_watch = std::exchange(short_watch_, nullptr);
   const bool is_short = short_watch != nullptr && !unknown && asked_at_ < whole_watch_due_;
   if (!is_short) whole_watch_due_ = asked_at_ + kWholeWatchInterval;
-  std::vector<std::vector<Statement>> groups = {{is_short ? *short_watch : kWatch}};
+  StatementGroups groups = {{is_short ? *short_watch : kWatch}};
   if (unknown) groups.push_back({kIdentity});
   // Each group costs a transaction and a packet in each direction. If the poll fails, no other response is used.
   auto rest = more.begin();
@@ -241,17 +239,15 @@ absl::Status ReadWatch(const Row& row, SqlLook& look) {
   return absl::OkStatus();
 }
 
-absl::StatusOr<std::vector<absl::StatusOr<Rows>>> Session::SeeAnd(
-    const std::vector<std::vector<Statement>>& more, const Deadline& deadline, SqlLook& look) {
+absl::StatusOr<Responses> Session::SeeAnd(const StatementGroups& more, const Deadline& deadline, SqlLook& look) {
   return Conclude(Ask(more, deadline, look), look);
 }
 
-absl::StatusOr<Session::Responses> Session::SeeRoleAnd(const std::vector<std::vector<Statement>>& more,
-                                                       const Deadline& deadline, SqlLook& look) {
+absl::StatusOr<Responses> Session::SeeRoleAnd(const StatementGroups& more, const Deadline& deadline, SqlLook& look) {
   return Conclude(AskRole(more, deadline, look), look);
 }
 
-absl::StatusOr<Session::Responses> Session::Conclude(absl::StatusOr<Responses> answers, SqlLook& look) {
+absl::StatusOr<Responses> Session::Conclude(absl::StatusOr<Responses> answers, SqlLook& look) {
   look.answer = connection_.answer();
   if (!answers.ok() && look.answer == Answer::kAnswered) {
     look.answer = IsDeniedItsFiles(std::string(answers.status().message())) ? Answer::kFailing : FailedAs(answers.status());

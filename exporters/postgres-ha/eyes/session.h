@@ -26,12 +26,10 @@ class Session {
   // look.answer says how the server answered.
   absl::Status See(const Deadline& deadline, SqlLook& look);
   // The same, and asks `more` in the same round trip; their answers, one per statement.
-  absl::StatusOr<std::vector<absl::StatusOr<Rows>>> SeeAnd(
-      const std::vector<std::vector<Statement>>& more, const Deadline& deadline, SqlLook& look);
+  absl::StatusOr<Responses> SeeAnd(const StatementGroups& more, const Deadline& deadline, SqlLook& look);
   // Like SeeAnd(), but of the server's state `look` gets only the role. The whole poll costs a new session 3 ms of the
   // server's CPU time, because its caches of the catalogs are empty.
-  absl::StatusOr<std::vector<absl::StatusOr<Rows>>> SeeRoleAnd(
-      const std::vector<std::vector<Statement>>& more, const Deadline& deadline, SqlLook& look);
+  absl::StatusOr<Responses> SeeRoleAnd(const StatementGroups& more, const Deadline& deadline, SqlLook& look);
   // For a session that is kept, after `look` has been posted: ends or renews it if an operator may be waiting for it.
   void GiveWay(const SqlLook& look, const Deadline& deadline);
   // Whether new sessions to this address no longer reach the server that started then. A kept session follows them.
@@ -41,10 +39,9 @@ class Session {
   const Connection& connection() const { return connection_; }
 
  private:
-  using Responses = std::vector<absl::StatusOr<Rows>>;
   absl::Status Resume(const Deadline& deadline);
-  absl::StatusOr<Responses> Ask(const std::vector<std::vector<Statement>>& more, const Deadline& deadline, SqlLook& look);
-  absl::StatusOr<Responses> AskRole(std::vector<std::vector<Statement>> groups, const Deadline& deadline, SqlLook& look);
+  absl::StatusOr<Responses> Ask(const StatementGroups& more, const Deadline& deadline, SqlLook& look);
+  absl::StatusOr<Responses> AskRole(StatementGroups groups, const Deadline& deadline, SqlLook& look);
   absl::StatusOr<Responses> Conclude(absl::StatusOr<Responses> answers, SqlLook& look);
   void Identify(const Row& row);
   bool WaitsForPool() const { return connection_.open() && connection_.shares_session() && identified_ != connection_.sessions(); }

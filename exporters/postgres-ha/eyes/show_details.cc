@@ -218,13 +218,12 @@ void ShowReceiver(const Rows& rows, Samples& out) {
 
 }  // namespace
 
-std::vector<std::vector<Statement>> DetailStatements(bool standby) {
+StatementGroups DetailStatements(bool standby) {
   if (standby) return {{kSettings}, {SessionsStatement(), kArchiver, kReplication, kStandbySlots, kReceiver}};
   return {{kSettings}, {SessionsStatement(), kArchiver, kReplication, kSlots}, {kArchiveStatus}, {kWraparound}};
 }
 
-absl::Status ShowDetails(const std::vector<absl::StatusOr<Rows>>& answers, bool standby,
-                         Samples& out) {
+absl::Status ShowDetails(const Responses& answers, bool standby, Samples& out) {
   absl::Status first_error;
   auto rows = [&](std::size_t i, std::size_t columns) -> const Rows* {
     auto& answer = answers.at(i);
@@ -252,7 +251,7 @@ absl::Status ShowDetails(const std::vector<absl::StatusOr<Rows>>& answers, bool 
   return first_error;
 }
 
-ServerHealth ReadHealth(const std::vector<absl::StatusOr<Rows>>& answers, bool standby) {
+ServerHealth ReadHealth(const Responses& answers, bool standby) {
   auto rows = [&](std::size_t i, std::size_t columns) {
     auto& answer = answers.at(i);
     const bool usable = answer.ok() && !answer->rows.empty() && answer->rows[0].size() == columns;

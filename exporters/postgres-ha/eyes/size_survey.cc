@@ -9,6 +9,7 @@ namespace {
 
 constexpr int kDatabasesPerStep = 10;
 constexpr Duration kShortestPause = std::chrono::seconds(15), kPausePerDatabase = std::chrono::seconds(3);
+// An idle server is measured every two minutes, because only a change of its files can then alter the size.
 constexpr Duration kFurtherPauseWithoutWrites = std::chrono::seconds(105);
 // Only further surveys show that a restore has stopped, and the count of rows follows a write with a delay.
 constexpr Duration kIdleAfter = std::chrono::minutes(4);

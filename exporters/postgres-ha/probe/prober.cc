@@ -46,14 +46,12 @@ constexpr Statement kTransactionTimeouts = {
     "probe_timeouts", "select set_config('statement_timeout', '2s', true), set_config('lock_timeout', '200ms', true)"};
 
 // Runs groups of one statement each. Behind a pooler the session has no timeouts, so each transaction sets its own.
-absl::StatusOr<std::vector<absl::StatusOr<Rows>>> RunWithTimeouts(Connection& connection,
-                                                                  std::vector<std::vector<Statement>> groups,
-                                                                  const Deadline& deadline) {
+absl::StatusOr<Responses> RunWithTimeouts(Connection& connection, StatementGroups groups, const Deadline& deadline) {
   if (!connection.shares_session()) return connection.Run(groups, deadline);
   for (auto& group : groups) group.insert(group.begin(), kTransactionTimeouts);
   auto answers = connection.Run(groups, deadline);
   if (!answers.ok()) return answers;
-  std::vector<absl::StatusOr<Rows>> wanted;
+  Responses wanted;
   for (std::size_t i = 1; i < answers->size(); i += 2) wanted.push_back(std::move(answers->at(i)));
   return wanted;
 }
@@ -100,8 +98,7 @@ class PostgresProber : public Prober {
   std::vector<const StatisticsQuery*> ServedQueries(int version) const;
   Polled ReadPolls() const;
   absl::Status MayLogIn() const;
-  absl::StatusOr<std::vector<absl::StatusOr<Rows>>> RunStatistics(const std::vector<std::vector<Statement>>& groups,
-                                                                  const Deadline& deadline);
+  absl::StatusOr<Responses> RunStatistics(const StatementGroups& groups, const Deadline& deadline);
   absl::StatusOr<Results> Query(int version, const Deadline& deadline);
   absl::StatusOr<Results> QueryPolledServer(const Polled& polled, const Deadline& deadline);
   absl::StatusOr<Results> QueryDirectly(const Polled& polled, const Deadline& deadline);
@@ -171,8 +168,7 @@ absl::Status PostgresProber::MayLogIn() const {
 }
 
 // Each transaction counts as a commit in the user's graphs. So in a drop-in the groups share one while none fails.
-absl::StatusOr<std::vector<absl::StatusOr<Rows>>> PostgresProber::RunStatistics(
-    const std::vector<std::vector<Statement>>& groups, const Deadline& deadline) {
+absl::StatusOr<Responses> PostgresProber::RunStatistics(const StatementGroups& groups, const Deadline& deadline) {
   const auto has_failed = [](const absl::StatusOr<Rows>& rows) { return !rows.ok(); };
   if (probe_.direct && !has_failing_query_ && connection_->owns_session()) {
     std::vector<Statement> all;
@@ -194,7 +190,7 @@ absl::StatusOr<PostgresProber::Results> PostgresProber::Query(int version, const
   // A query that is certain to be denied would only fill the server's log.
   if (!may_list_wal_) std::erase_if(queries, [](auto* query) { return query->lists_wal_files; });
   // Each statement is a group of its own, so that an error affects no other one.
-  std::vector<std::vector<Statement>> groups;
+  StatementGroups groups;
   for (auto* query : queries) groups.push_back({query->statement});
   groups.push_back({DatabaseSizes::kList});
   groups.push_back({kProbeContext});
@@ -264,7 +260,7 @@ absl::Status PostgresProber::AddSizes(const Results& results, const Deadline& de
   if (status.ok()) sizes_.SetDatabases(WithoutDatabases(*results.databases, probe_.skipped_databases));
   const auto due = sizes_.DueQueries(Clock::now(), results.server_unix_seconds);
   if (status.ok() && !due.empty()) {
-    std::vector<std::vector<Statement>> groups;
+    StatementGroups groups;
     groups.reserve(due.size());
     for (auto& query : due) groups.push_back({{.name = "size", .text = query.text.c_str(), .prepare = false}});
     const auto answers = RunWithTimeouts(*connection_, groups, deadline);

@@ -3,11 +3,6 @@
 
 namespace {
 
-constexpr ProbeMetric Gauge(std::string_view name, std::string_view help) { return {name, ProbeType::kGauge, help}; }
-constexpr ProbeMetric Counter(std::string_view name, std::string_view help) {
-  return {name, ProbeType::kCounter, help};
-}
-
 // The end of the WAL on this server, in the column `lsn`. On a standby that is the end of what it has received.
 #define WAL_END \
   " (select case when pg_is_in_recovery() then pg_last_wal_receive_lsn() else pg_current_wal_lsn() end as lsn) as wal"

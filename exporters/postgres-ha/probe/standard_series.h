@@ -7,6 +7,11 @@
 
 // The statistics of one server, under the names, types and labels of postgres_exporter.
 
+constexpr ProbeMetric Gauge(std::string_view name, std::string_view help) { return {name, ProbeType::kGauge, help}; }
+constexpr ProbeMetric Counter(std::string_view name, std::string_view help) {
+  return {name, ProbeType::kCounter, help};
+}
+
 // A query and the series that its rows yield. A row consists of the label values, followed by one value for each
 // metric. A NULL label is empty, and a NULL value yields no series.
 struct StatisticsQuery {

@@ -4,6 +4,7 @@
 #include <cmath>
 
 #include "common/system/errors.h"
+#include "exporters/postgres-ha/probe/standard_series.h"
 
 namespace {
 
@@ -39,54 +40,46 @@ const std::vector<TableQuery>& TableQueries() {
                    " coalesce(floor(extract(epoch from last_analyze)), 0),"
                    " coalesce(floor(extract(epoch from last_autoanalyze)), 0),"
                    " vacuum_count, autovacuum_count, analyze_count, autoanalyze_count from t"},
-       .metrics = {{"pg_stat_user_tables_seq_scan", ProbeType::kCounter, "Sequential scans."},
-                   {"pg_stat_user_tables_seq_tup_read", ProbeType::kCounter, "Rows read by sequential scans."},
-                   {"pg_stat_user_tables_idx_scan", ProbeType::kCounter, "Index scans."},
-                   {"pg_stat_user_tables_idx_tup_fetch", ProbeType::kCounter, "Rows read by index scans."},
-                   {"pg_stat_user_tables_n_tup_ins", ProbeType::kCounter, "Inserted rows."},
-                   {"pg_stat_user_tables_n_tup_upd", ProbeType::kCounter, "Updated rows."},
-                   {"pg_stat_user_tables_n_tup_del", ProbeType::kCounter, "Deleted rows."},
-                   {"pg_stat_user_tables_n_tup_hot_upd", ProbeType::kCounter, "Updates that changed no index."},
-                   {"pg_stat_user_tables_n_live_tup", ProbeType::kGauge, "Live rows, estimated."},
-                   {"pg_stat_user_tables_n_dead_tup", ProbeType::kGauge, "Dead rows, estimated."},
-                   {"pg_stat_user_tables_n_mod_since_analyze", ProbeType::kGauge,
-                    "Rows changed since the last ANALYZE, estimated."},
-                   {"pg_stat_user_tables_last_vacuum", ProbeType::kGauge, "When VACUUM was last run, or 0."},
-                   {"pg_stat_user_tables_last_autovacuum", ProbeType::kGauge,
-                    "When autovacuum last vacuumed the table, or 0."},
-                   {"pg_stat_user_tables_last_analyze", ProbeType::kGauge, "When ANALYZE was last run, or 0."},
-                   {"pg_stat_user_tables_last_autoanalyze", ProbeType::kGauge,
-                    "When autovacuum last analysed the table, or 0."},
-                   {"pg_stat_user_tables_vacuum_count", ProbeType::kCounter, "Runs of VACUUM."},
-                   {"pg_stat_user_tables_autovacuum_count", ProbeType::kCounter, "Vacuums by autovacuum."},
-                   {"pg_stat_user_tables_analyze_count", ProbeType::kCounter, "Runs of ANALYZE."},
-                   {"pg_stat_user_tables_autoanalyze_count", ProbeType::kCounter, "Analyses by autovacuum."}}},
+       .metrics = {Counter("pg_stat_user_tables_seq_scan", "Sequential scans."),
+                   Counter("pg_stat_user_tables_seq_tup_read", "Rows read by sequential scans."),
+                   Counter("pg_stat_user_tables_idx_scan", "Index scans."),
+                   Counter("pg_stat_user_tables_idx_tup_fetch", "Rows read by index scans."),
+                   Counter("pg_stat_user_tables_n_tup_ins", "Inserted rows."),
+                   Counter("pg_stat_user_tables_n_tup_upd", "Updated rows."),
+                   Counter("pg_stat_user_tables_n_tup_del", "Deleted rows."),
+                   Counter("pg_stat_user_tables_n_tup_hot_upd", "Updates that changed no index."),
+                   Gauge("pg_stat_user_tables_n_live_tup", "Live rows, estimated."),
+                   Gauge("pg_stat_user_tables_n_dead_tup", "Dead rows, estimated."),
+                   Gauge("pg_stat_user_tables_n_mod_since_analyze", "Rows changed since the last ANALYZE, estimated."),
+                   Gauge("pg_stat_user_tables_last_vacuum", "When VACUUM was last run, or 0."),
+                   Gauge("pg_stat_user_tables_last_autovacuum", "When autovacuum last vacuumed the table, or 0."),
+                   Gauge("pg_stat_user_tables_last_analyze", "When ANALYZE was last run, or 0."),
+                   Gauge("pg_stat_user_tables_last_autoanalyze", "When autovacuum last analysed the table, or 0."),
+                   Counter("pg_stat_user_tables_vacuum_count", "Runs of VACUUM."),
+                   Counter("pg_stat_user_tables_autovacuum_count", "Vacuums by autovacuum."),
+                   Counter("pg_stat_user_tables_analyze_count", "Runs of ANALYZE."),
+                   Counter("pg_stat_user_tables_autoanalyze_count", "Analyses by autovacuum.")}},
       {.collector = "statio_user_tables",
        .columns = {"table_blocks",
                    "heap_blks_read, heap_blks_hit, coalesce(idx_blks_read, 0), coalesce(idx_blks_hit, 0),"
                    " coalesce(toast_blks_read, 0), coalesce(toast_blks_hit, 0), coalesce(tidx_blks_read, 0),"
                    " coalesce(tidx_blks_hit, 0) from t"},
-       .metrics =
-           {{"pg_statio_user_tables_heap_blocks_read", ProbeType::kCounter, "Blocks of the table that were read."},
-            {"pg_statio_user_tables_heap_blocks_hit", ProbeType::kCounter, "Blocks of the table that were cached."},
-            {"pg_statio_user_tables_idx_blocks_read", ProbeType::kCounter, "Blocks of its indexes that were read."},
-            {"pg_statio_user_tables_idx_blocks_hit", ProbeType::kCounter, "Blocks of its indexes that were cached."},
-            {"pg_statio_user_tables_toast_blocks_read", ProbeType::kCounter,
-             "Blocks of its TOAST table that were read."},
-            {"pg_statio_user_tables_toast_blocks_hit", ProbeType::kCounter,
-             "Blocks of its TOAST table that were cached."},
-            {"pg_statio_user_tables_tidx_blocks_read", ProbeType::kCounter,
-             "Blocks of the TOAST index that were read."},
-            {"pg_statio_user_tables_tidx_blocks_hit", ProbeType::kCounter,
-             "Blocks of the TOAST index that were cached."}}},
+       .metrics = {Counter("pg_statio_user_tables_heap_blocks_read", "Blocks of the table that were read."),
+                   Counter("pg_statio_user_tables_heap_blocks_hit", "Blocks of the table that were cached."),
+                   Counter("pg_statio_user_tables_idx_blocks_read", "Blocks of its indexes that were read."),
+                   Counter("pg_statio_user_tables_idx_blocks_hit", "Blocks of its indexes that were cached."),
+                   Counter("pg_statio_user_tables_toast_blocks_read", "Blocks of its TOAST table that were read."),
+                   Counter("pg_statio_user_tables_toast_blocks_hit", "Blocks of its TOAST table that were cached."),
+                   Counter("pg_statio_user_tables_tidx_blocks_read", "Blocks of the TOAST index that were read."),
+                   Counter("pg_statio_user_tables_tidx_blocks_hit", "Blocks of the TOAST index that were cached.")}},
       {.collector = "stat_user_tables",
        .columns = {"table_sizes",
                    "pg_table_size(relid), pg_indexes_size(relid) from t"
                    " where clock_timestamp() < statement_timestamp() + interval '1 s' and relid not in"
                    " (select relation from pg_locks join pg_database as d on d.oid = database"
                    "   where datname = current_database() and relation is not null and mode = 'AccessExclusiveLock')"},
-       .metrics = {{"pg_stat_user_tables_table_size_bytes", ProbeType::kGauge, "The size of the table."},
-                   {"pg_stat_user_tables_index_size_bytes", ProbeType::kGauge, "The size of its indexes."}}}};
+       .metrics = {Gauge("pg_stat_user_tables_table_size_bytes", "The size of the table."),
+                   Gauge("pg_stat_user_tables_index_size_bytes", "The size of its indexes.")}}};
   return *kQueries;
 }
 
@@ -120,13 +113,13 @@ TableStatistics::Results ReadTables(Connection& connection, const TableStatistic
                     std::to_string(rows) + ") select schemaname, relname, " + query.columns.text);
   }
   const bool has_usual_text = reading.limit == TableStatistics::kMaxTables;
-  std::vector<std::vector<Statement>> groups;
+  StatementGroups groups;
   for (std::size_t i = 0; i < texts.size(); ++i)
     groups.push_back({kTablesSetup, {TableQueries()[i].columns.name, texts[i].c_str(), has_usual_text}});
 
   auto answers = connection.Run(groups, deadline.AtMost(kLongestTablesSession));
   if (!answers.ok()) return answers;
-  std::vector<absl::StatusOr<Rows>> results;
+  Responses results;
   for (std::size_t i = 1; i < answers->size(); i += 2) results.push_back(std::move(answers->at(i)));
   return results;
 }

@@ -26,7 +26,7 @@ class TableStatistics {
     std::string database;
     std::size_t limit = 0;
   };
-  using Results = absl::StatusOr<std::vector<absl::StatusOr<Rows>>>;
+  using Results = absl::StatusOr<Responses>;
 
   // `wanted` has names of databases, or "*" for all.
   explicit TableStatistics(std::vector<std::string> wanted) : wanted_(std::move(wanted)) {}
