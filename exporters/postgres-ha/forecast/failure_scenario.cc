@@ -146,10 +146,6 @@ StoreVotes CountVotes(const Scenario& s) {
 
 bool HasConfiguredStore(const Scenario& s) { return !s.site.store.all.empty() || !s.site.store_servers_up.empty(); }
 
-std::string RouteCheckName(const RouteOptions& route) {
-  return route.kind == RouteKind::kReadWrite ? "write_route" : "read_route";
-}
-
 // The HAProxies that can serve a route: the one at the route's own address, or else all of them.
 std::vector<const HaproxyOptions*> ProxiesOf(const SiteOptions& site, const RouteOptions& route) {
   const std::string machine = MachineOf(route.host);
@@ -187,8 +183,7 @@ bool IsRouteLost(const Scenario& s, const SiteOptions& site, const RouteOptions&
       std::all_of(proxies.begin(), proxies.end(), [&](auto* haproxy) { return s.LosesHaproxy(haproxy->name()); }))
     return true;
   if (site.route_hosts && !site.route_hosts->empty())
-    return std::all_of(site.route_hosts->begin(), site.route_hosts->end(),
-                       [&](auto& host) { return s.LosesMachine(host); });
+    return std::ranges::all_of(*site.route_hosts, [&](auto& host) { return s.LosesMachine(host); });
   const bool is_failed_member = std::any_of(s.cluster.members.begin(), s.cluster.members.end(), [&](auto& m) {
     return s.failed.Has(m.label) && m.IsDistinct() && m.address.port == route.port &&
            MachineOf(m.address.host) == MachineOf(route.host);
@@ -229,9 +224,9 @@ std::optional<std::string> UnexpectedProxyAddress(const Scenario& s, const SiteO
 
 void CheckRoute(const Scenario& s, const SiteOptions& site, const RouteOptions& route, const MemberList& leaders,
                 Checklist& list) {
-  const std::string name = RouteCheckName(route);
   const std::string address = ToText({route.host, route.port});
   const std::string verb = route.kind == RouteKind::kReadWrite ? "write" : "read";
+  const std::string name = verb + "_route";
   if (IsRouteLost(s, site, route))
     return list.Failed(name, "Clients " + verb + " through " + address + ", which is gone.", kFromConfiguration);
   if (!s.failed.whole_machine) return list.Met(name, address + " is not affected.", kFromConfiguration);
@@ -403,10 +398,10 @@ double CheckRoutes(const Scenario& s, const MemberList& leaders, Checklist& list
     CheckRoute(s, site, route, leaders, list);
     if (route.kind == RouteKind::kReadOnly) CheckReaders(s, site, route, leaders, list);
     const bool is_virtual = MachineOf(route.host) != "localhost" && !s.KnowsMachine(route.host);
-    const bool loses_proxy = std::any_of(site.haproxies.begin(), site.haproxies.end(),
-                                         [&](auto& haproxy) { return s.LosesHaproxy(haproxy.name()); });
-    const bool loses_host = site.route_hosts && std::any_of(site.route_hosts->begin(), site.route_hosts->end(),
-                                                            [&](auto& host) { return s.LosesMachine(host); });
+    const bool loses_proxy =
+        std::ranges::any_of(site.haproxies, [&](auto& haproxy) { return s.LosesHaproxy(haproxy.name()); });
+    const bool loses_host =
+        site.route_hosts && std::ranges::any_of(*site.route_hosts, [&](auto& host) { return s.LosesMachine(host); });
     if (is_virtual && (loses_proxy || loses_host)) seconds = kAddressMoveSeconds;
   }
   if (leaders.at(0)->id != s.cluster.last_leader) CheckWaysToCandidates(s, site, leaders, list);

@@ -192,8 +192,8 @@ bool CheckCandidate(const Scenario& s, const MemberList& candidates, Checklist& 
     list.Met(kName, candidates.at(0)->label + " is eligible for promotion.", candidates.at(0)->poll.last.end);
     return true;
   }
-  const bool unknown = std::any_of(s.cluster.members.begin(), s.cluster.members.end(),
-                                   [&](auto& m) { return s.Survives(m) && WouldBePromoted(m).IsUnknown(); });
+  const bool unknown =
+      std::ranges::any_of(s.cluster.members, [&](auto& m) { return s.Survives(m) && WouldBePromoted(m).IsUnknown(); });
   if (unknown && has_quorum) {
     list.Unknown(kName, "It is unknown whether a standby would replace " + leader.label + ".",
                  s.HasPatroni() ? "Check the exporter's access to the standbys and their Patroni."
@@ -219,11 +219,8 @@ const Cause* WhyNoNewSession(const MemberSnapshot& m) {
 
 // A standby stops its replay when the leader's max_connections or a similar limit is higher than its own.
 const MemberSnapshot* StandbyThatCannotFollow(const Scenario& s, const MemberSnapshot& candidate) {
-  const std::vector<long long>& needed = candidate.server.limits;
-  for (auto& m : s.cluster.members) {
-    if (!s.Survives(m) || !m.responds || m.server.limits.size() != needed.size()) continue;
-    if (!std::ranges::equal(m.server.limits, needed, std::greater_equal())) return &m;
-  }
+  for (auto& m : s.cluster.members)
+    if (s.Survives(m) && m.responds && !LowerLimits(m, candidate).empty()) return &m;
   return nullptr;
 }
 
@@ -278,8 +275,8 @@ void CheckPatroniSettings(const Scenario& s, Checklist& list) {
   constexpr std::string_view kName = "patroni_settings";
   if (s.config == nullptr) return;  // CheckPatroniState() reports that.
   const auto& failovers = s.cluster.postgres.failovers();
-  const bool measured = std::any_of(failovers.begin(), failovers.end(),
-                                    [](auto& change) { return change.kind == "failover" && change.outage_seconds; });
+  const bool measured =
+      std::ranges::any_of(failovers, [](auto& change) { return change.kind == "failover" && change.outage_seconds; });
   if (!s.config->has_pre_promote)
     list.Met(kName, "Patroni's configuration has no pre_promote script.", kFromConfiguration);
   else if (measured)

@@ -1,9 +1,16 @@
 #pragma once
+#include <map>
 #include <string>
 #include <vector>
 
 #include "common/metric.h"
 #include "exporters/postgres-ha/verdict/snapshot.h"
+
+template <class Key>
+double CountOf(const std::map<Key, double>& counts, const Key& key) {
+  auto found = counts.find(key);
+  return found == counts.end() ? 0 : found->second;
+}
 
 // The parts of ShowMetrics(). Each is in its own show_*.cc, with the definitions of its metrics.
 

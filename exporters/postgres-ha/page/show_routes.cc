@@ -29,12 +29,6 @@ const MetricTable<RoutePolls, 4> kLastRoutePoll(
       "the query for kept.",
       &RoutePolls::seconds}});
 
-template <class Key>
-double CountOf(const std::map<Key, double>& counts, const Key& key) {
-  auto found = counts.find(key);
-  return found == counts.end() ? 0 : found->second;
-}
-
 }  // namespace
 
 void ShowRoutes(const DataSetOptions& options, const RoutesStatus& routes, const std::vector<std::string>& members,

@@ -68,11 +68,8 @@ bool AcceptsWrites(const MemberSnapshot& m) { return m.responds && !m.sql.value(
 
 void ShowMember(const std::string& cluster, const MemberSnapshot& m, const Now& now, Samples& out) {
   const std::string &site = m.id.site, &label = m.label;
-  for (auto state : kMemberStates) {
-    auto seconds = m.poll.state_seconds.find(std::string(state));
-    out.Add(kStateSeconds, {cluster, site, label, state},
-            seconds == m.poll.state_seconds.end() ? 0 : seconds->second);
-  }
+  for (auto state : kMemberStates)
+    out.Add(kStateSeconds, {cluster, site, label, state}, CountOf(m.poll.state_seconds, std::string(state)));
   if (!m.Fresh(now.at)) return;
   const SqlLook& look = m.sql.value();
   if (look.answer != Answer::kLocalError)
