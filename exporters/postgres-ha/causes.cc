@@ -214,11 +214,12 @@ const Cause kMoreDatabasesLost{"size_collapsed", "more than three databases are 
                                kDataLost, FaultLevel::kDanger};
 const Cause kWritesLost{"writes_lost", "WAL was lost in a change of leader within the last hour", "", kDataLost,
                         FaultLevel::kDanger};
-const Cause kAcceptanceAhead = Ticket(
-    "acceptance_ahead", "accept_data_loss lies in the future, so it accepts nothing",
-    "Remove accept_data_loss or SENTINEL_ACCEPT_DATA_LOSS. After a loss, this page gives the time to set.", kDataLost);
+const Cause kAcceptanceAhead =
+    Ticket("acceptance_ahead", "accept_data_loss lies in the future, so it accepts nothing",
+           "Remove accept_data_loss or SENTINEL_ACCEPT_DATA_LOSS. After a loss, the status page gives the time to set.",
+           kDataLost);
 const Cause kChecksumFailures =
-    Ticket("checksum_failures", "has read damaged pages, whose checksums are wrong",
+    Ticket("checksum_failures", "has read damaged data pages, whose checksums are wrong",
            "Read in its log which files are damaged, check its disk, and keep the older backups.", kDataLost);
 const Cause kLoginLost{
     "denied", "rejects a login that has worked: its password or rights have changed, or it is gone with the data",
@@ -491,7 +492,7 @@ const Cause kProxyMismatch{"proxy_mismatch", "HAProxy's view of it contradicts i
                            FaultLevel::kDefect};
 
 constexpr char kCompareOutages[] =
-    "Look for what the outages on this page have in common, and read the server's log at those times.";
+    "Look for what the outages on the status page have in common, and read the server's log at those times.";
 const Cause kOftenDown{"often_down", "writes fail again and again", kCompareOutages, "PostgresOftenDown",
                        FaultLevel::kOutage};
 const Cause kFailsOften{"fails_often", "writes fail now and then", kCompareOutages, "ServiceFailsOften",

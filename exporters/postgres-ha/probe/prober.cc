@@ -18,11 +18,11 @@ namespace {
 constexpr ProbeMetric kPgUp{"pg_up", ProbeType::kGauge, "Whether the server responds to the exporter's queries."};
 constexpr ProbeMetric kProbeError{
     "pg_exporter_last_scrape_error", ProbeType::kGauge,
-    "Whether series are missing from this page because of an error other than a lack of rights."};
+    "Whether series are missing from this response because of an error other than a lack of rights."};
 constexpr ProbeMetric kProbeDuration{"pg_exporter_last_scrape_duration_seconds", ProbeType::kGauge,
-                                     "How long it took to collect this page."};
+                                     "How long it took to collect this response."};
 constexpr ProbeMetric kProbeRequests{"pg_exporter_scrapes_total", ProbeType::kCounter,
-                                     "How often this page was collected."};
+                                     "How often these series were collected."};
 constexpr ProbeMetric kCollectorSuccess{"pg_scrape_collector_success", ProbeType::kGauge,
                                         "Whether all queries for this group of series succeeded."};
 
