@@ -3,8 +3,8 @@ from between_sites import SILENT_SITES
 from between_sites import cut_off
 from common import (IS, cause_query, causes, certificate_expiring, declared, exporter_faults, freshness, labels_renamed,
                     name_conflict, no_exporter, one_cause)
-from floors import needs_attention
 from rule import HEALTH, OVERVIEW, P1, P2, TARGET_SITE, Rule, RuleFile, alert, define, record, threshold
+from undiagnosed import needs_attention
 
 FILE = RuleFile(
     "backup-status.yml", group="backup-status", interval="15s", prefix="backup", component="backup", services="backup",

@@ -2,8 +2,8 @@
 from between_sites import cut_off
 from common import (about_to_fire, cause_query, certificate_expiring, declared, event_window, exporter_down, exporter_faults,
                     freshness, labels_renamed, last_outage, no_exporter, one_cause, rto_missed)
-from floors import failing_again, fails_often, needs_attention, often_down
 from rule import FAILOVER, HEALTH, OVERVIEW, P1, P2, Rule, RuleFile, alert, define, record, threshold
+from undiagnosed import failing_again, fails_often, needs_attention, often_down
 
 FILE = RuleFile(
     "pihole.yml", group="pihole", interval="15s", prefix="pihole", component="dns", services="dns|dns_route|dns_redundancy", about="""

@@ -3,10 +3,10 @@ from between_sites import LINK_DOWN, SILENT_LEADERS, SITES_WITHOUT_MEMBER, behin
 from common import (AT, IS, about_to_fire, all_causes, cause_query, causes, certificate_expiring, declared, event_window,
                     exporter_down, exporter_faults, freshness, labels_renamed, last_outage, name_conflict, no_exporter,
                     nothing_shared, one_cause, open_outage, rto_missed, weakened, with_failed_machine, young_exporters)
-from floors import failing_again, fails_often, needs_attention, often_down
 from inhibitions import POSTGRES_DOWN, POSTGRES_PARTS
 from rule import (FAILOVER, HEALTH, ON_SITE, OVERVIEW, P0, P1, P2, P3, TARGET_SITE, Rule, RuleFile, alert, define, in_words,
                   record, threshold, with_own)
+from undiagnosed import failing_again, fails_often, needs_attention, often_down
 
 FILE = RuleFile(
     "postgres-ha.yml", group="postgres-ha", interval="5s", prefix="postgres", component="postgres", services="postgres.*",

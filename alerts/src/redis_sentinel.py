@@ -5,10 +5,10 @@ from between_sites import CHECKS_PASS, LINK_DOWN, SERVERS_RESPOND, behind_link, 
 from common import (AT, IS, about_to_fire, all_causes, cause_query, causes, certificate_expiring, event_window, exporter_down,
                     exporter_faults, freshness, labels_renamed, last_outage, name_conflict, no_exporter, nothing_shared, one_cause,
                     open_outage, rto_missed, weakened, with_failed_machine, young_exporters)
-from floors import failing_again, fails_often, needs_attention, often_down
 from inhibitions import REDIS_DOWN, REDIS_PARTS
 from rule import (FAILOVER, FOR_ALERTMANAGER, HEALTH, OVERVIEW, P0, P1, P2, TARGET_SITE, Alert, Rule, RuleFile, alert, define,
                   in_words, record, threshold)
+from undiagnosed import failing_again, fails_often, needs_attention, often_down
 
 FILE = RuleFile(
     "redis-sentinel.yml", group="redis-sentinel", interval="5s", prefix="redis", component="redis", services="redis|redis_rw",

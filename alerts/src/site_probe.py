@@ -5,10 +5,10 @@ from between_sites import SERVERS_RESPOND, SILENT_SITES, SITE_UP, UNREACHED, cut
 from common import (about_to_fire, cause_query, certificate_expiring, declared, event_window, exporter_down, exporter_faults,
                     first_names, freshness, labels_renamed, name_conflict, no_exporter, nothing_shared, one_cause,
                     reportable_outage, reported_outage)
-from floors import counted_downtime, failing_again, fails_often, needs_attention, often_down, repeated_outages, share_after_failure
 from inhibitions import DATABASE_FAILS, SERVICE_DOWN
 from rule import (FAILOVER, FOR_ALERTMANAGER, HEALTH, OVERVIEW, P0, P1, P2, TARGET_SITE,
                   Rule, RuleFile, alert, define, record, threshold)
+from undiagnosed import counted_downtime, failing_again, fails_often, needs_attention, often_down, repeated_outages, share_after_failure
 
 FILE = RuleFile(
     "site-probe.yml", group="site-probe", interval="5s", prefix="site", component="site", services="site|site_path",
