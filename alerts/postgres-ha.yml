@@ -3299,7 +3299,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }}: the exporter has internal errors"
           description: >-
-            A bug makes a poll, forecast or page fail, which can hide a fault. The exporter's log has the details.
+            A bug makes a poll, forecast or request fail, which can hide a fault. The exporter's log has the details.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/ExporterInternalErrors.md{{ end }}
           dashboard_url: >-

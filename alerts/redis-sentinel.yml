@@ -1361,8 +1361,8 @@ groups:
             $labels.master_name $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query }}
             (deployment {{ .Labels.deployment }}){{ end }}
           description: >-
-            The node refuses writes and even PING. Usually the disk is full. A replica would lose in a restart what it has
-            received since. Free space on the disk that CONFIG GET dir names, but delete none of its data files.{{ with query
+            The node refuses writes and even PING. Usually the disk is full. A replica stops, or loses the newer writes at a
+            restart. Free space on the disk that CONFIG GET dir names, but delete none of its data files.{{ with query
             "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks" }}runbooks/RedisAofWriteFailing.md{{ end }}
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisAofWriteFailing.md{{ end }}
@@ -2916,7 +2916,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }}: the exporter has internal errors"
           description: >-
-            A bug makes a poll, forecast or page fail, which can hide a fault. The exporter's log has the details.
+            A bug makes a poll, forecast or request fail, which can hide a fault. The exporter's log has the details.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/ExporterInternalErrors.md{{ end }}
           dashboard_url: >-

@@ -173,7 +173,7 @@ def exporter_faults(begin: str, marker: str) -> list[Rule]:
                "The exporter keeps running with the old configuration. Its log names file, line and key."),
         ticket("ExporterInternalErrors", "sum by (job, instance) (increase(sentinel_exporter_internal_errors_total[5m])) > 0",
                "has internal errors",
-               "A bug makes a poll, forecast or page fail, which can hide a fault. The exporter's log has the details."),
+               "A bug makes a poll, forecast or request fail, which can hide a fault. The exporter's log has the details."),
         ticket("ExporterSamplesDropped",
                "sum by (job, instance) (increase(sentinel_exporter_collector_samples_dropped_total[5m])) > 0",
                "drops samples that exceed its limit",

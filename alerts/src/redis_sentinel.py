@@ -514,7 +514,7 @@ RULES: list[Rule] = [
         summary="{{ $labels.master_name }}/{{ $labels.node }}: cannot write its append-only file",
         description="""
             The node refuses writes and even PING.
-            Usually the disk is full. A replica would lose in a restart what it has received since.
+            Usually the disk is full. A replica stops, or loses the newer writes at a restart.
             Free space on the disk that CONFIG GET dir names, but delete none of its data files.""",
         dashboard=HEALTH, of="master_name", covered_by=DURING_OUTAGE),
 
