@@ -2,6 +2,7 @@
 
 #include <cstdlib>
 
+#include "absl/strings/str_replace.h"
 #include "common/text/json_writer.h"
 #include "common/text/key_variable.h"
 #include "common/text/strings.h"
@@ -27,11 +28,7 @@ std::vector<std::string> Listed(const std::string& variable) {
   return listed;
 }
 
-std::string Quoted(const std::string& text) {
-  std::string escaped;
-  for (char c : text) escaped += c == '$' ? "$$" : std::string(1, c);
-  return JsonQuote(escaped);
-}
+std::string Quoted(const std::string& text) { return JsonQuote(absl::StrReplaceAll(text, {{"$", "$$"}})); }
 
 std::string QuotedList(const std::vector<std::string>& texts) {
   std::string items;

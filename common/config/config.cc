@@ -4,6 +4,7 @@
 #include <tuple>
 
 #include "absl/strings/str_format.h"
+#include "absl/strings/str_replace.h"
 
 #include "common/config/config.h"
 #include "common/config/document.h"
@@ -92,22 +93,18 @@ void FindMisplacedCredentials(const ConfigNode& node, const std::string& key, co
     if (node.asked.count(name) > 0) FindMisplacedCredentials(*entry.value, name, reported, document);
 }
 
-void ReplaceAll(std::string& text, const std::string& from, const std::string& to) {
-  for (std::size_t at = 0; (at = text.find(from, at)) != text.npos; at += to.size()) text.replace(at, from.size(), to);
-}
-
 // Every error and warning passes through here.
 std::string WithoutSecrets(const ConfigDocument& document, const ConfigDocument::Error& error) {
   std::string what = error.what;
   for (const auto& [position, hidden] : document.hidden) {
-    if (hidden.value.size() >= kShortestSecretBytes) ReplaceAll(what, hidden.value, hidden.shown);
+    if (hidden.value.size() >= kShortestSecretBytes) absl::StrReplaceAll({{hidden.value, hidden.shown}}, &what);
     // An error at the value itself may quote only a part of it.
     const std::size_t first = what.find('\'');
     const std::size_t last = what.rfind('\'');
     if (position == std::pair(error.line, error.column) && first < last) what.replace(first + 1, last - first - 1, hidden.shown);
   }
   // Only in quotes, because a password such as "postgres" also occurs in the wording of errors.
-  for (const std::string& secret : document.secrets) ReplaceAll(what, "'" + secret + "'", "'***'");
+  for (const std::string& secret : document.secrets) absl::StrReplaceAll({{"'" + secret + "'", "'***'"}}, &what);
   return Redacted(what);
 }
 

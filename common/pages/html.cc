@@ -1,5 +1,6 @@
 #include "common/pages/html.h"
 
+#include "absl/strings/str_replace.h"
 #include "common/sha256.h"
 #include "common/text/base64.h"
 
@@ -117,30 +118,9 @@ std::string DigestOf(std::string_view text) {
 
 }  // namespace
 
-std::string EscapeHtml(std::string_view s) {
-  std::string out;
-  for (char c : s) {
-    switch (c) {
-      case '&':
-        out += "&amp;";
-        break;
-      case '<':
-        out += "&lt;";
-        break;
-      case '>':
-        out += "&gt;";
-        break;
-      case '"':
-        out += "&quot;";
-        break;
-      case '\'':
-        out += "&#39;";
-        break;
-      default:
-        out += c;
-    }
-  }
-  return out;
+std::string EscapeHtml(std::string_view text) {
+  return absl::StrReplaceAll(std::string(text),
+                             {{"&", "&amp;"}, {"<", "&lt;"}, {">", "&gt;"}, {"\"", "&quot;"}, {"'", "&#39;"}});
 }
 
 std::string PageHead(std::string_view title, std::string_view more) {

@@ -5,6 +5,7 @@
 #include <map>
 
 #include "absl/strings/str_format.h"
+#include "absl/strings/str_replace.h"
 
 #include "common/pages/html.h"
 #include "common/system/internal_error.h"
@@ -60,11 +61,7 @@ std::string RowsHtml(const Rows& all) {
 }
 
 // Lets a narrow screen break a long address before its port.
-std::string NameHtml(std::string_view name) {
-  std::string out;
-  for (char c : TextHtml(name)) out += c == ':' ? "<wbr>:" : std::string(1, c);
-  return out;
-}
+std::string NameHtml(std::string_view name) { return absl::StrReplaceAll(TextHtml(name), {{":", "<wbr>:"}}); }
 
 // Each grade has its own shape: a disc, a triangle, a square or a bar.
 std::string IconUrl(Grade grade) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "absl/strings/ascii.h"
 #include "common/metric.h"
 #include "common/text/strings.h"
 
@@ -10,14 +11,11 @@ namespace {
 
 constexpr std::string_view kProbeTypeNames[] = {"gauge", "counter", "untyped", "summary", "histogram"};
 
-bool IsAsciiDigit(char c) { return c >= '0' && c <= '9'; }
-bool IsAsciiLetter(char c) { return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z'); }
-
 std::string ValidMetricName(std::string_view name) {
   std::string valid(name);
   for (char& c : valid)
-    if (!IsAsciiLetter(c) && !IsAsciiDigit(c)) c = '_';
-  return valid.empty() || IsAsciiDigit(valid.front()) ? "_" + valid : valid;
+    if (!absl::ascii_isalnum(c)) c = '_';
+  return valid.empty() || absl::ascii_isdigit(valid.front()) ? "_" + valid : valid;
 }
 
 std::string FamilyHead(const std::string& name, const ProbeMetric& metric) {

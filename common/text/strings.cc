@@ -2,28 +2,26 @@
 
 #include <algorithm>
 
+#include "absl/strings/ascii.h"
+#include "absl/strings/escaping.h"
+#include "absl/strings/match.h"
 #include "absl/strings/str_format.h"
+#include "absl/strings/str_join.h"
+#include "absl/strings/str_replace.h"
 
 namespace {
 
-char AsciiLowerCharacter(char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; }
+// Debian 12's abseil has a string_view of its own.
+absl::string_view ForAbseil(std::string_view text) { return {text.data(), text.size()}; }
 
-bool IsUnreserved(char c) {
-  const char lower = AsciiLowerCharacter(c);
-  return (lower >= 'a' && lower <= 'z') || (c >= '0' && c <= '9') || c == '-' || c == '.' || c == '_' || c == '~';
-}
+bool IsUnreserved(char c) { return absl::ascii_isalnum(c) || c == '-' || c == '.' || c == '_' || c == '~'; }
 
 }  // namespace
 
-std::string AsciiLower(std::string_view text) {
-  std::string lower(text);
-  std::transform(lower.begin(), lower.end(), lower.begin(), AsciiLowerCharacter);
-  return lower;
-}
+std::string AsciiLower(std::string_view text) { return absl::AsciiStrToLower(ForAbseil(text)); }
 
 bool EqualsIgnoringCase(std::string_view a, std::string_view b) {
-  return std::equal(a.begin(), a.end(), b.begin(), b.end(),
-                    [](char x, char y) { return AsciiLowerCharacter(x) == AsciiLowerCharacter(y); });
+  return absl::EqualsIgnoreCase(ForAbseil(a), ForAbseil(b));
 }
 
 bool IsVisibleAscii(std::string_view text) {
@@ -57,19 +55,10 @@ std::vector<std::string_view> SplitWords(std::string_view text, std::string_view
 }
 
 std::string Join(const std::vector<std::string>& parts, std::string_view separator) {
-  std::string text;
-  for (const std::string& part : parts) {
-    if (&part != &parts.front()) text += separator;
-    text += part;
-  }
-  return text;
+  return absl::StrJoin(parts, ForAbseil(separator));
 }
 
-std::string LowerHex(std::string_view bytes) {
-  std::string text;
-  for (const unsigned char byte : bytes) text += absl::StrFormat("%02x", byte);
-  return text;
-}
+std::string LowerHex(std::string_view bytes) { return absl::BytesToHexString(ForAbseil(bytes)); }
 
 std::string PercentEncoded(std::string_view text, std::string_view keep) {
   std::string encoded;
@@ -95,11 +84,7 @@ std::string PercentDecoded(std::string_view text) {
   return decoded;
 }
 
-std::string QuoteIdentifier(const std::string& name) {
-  std::string quoted = "\"";
-  for (const char c : name) quoted.append(c == '"' ? 2 : 1, c);
-  return quoted + "\"";
-}
+std::string QuoteIdentifier(const std::string& name) { return '"' + absl::StrReplaceAll(name, {{"\"", "\"\""}}) + '"'; }
 
 std::vector<char*> ArgumentPointers(const std::vector<std::string>& words) {
   std::vector<char*> pointers;

@@ -11,6 +11,7 @@
 #include <thread>
 
 #include "absl/strings/str_format.h"
+#include "absl/strings/str_replace.h"
 
 #include "common/system/errors.h"
 #include "common/text/json_writer.h"
@@ -46,18 +47,6 @@ absl::StatusOr<std::string> FetchUnlessStopped(const Access& access, const HttpC
   eventfd_t count = 0;
   eventfd_read(response->ready.fd(), &count);
   return std::move(response->body);
-}
-
-// Replaces variables in one pass, so that a value cannot introduce another variable.
-std::string Substitute(std::string_view query, const std::map<std::string, std::string>& variables) {
-  std::string result;
-  while (!query.empty()) {
-    const auto found =
-        std::find_if(variables.begin(), variables.end(), [&](auto& one) { return query.starts_with(one.first); });
-    result += found == variables.end() ? query.substr(0, 1) : found->second;
-    query.remove_prefix(found == variables.end() ? 1 : found->first.size());
-  }
-  return result;
 }
 
 }  // namespace
@@ -103,10 +92,11 @@ absl::Status DrillQueries::UpdateTime() {
 }
 
 absl::StatusOr<std::vector<Series>> DrillQueries::Run(const std::string& query) const {
-  const std::string text =
-      Substitute(query, {{"$scope", JsonQuote(scope_)},
-                         {"$start", absl::StrFormat("%.3f", start_)},
-                         {"$elapsed", absl::StrFormat("%.0fs", std::max(1.0, std::nearbyint(now_ - start_)))}});
+  // It takes one pass, so that a value cannot introduce another variable.
+  const std::string text = absl::StrReplaceAll(
+      query, {{"$scope", JsonQuote(scope_)},
+              {"$start", absl::StrFormat("%.3f", start_)},
+              {"$elapsed", absl::StrFormat("%.0fs", std::max(1.0, std::nearbyint(now_ - start_)))}});
   return Send(RestrictQuery(text, selector_, own_targets_.Matchers()));
 }
 

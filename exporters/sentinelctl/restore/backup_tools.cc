@@ -7,6 +7,7 @@
 #include <fstream>
 #include <map>
 
+#include "absl/strings/str_replace.h"
 #include "common/json.h"
 #include "common/system/file.h"
 #include "exporters/sentinelctl/restore/dump_stream.h"
@@ -94,15 +95,7 @@ absl::StatusOr<bool> FetchWalWith(const Command& command, std::initializer_list<
 // As in PostgreSQL's restore_command. The path is relative, so it needs no quotes. %r names the oldest segment that the
 // archive must keep, and the drill allows no removal.
 std::string WithWalPlaceholders(const std::string& pattern, const std::string& name, const std::string& path) {
-  const std::map<std::string_view, std::string> values = {
-      {"%f", name}, {"%p", path}, {"%r", "000000000000000000000000"}, {"%%", "%"}};
-  std::string command;
-  for (std::size_t i = 0; i < pattern.size(); ++i) {
-    const auto found = values.find(pattern.substr(i, 2));
-    command += found == values.end() ? pattern.substr(i, 1) : found->second;
-    if (found != values.end()) ++i;
-  }
-  return command;
+  return absl::StrReplaceAll(pattern, {{"%f", name}, {"%p", path}, {"%r", "000000000000000000000000"}, {"%%", "%"}});
 }
 
 absl::StatusOr<Command> PgBackRestCommand(const Options& options, const std::vector<std::string>& environment,

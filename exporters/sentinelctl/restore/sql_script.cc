@@ -4,6 +4,7 @@
 #include <cstdlib>
 #include <utility>
 
+#include "absl/strings/ascii.h"
 #include "common/dumps/signatures.h"
 
 namespace sentinelctl::restore {
@@ -13,9 +14,7 @@ constexpr std::size_t kMaxStatementWords = 16;
 constexpr std::size_t kMaxStatementBytes = 1 << 30;  // PostgreSQL's own limit
 constexpr std::string_view kByteOrderMark = "\xef\xbb\xbf";
 
-bool IsSqlSpace(char c) { return c == ' ' || (c >= '\t' && c <= '\r'); }
-bool IsSqlDigit(char c) { return c >= '0' && c <= '9'; }
-bool IsSqlLetter(char c) { return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c == '_' || (c & 0x80) != 0; }
+bool IsSqlLetter(char c) { return absl::ascii_isalpha(c) || c == '_' || (c & 0x80) != 0; }
 
 std::string_view WithoutLineEnd(std::string_view line) { return line.substr(0, line.find_last_not_of("\r\n") + 1); }
 
@@ -23,7 +22,7 @@ std::string_view WithoutLineEnd(std::string_view line) { return line.substr(0, l
 std::optional<std::string> DollarTag(std::string_view text) {
   if (!text.starts_with('$')) return std::nullopt;
   std::size_t end = 1;
-  while (end < text.size() && (IsSqlLetter(text[end]) || (end > 1 && IsSqlDigit(text[end])))) ++end;
+  while (end < text.size() && (IsSqlLetter(text[end]) || (end > 1 && absl::ascii_isdigit(text[end])))) ++end;
   if (end == text.size() || text[end] != '$') return std::nullopt;
   return std::string(text.substr(0, end + 1));
 }
@@ -39,7 +38,7 @@ std::vector<std::string> MetaCommandWords(std::string_view text) {
   char quote = '\0';
   for (std::size_t i = 0; i < text.size(); ++i) {
     const char c = text[i];
-    if (quote == '\0' && IsSqlSpace(c)) {
+    if (quote == '\0' && absl::ascii_isspace(c)) {
       if (!words.back().empty()) words.emplace_back();
     } else if (quote == '\0' && (c == '"' || c == '\'')) {
       quote = c;
@@ -134,8 +133,8 @@ void SqlScript::TakeLineComment() {
 void SqlScript::TakeWord() {
   std::string word;
   for (const char c : rest_) {
-    if (!IsSqlLetter(c) && !IsSqlDigit(c) && c != '$') break;
-    word += c >= 'a' && c <= 'z' ? static_cast<char>(c - 'a' + 'A') : c;
+    if (!IsSqlLetter(c) && !absl::ascii_isdigit(c) && c != '$') break;
+    word += absl::ascii_toupper(c);
   }
   Take(word.size());
   if (word == "E" && rest_.starts_with('\'')) return TakeQuoted(true);
@@ -158,7 +157,7 @@ std::optional<ScriptItem> SqlScript::Next(bool standard_strings) {
   while (!rest_.empty() || ReadLine()) {
     const char c = rest_.front();
     if (c == '\\') return TakeMetaCommand();
-    if (IsSqlSpace(c) && statement_.text.empty()) {
+    if (absl::ascii_isspace(c) && statement_.text.empty()) {
       rest_.remove_prefix(1);
     } else if (rest_.starts_with("--")) {
       TakeLineComment();
