@@ -4,6 +4,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <atomic>
 
 #include "absl/strings/str_format.h"
@@ -37,10 +38,7 @@ std::string TimeText(double unix_seconds) {
 // Whether a reader of logfmt would misread the value without quotes.
 bool NeedsQuotes(std::string_view value) {
   auto special = [](unsigned char c) { return c <= ' ' || c >= 0x7f || c == '"' || c == '='; };
-  for (unsigned char c : value) {
-    if (special(c)) return true;
-  }
-  return value.empty();
+  return value.empty() || std::ranges::any_of(value, special);
 }
 
 void AddLogfmt(std::string& line, std::string_view key, std::string_view value) {

@@ -68,8 +68,7 @@ std::string AdvisedKeysHelp(const Exporter& exporter) {
 }
 
 std::vector<Flag> Flags(const Exporter& exporter) {
-  const char* set = std::getenv("STATE_DIRECTORY");
-  std::string state = set != nullptr ? set : "";
+  std::string state = VariableText("STATE_DIRECTORY");
   state = state.substr(0, state.find(':'));  // systemd may give several
   return {
       {"web.listen-address", "ADDRESS",

@@ -6,6 +6,7 @@
 #include "common/endpoint/address_claims.h"
 #include "common/log.h"
 #include "common/net/net.h"
+#include "common/scrape/wiring.h"
 
 namespace {
 
@@ -58,13 +59,9 @@ class MachineNamesEye : public Collector {
 std::optional<Group> MachineNamesGroup(const std::shared_ptr<ConflictBoard>& board) {
   if (NamesToResolve(DeclaredMachines()).empty()) return std::nullopt;
   const auto targets = [board] {
-    std::vector<Target> all(1);
-    Target& target = all.at(0);
-    target.name = "machines";
-    target.kind = kMachineNamesKind;
-    target.what = "name lookup";
-    target.collects = false;
-    target.look_deadline = kMachineNamesPollTimeout;
+    std::vector<Target> all;
+    Target& target =
+        AddTarget(all, {.label = kMachineNamesKind, .what = "name lookup"}, "machines", kMachineNamesPollTimeout);
     target.collector = std::make_unique<MachineNamesEye>(board);
     target.made_from = MadeFrom(std::tuple(board));
     return all;

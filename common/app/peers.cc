@@ -10,6 +10,7 @@
 #include "common/http/client.h"
 #include "common/log.h"
 #include "common/net/distance.h"
+#include "common/scrape/wiring.h"
 #include "common/system/errors.h"
 
 using namespace std::chrono_literals;
@@ -22,6 +23,11 @@ constexpr std::size_t kMaxPeers = 100;
 constexpr std::size_t kMaxReportBytes = 4 << 20;
 constexpr char kExample[] = "http://10.0.0.12:10062";
 
+struct PeerOptions {
+  std::vector<std::string> urls;
+  HttpOptions http;  // For all peers.
+};
+
 PeerOptions ReadPeers(Fields fields) {
   PeerOptions options;
   std::vector<std::string> given = fields.Strings("urls");
@@ -32,9 +38,11 @@ PeerOptions ReadPeers(Fields fields) {
     if (!whole.empty() && std::count(options.urls.begin(), options.urls.end(), whole) == 0)
       options.urls.push_back(whole);
   }
-  options.user = ReadUserWithPassword(fields);
-  options.password = fields.Secret("password");
-  options.tls = ReadTls(fields);
+  options.http.user = ReadUserWithPassword(fields);
+  options.http.password = fields.Secret("password");
+  options.http.tls = ReadTls(fields);
+  options.http.max_bytes = kMaxReportBytes;
+  options.http.closes = true;  // An idle connection would occupy a thread of the peer.
   return options;
 }
 
@@ -92,22 +100,10 @@ class PeerEye : public Collector {
 };
 
 std::vector<Target> TargetsOf(const PeerOptions& options, const std::shared_ptr<Peers::Board>& board) {
-  HttpOptions http;
-  http.max_bytes = kMaxReportBytes;
-  http.tls = options.tls;
-  http.user = options.user;
-  http.password = options.password;
-  http.closes = true;  // An idle connection would occupy a thread of the peer.
   std::vector<Target> targets;
-  for (auto& url : options.urls) {
-    Target& target = targets.emplace_back();
-    target.name = url;
-    target.kind = kPeerKind;
-    target.what = "other exporter";
-    target.collects = false;
-    target.look_deadline = kPeerTimeout + kMaxAllowance;
-    target.Make<PeerEye>(board, url, http);
-  }
+  for (auto& url : options.urls)
+    AddTarget(targets, {.label = kPeerKind, .what = "other exporter"}, url, kPeerTimeout + kMaxAllowance)
+        .Make<PeerEye>(board, url, options.http);
   return targets;
 }
 

@@ -5,22 +5,13 @@
 
 #include "common/app/app.h"
 #include "common/app/machine_names.h"
-#include "common/endpoint/tls_options.h"
 #include "common/guarded.h"
 #include "common/pages/peer_reports.h"
-#include "common/secret.h"
 
 // Polls the other exporters of the service in the background, for the page /service. A peer reports only its own
 // services, so exporters that list each other form no loop, and a visitor of the page causes no request.
 
 inline constexpr char kPeerKind[] = "peer";
-
-struct PeerOptions {
-  std::vector<std::string> urls;
-  std::string user;  // User, password and TLS options apply to all peers.
-  Secret password;
-  TlsOptions tls;
-};
 
 class Peers {
  public:

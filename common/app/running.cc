@@ -101,12 +101,6 @@ std::string SetAside(const std::string& path) {
   return std::filesystem::is_regular_file(path, ignored) && rename(path.c_str(), kept.c_str()) == 0 ? kept : "";
 }
 
-bool Has(const std::vector<Group>& groups, const Group& wanted) {
-  for (auto& group : groups)
-    if (group.judge == wanted.judge) return true;
-  return false;
-}
-
 }  // namespace
 
 Running::Running(const Exporter& exporter, Options options)
@@ -210,7 +204,7 @@ std::string Running::ReadAndApply() {
     return errors;
   }
   for (Group& group : *groups) {
-    if (!Has(groups_, group)) Wire(group);
+    if (std::ranges::count(groups_, group.judge, &Group::judge) == 0) Wire(group);
     else if (group.judge) NewsOf(*group.judge);  // new objectives change what is said of the past
   }
   const bool first = groups_.empty();

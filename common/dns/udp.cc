@@ -87,9 +87,7 @@ bool ForEachWaiting(std::vector<DnsExchange>& exchanges, F&& f) {
   return any;
 }
 
-bool AnyTruncated(const std::vector<DnsExchange>& exchanges) {
-  return std::any_of(exchanges.begin(), exchanges.end(), [](auto& x) { return x.truncated(); });
-}
+bool AnyTruncated(const std::vector<DnsExchange>& all) { return std::ranges::any_of(all, &DnsExchange::truncated); }
 
 absl::Status NoAnswer(const DnsExchange& x) {
   const int ignored = x.answer.ignored;

@@ -85,11 +85,9 @@ std::string LastSegment(std::string_view first, std::uint64_t begin, std::uint64
 
 std::vector<WalBranch> ParseWalHistory(std::string_view text) {
   std::vector<WalBranch> branches;
-  while (!text.empty()) {
-    const std::string line(text.substr(0, text.find('\n')));
-    text.remove_prefix(std::min(line.size() + 1, text.size()));
+  for (const std::string_view line : Split(text, '\n')) {
     unsigned parent = 0, high = 0, low = 0;
-    if (std::sscanf(line.c_str(), "%u %X/%X", &parent, &high, &low) == 3)
+    if (std::sscanf(std::string(line).c_str(), "%u %X/%X", &parent, &high, &low) == 3)
       branches.push_back({parent, (std::uint64_t{high} << 32) + low});
   }
   return branches;

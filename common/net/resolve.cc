@@ -104,12 +104,7 @@ SharedName NameOf(const std::string& host) {
   });
 }
 
-bool OutOfDescriptors() {
-  int fd = eventfd(0, EFD_CLOEXEC);
-  if (fd < 0) return true;
-  close(fd);
-  return false;
-}
+bool OutOfDescriptors() { return !Descriptor(eventfd(0, EFD_CLOEXEC)).open(); }
 
 Addresses NumericAddresses(const addrinfo* list) {
   Addresses addresses;

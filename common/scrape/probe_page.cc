@@ -25,17 +25,6 @@ std::string FamilyHead(const std::string& name, const ProbeMetric& metric) {
   return head += '\n';
 }
 
-void AppendLabels(std::string& out, std::span<const ProbeLabel> labels) {
-  char separator = '{';
-  for (auto& [name, value] : labels) {
-    out += std::exchange(separator, ',');
-    out.append(name).append("=\"");
-    AppendLabelValue(out, value, ProbePage::kMaxLabelValueBytes);
-    out += '"';
-  }
-  if (!labels.empty()) out += '}';
-}
-
 // `series` ends with the text of its labels, if it has any.
 void AppendFurtherLabel(std::string& series, std::string_view name, std::string_view value) {
   if (series.ends_with('}'))
@@ -45,6 +34,10 @@ void AppendFurtherLabel(std::string& series, std::string_view name, std::string_
   series.append(name).append("=\"");
   AppendLabelValue(series, value, ProbePage::kMaxLabelValueBytes);
   series += "\"}";
+}
+
+void AppendLabels(std::string& series, std::span<const ProbeLabel> labels) {
+  for (auto& [name, value] : labels) AppendFurtherLabel(series, name, value);
 }
 
 }  // namespace

@@ -180,9 +180,7 @@ bool IsSameEvent(const Outage& outage, const Outage& known) {
   return known.was_down || change.kind == "unseen" || known.change.to == change.to;
 }
 
-void SortByStart(std::vector<Outage>& outages) {
-  std::stable_sort(outages.begin(), outages.end(), [](auto& a, auto& b) { return a.start < b.start; });
-}
+void SortByStart(std::vector<Outage>& outages) { std::ranges::stable_sort(outages, {}, &Outage::start); }
 
 // Returns the least downtime that an exporter counted, among those that watched the whole outage.
 absl::StatusOr<std::vector<Series>> LeastCountedDowntime(const Prometheus& prometheus, const Outage& outage,

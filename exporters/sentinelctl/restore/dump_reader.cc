@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <filesystem>
-#include <fstream>
 #include <map>
 
 #include "common/system/errors.h"
@@ -75,10 +74,7 @@ absl::StatusOr<Dump> DumpReader::CopyDirectoryDump(const BackupFile& file) {
   for (const auto& entry : std::filesystem::directory_iterator(file.path, error)) {
     if (!std::filesystem::is_regular_file(entry.symlink_status(error))) continue;
     const std::string target = *folder / entry.path().filename();
-    std::ifstream original(entry.path(), std::ios::binary);
-    if (!original) return FileError("read", entry.path());
-    std::ofstream copy(target, std::ios::binary);
-    if (original.peek() != EOF && !(copy << original.rdbuf() << std::flush)) return FileError("write", target);
+    if (absl::Status copied = CopyContents({entry.path()}, target); !copied.ok()) return copied;
   }
   if (error) return absl::UnavailableError("cannot read " + file.path + ": " + error.message());
   return DirectoryDump({file.name, *folder, file.modified_at, true});

@@ -81,8 +81,7 @@ absl::Status DumpLoader::Load(const Dump& dump, const std::string& database) {
 
 // The database gets the encoding of the dump, because an SQL_ASCII database may hold bytes that are not valid UTF-8.
 absl::Status DumpLoader::CreateDatabase(const Dump& dump, const std::string& database) {
-  auto stream = DumpStream::Open(dump.sql);
-  const auto head = stream.ok() ? stream->Read(kFormatHeadBytes) : stream.status();
+  const auto head = ReadHead(dump.sql, kFormatHeadBytes);
   if (!head.ok()) return head.status();
   const bool is_sql_ascii = TextBetween(*head, "SET client_encoding = '", "'") == "SQL_ASCII";
   auto session = server_.Connect("postgres");
@@ -241,8 +240,7 @@ absl::Status CreateCluster(const Workspace& workspace, const std::string& progra
 
 // An older server rejects the syntax of a newer pg_dump, which says nothing about the dump.
 absl::Status WithVersions(const absl::Status& error, const Dump& dump, const std::string& programs) {
-  auto stream = DumpStream::Open(dump.sql);
-  const std::string head = stream.ok() ? stream->Read(kFormatHeadBytes).value_or("") : "";
+  const std::string head = ReadHead(dump.sql, kFormatHeadBytes).value_or("");
   const int of_dump = std::atoi(TextBetween(head, "-- Dumped by pg_dump version ", "\n").value_or("").c_str());
   const int of_server = MajorVersionOf(programs);
   const bool is_unknown_archive = error.message().find("unsupported version") != std::string::npos;
