@@ -12,6 +12,7 @@
 #include "common/deadline.h"
 #include "common/text/json_writer.h"
 #include "common/text/redact.h"
+#include "common/text/utc_text.h"
 #include "common/utf8.h"
 
 namespace {
@@ -28,11 +29,7 @@ const char* LevelName(Level level) {
 
 std::string TimeText(double unix_seconds) {
   long long ms = llround(unix_seconds * 1000);
-  time_t seconds = ms / 1000;
-  tm t{};
-  gmtime_r(&seconds, &t);
-  return absl::StrFormat("%04d-%02d-%02dT%02d:%02d:%02d.%03dZ", t.tm_year + 1900, t.tm_mon + 1,
-                         t.tm_mday, t.tm_hour, t.tm_min, t.tm_sec, ms % 1000);
+  return UtcText(static_cast<double>(ms / 1000), "%FT%T") + absl::StrFormat(".%03dZ", ms % 1000);
 }
 
 // Whether a reader of logfmt would misread the value without quotes.

@@ -9,6 +9,7 @@
 #include "boost/beast/http/status.hpp"
 #include "boost/beast/http/string_body.hpp"
 #include "common/text/strings.h"
+#include "common/text/utc_text.h"
 
 namespace {
 
@@ -46,13 +47,7 @@ ParsedRequest RequestOf(const http::request<http::string_body>& message) {
 }
 
 // Such as "Thu, 24 Dec 2026 08:00:00 GMT".
-std::string HttpDate() {
-  const time_t now = time(nullptr);
-  tm utc{};
-  char text[32];
-  gmtime_r(&now, &utc);
-  return std::string(text, strftime(text, sizeof text, "%a, %d %b %Y %H:%M:%S GMT", &utc));
-}
+std::string HttpDate() { return UtcText(Now::Read().unix_seconds, "%a, %d %b %Y %T GMT"); }
 
 }  // namespace
 

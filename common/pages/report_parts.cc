@@ -1,7 +1,6 @@
 #include "common/pages/report_parts.h"
 
 #include <algorithm>
-#include <ctime>
 #include <map>
 
 #include "absl/strings/str_format.h"
@@ -10,6 +9,7 @@
 #include "common/pages/html.h"
 #include "common/system/internal_error.h"
 #include "common/text/strings.h"
+#include "common/text/utc_text.h"
 #include "common/utf8.h"
 #include "common/verdict/words.h"
 
@@ -83,15 +83,6 @@ std::string Tag(const std::string& name, std::string_view text) {
 }
 
 std::string RunbookUrl(const std::string& name) { return "runbooks/" + TextHtml(name); }
-
-std::string UtcText(double unix_seconds, const char* format) {
-  const time_t at = static_cast<time_t>(unix_seconds);
-  tm utc{};
-  gmtime_r(&at, &utc);
-  char text[64] = "";
-  std::strftime(text, sizeof text, format, &utc);
-  return text;
-}
 
 std::string TimeHtml(double unix_seconds, const Now& now) {
   return "<time datetime=" + UtcText(unix_seconds, "%FT%TZ") + ">" + TextHtml(ClockText(unix_seconds, now)) + "</time>";

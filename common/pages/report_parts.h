@@ -14,8 +14,6 @@ std::string TextHtml(std::string_view text);
 std::string Tag(const std::string& name, std::string_view text);
 // The URL is relative, because a reverse proxy may serve the page below another path.
 std::string RunbookUrl(const std::string& name);
-// Formats a time in UTC with strftime.
-std::string UtcText(double unix_seconds, const char* format);
 // Shows a time in UTC. page.js adds the reader's local time.
 std::string TimeHtml(double unix_seconds, const Now& now);
 

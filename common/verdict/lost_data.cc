@@ -8,6 +8,7 @@
 #include "absl/strings/str_replace.h"
 #include "common/text/key_variable.h"
 #include "common/text/strings.h"
+#include "common/text/utc_text.h"
 
 namespace {
 
@@ -47,10 +48,7 @@ void Acceptance::Restore(JsonView saved) {
 
 std::string AcceptanceTime(double noticed) {
   constexpr double kLastUnixSeconds = 253402300799;  // The year has four digits.
-  const auto seconds = static_cast<std::time_t>(std::clamp(noticed + kAcceptanceMarginSeconds, 0.0, kLastUnixSeconds));
-  std::tm time{};
-  char text[32];
-  return {text, std::strftime(text, sizeof text, "%Y-%m-%dT%H:%M:%SZ", gmtime_r(&seconds, &time))};
+  return UtcText(std::clamp(noticed + kAcceptanceMarginSeconds, 0.0, kLastUnixSeconds), "%FT%TZ");
 }
 
 std::string AcceptanceAdvice(std::string_view key, double noticed) {

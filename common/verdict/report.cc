@@ -8,6 +8,7 @@
 #include <map>
 
 #include "absl/strings/str_format.h"
+#include "common/text/utc_text.h"
 
 #include "common/verdict/words.h"
 
@@ -102,14 +103,8 @@ std::vector<Story> TakeNews(std::vector<Story> stories, std::vector<Story>& logg
 }
 
 std::string ClockText(double unix_seconds, const Now& now) {
-  const char* months[] = {"Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"};
-  const time_t at = static_cast<time_t>(unix_seconds), today = static_cast<time_t>(now.unix_seconds);
-  tm then{}, here{};
-  gmtime_r(&at, &then);
-  gmtime_r(&today, &here);
-  if (then.tm_year == here.tm_year && then.tm_yday == here.tm_yday)
-    return absl::StrFormat("%02d:%02d:%02d", then.tm_hour, then.tm_min, then.tm_sec);
-  return absl::StrFormat("%d %s %02d:%02d", then.tm_mday, months[then.tm_mon], then.tm_hour, then.tm_min);
+  const bool is_today = UtcText(unix_seconds, "%F") == UtcText(now.unix_seconds, "%F");
+  return UtcText(unix_seconds, is_today ? "%T" : "%-d %b %H:%M");
 }
 
 std::string AgoText(double unix_seconds, const Now& now) {

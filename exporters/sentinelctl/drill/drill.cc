@@ -11,10 +11,10 @@
 #include "absl/strings/str_format.h"
 
 #include "common/json.h"
-#include "common/pages/report_parts.h"
 #include "common/text/json_writer.h"
 #include "common/text/redact.h"
 #include "common/text/strings.h"
+#include "common/text/utc_text.h"
 #include "common/verdict/words.h"
 #include "exporters/sentinelctl/command.h"
 #include "exporters/sentinelctl/drill/parts.h"

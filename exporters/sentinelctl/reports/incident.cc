@@ -7,7 +7,7 @@
 #include <iterator>
 #include <limits>
 
-#include "common/pages/report_parts.h"
+#include "common/text/utc_text.h"
 #include "exporters/sentinelctl/reports/checks.h"
 
 namespace sentinelctl {

@@ -6,7 +6,7 @@
 #include "absl/strings/str_format.h"
 
 #include "common/pages/html.h"
-#include "common/pages/report_parts.h"
+#include "common/text/utc_text.h"
 
 namespace sentinelctl {
 namespace {

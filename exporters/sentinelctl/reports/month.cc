@@ -7,8 +7,8 @@
 
 #include "absl/strings/str_format.h"
 
-#include "common/pages/report_parts.h"
 #include "common/text/json_writer.h"
+#include "common/text/utc_text.h"
 #include "exporters/sentinelctl/reports/checks.h"
 #include "exporters/sentinelctl/reports/incident.h"
 

@@ -3,8 +3,8 @@
 
 #include "absl/strings/str_format.h"
 
-#include "common/pages/report_parts.h"
 #include "common/text/strings.h"
+#include "common/text/utc_text.h"
 #include "common/verdict/words.h"
 #include "exporters/sentinelctl/reports/month.h"
 

@@ -3,10 +3,10 @@
 #include <array>
 #include <ctime>
 
-#include "common/pages/report_parts.h"
 #include "common/system/errors.h"
 #include "common/system/file.h"
 #include "common/text/strings.h"
+#include "common/text/utc_text.h"
 #include "exporters/sentinelctl/restore/census.h"
 #include "exporters/sentinelctl/restore/locales.h"
 #include "exporters/sentinelctl/restore/messages.h"

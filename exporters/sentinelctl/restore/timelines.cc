@@ -7,10 +7,10 @@
 #include <ctime>
 
 #include "absl/strings/str_format.h"
-#include "common/pages/report_parts.h"
 #include "common/system/errors.h"
 #include "common/system/file.h"
 #include "common/text/strings.h"
+#include "common/text/utc_text.h"
 #include "exporters/sentinelctl/restore/messages.h"
 
 namespace sentinelctl::restore {
