@@ -30,22 +30,6 @@ struct ServiceEntry {
   const Reporter& reporter;
 };
 
-enum class Severity { kHealthy, kNoRedundancy, kWarning, kUnknown, kDown };
-
-Severity SeverityOf(const Report& report) {
-  switch (report.now.grade) {
-    case Grade::kGood:
-      return WouldSurvive(report) ? Severity::kHealthy : Severity::kNoRedundancy;
-    case Grade::kWarn:
-      return Severity::kWarning;
-    case Grade::kUnknown:
-      break;
-    case Grade::kDown:
-      return Severity::kDown;
-  }
-  return Severity::kUnknown;
-}
-
 bool HasProblem(const Report& report) { return report.now.grade != Grade::kGood; }
 
 Report UnknownReport(std::string title, std::string lead = "") {
@@ -113,12 +97,14 @@ std::vector<Reporter> ReportersOf(std::vector<Report> own, const std::vector<Pee
 }
 
 std::vector<ServiceEntry> EntriesBySeverity(const std::vector<Reporter>& reporters) {
+  std::multimap<std::pair<int, bool>, ServiceEntry, std::greater<>> ranked;
+  for (auto& reporter : reporters)
+    for (auto& report : reporter.reports) {
+      const bool lacks_redundancy = !HasProblem(report) && !WouldSurvive(report);
+      ranked.insert({{UrgencyOf(report.now.grade), lacks_redundancy}, {report, reporter}});
+    }
   std::vector<ServiceEntry> entries;
-  for (Severity severity :
-       {Severity::kDown, Severity::kUnknown, Severity::kWarning, Severity::kNoRedundancy, Severity::kHealthy})
-    for (auto& reporter : reporters)
-      for (auto& report : reporter.reports)
-        if (SeverityOf(report) == severity) entries.push_back({report, reporter});
+  for (auto& [rank, entry] : ranked) entries.push_back(entry);
   return entries;
 }
 
@@ -299,7 +285,7 @@ class MachineLabels {
   std::map<std::string, std::string> labels_;  // By name and by address.
 };
 
-std::string MapHtml(const std::vector<Reporter>& reporters) {
+std::vector<MappedForecast> MappedForecastsOf(const std::vector<Reporter>& reporters) {
   const MachineLabels labels(reporters);
   std::vector<MappedForecast> mapped;
   for (auto& reporter : reporters)
@@ -307,21 +293,18 @@ std::string MapHtml(const std::vector<Reporter>& reporters) {
       for (auto& forecast : report.forecasts) {
         mapped.push_back({&forecast, labels.Of(forecast, reporter), report.now.grade == Grade::kDown});
       }
-  return ServiceMapHtml(mapped);
+  return mapped;
 }
 
-std::vector<CombinedForecast> CombineForecasts(const std::vector<Reporter>& reporters) {
-  const MachineLabels labels(reporters);
+std::vector<CombinedForecast> CombineForecasts(const std::vector<MappedForecast>& mapped) {
   std::map<std::pair<std::string, std::string>, std::vector<const Forecast*>> together;
-  for (auto& reporter : reporters)
-    for (auto& report : reporter.reports)
-      for (auto& forecast : report.forecasts) {
-        const std::string machine = labels.Of(forecast, reporter);
-        const std::string gone = forecast.by == "machine" ? machine
-                                 : forecast.by == "site"  ? forecast.gone
-                                                          : PartOnMachine(forecast.gone, machine);
-        together[{std::string(forecast.by), gone}].push_back(&forecast);
-      }
+  for (const MappedForecast& one : mapped) {
+    const Forecast& forecast = *one.forecast;
+    const std::string gone = forecast.by == "machine" ? one.machine
+                             : forecast.by == "site"  ? forecast.gone
+                                                      : PartOnMachine(forecast.gone, one.machine);
+    together[{std::string(forecast.by), gone}].push_back(&forecast);
+  }
   std::vector<CombinedForecast> all;
   for (auto& [failure, forecasts] : together) {
     const auto& [by, gone] = failure;
@@ -372,9 +355,9 @@ HtmlItem CombinedForecastRow(const CombinedForecast& combined) {
           bad};
 }
 
-std::string CombinedForecastsHtml(const std::vector<Reporter>& reporters) {
+std::string CombinedForecastsHtml(const std::vector<MappedForecast>& mapped) {
   std::vector<HtmlItem> rows;
-  for (const CombinedForecast& combined : CombineForecasts(reporters)) rows.push_back(CombinedForecastRow(combined));
+  for (const CombinedForecast& combined : CombineForecasts(mapped)) rows.push_back(CombinedForecastRow(combined));
   if (rows.empty()) return "";
   const auto bad = std::count_if(rows.begin(), rows.end(), [](auto& row) { return row.bad; });
   const std::string summary = bad == 0 ? "None of these failures needs manual action."
@@ -398,9 +381,10 @@ std::string ServicePage(std::vector<Report> own, const std::vector<PeerState>& p
     (sites.details.contains(&entry.report) ? details : entries).push_back(entry);
   std::vector<Problem> problems = ProblemsOf(entries, sites.cards);
   if (problems.empty()) problems.push_back({NoProblemCard(reporters)});
+  const std::vector<MappedForecast> mapped = MappedForecastsOf(reporters);
   return LivePageHead(problems.at(0).card, paused) + "<body>\n<header><b>Service overview</b><span>UTC " +
          TimeHtml(now.unix_seconds, now) + "</span><a href=\"./\">" + TextHtml(exporter.program) + "</a>" +
          PauseLink(paused) + "</header>\n<main>\n" + ProblemsHtml(problems) + DetailsHtml(details) +
-         MapHtml(reporters) + ServicesHtml(entries) + CombinedForecastsHtml(reporters) +
+         ServiceMapHtml(mapped) + ServicesHtml(entries) + CombinedForecastsHtml(mapped) +
          "</main>\n<footer><a href=\"runbooks/\">Runbooks</a><span>All times are UTC.</span></footer>\n" + PageEnd();
 }
