@@ -39,8 +39,7 @@ std::vector<std::string> EnvironmentFor(const std::optional<Account>& account, s
 }
 
 // Returns a command without words, which can write only in `folders`. Missing ones are created for it.
-absl::StatusOr<Command> ToolCommand(const std::string& name, const Options& options,
-                                    const std::vector<std::string>& environment, const Workspace& workspace,
+absl::StatusOr<Command> ToolCommand(const std::string& name, const Options& options, const Workspace& workspace,
                                     std::vector<std::string> folders) {
   // The repository and its SSH keys belong to this user.
   const std::optional<Account> account = geteuid() == 0 ? FindAccount(options.tool_user) : std::nullopt;
@@ -54,21 +53,21 @@ absl::StatusOr<Command> ToolCommand(const std::string& name, const Options& opti
   folders.push_back("/dev/null");
   folders.insert(folders.end(), options.writable.begin(), options.writable.end());
 
-  Command command{.name = name, .words = {}, .environment = EnvironmentFor(account, environment), .account = account};
+  Command command{
+      .name = name, .words = {}, .environment = EnvironmentFor(account, options.environment), .account = account};
   command.environment.push_back("TMPDIR=" + StateFolder(workspace));
   command.confine = [folders] { return !HasLandlock() || LimitFileAccess({"/"}, folders, Neighbours::kReachable); };
   return command;
 }
 
 // The drill cannot override where such a command writes, and backup tools restore a tablespace to its original place.
-absl::StatusOr<Command> UserCommand(const std::string& option, const Options& options,
-                                    const std::vector<std::string>& environment, const Workspace& workspace,
+absl::StatusOr<Command> UserCommand(const std::string& option, const Options& options, const Workspace& workspace,
                                     std::vector<std::string> folders) {
   if (!HasLandlock())
     return absl::FailedPreconditionError(option + " needs Landlock (Linux 5.13), which keeps the command from " +
                                          "overwriting a real server's files");
   folders.push_back("/dev/shm");  // Barman's worker processes need semaphores.
-  auto command = ToolCommand(option, options, environment, workspace, std::move(folders));
+  auto command = ToolCommand(option, options, workspace, std::move(folders));
   if (!command.ok()) return command;
   // If the file of `gunzip < FILE` is absent, bash exits with 1, but dash with 2.
   command->words = {"/bin/bash", "--posix", "-c"};
@@ -98,11 +97,11 @@ std::string WithWalPlaceholders(const std::string& pattern, const std::string& n
   return absl::StrReplaceAll(pattern, {{"%f", name}, {"%p", path}, {"%r", "000000000000000000000000"}, {"%%", "%"}});
 }
 
-absl::StatusOr<Command> PgBackRestCommand(const Options& options, const std::vector<std::string>& environment,
-                                          const Workspace& workspace, std::vector<std::string> folders) {
+absl::StatusOr<Command> PgBackRestCommand(const Options& options, const Workspace& workspace,
+                                          std::vector<std::string> folders) {
   const auto program = FindProgram("pgbackrest");
   if (!program.ok()) return program.status();
-  auto command = ToolCommand("pgBackRest", options, environment, workspace, std::move(folders));
+  auto command = ToolCommand("pgBackRest", options, workspace, std::move(folders));
   if (!command.ok()) return command;
   command->words = {*program, "--stanza=" + options.stanza, "--log-level-file=off", "--log-level-console=off",
                     "--log-level-stderr=error"};
@@ -157,9 +156,9 @@ absl::StatusOr<std::vector<std::string>> NewestSegmentsOfStanza(const Command& p
 
 }  // namespace
 
-absl::StatusOr<WalArchive> RestoreStanza(const Options& options, const std::vector<std::string>& environment,
-                                         const Workspace& workspace, const std::optional<RecoveryTarget>& target) {
-  const auto restore = PgBackRestCommand(options, environment, workspace, {workspace.data, workspace.tablespaces});
+absl::StatusOr<WalArchive> RestoreStanza(const Options& options, const Workspace& workspace,
+                                         const std::optional<RecoveryTarget>& target) {
+  const auto restore = PgBackRestCommand(options, workspace, {workspace.data, workspace.tablespaces});
   if (!restore.ok()) return restore.status();
   const std::vector<std::string> local = {"--reset-pg1-host", "--lock-path=" + StateFolder(workspace) + "/lock",
                                           "--neutral-umask"};
@@ -167,7 +166,7 @@ absl::StatusOr<WalArchive> RestoreStanza(const Options& options, const std::vect
   if (!restored.ok()) return restored.status();
   if (absl::Status copied = CopyControlFile(workspace); !copied.ok()) return copied;
 
-  const auto reader = PgBackRestCommand(options, environment, workspace, {workspace.input});
+  const auto reader = PgBackRestCommand(options, workspace, {workspace.input});
   if (!reader.ok()) return reader.status();
   const auto fetch = [&workspace, get = WithArguments(*reader, local)](const std::string& name) {
     const std::vector<std::string> arguments = {"--pg1-path=" + workspace.root, "--no-archive-async", "archive-get",
@@ -179,9 +178,9 @@ absl::StatusOr<WalArchive> RestoreStanza(const Options& options, const std::vect
                     [](const std::string&) { return true; }};
 }
 
-absl::Status RunFetchCommand(const Options& options, const std::vector<std::string>& environment,
-                             const Workspace& workspace, const std::optional<RecoveryTarget>& target) {
-  auto shell = UserCommand("--fetch-command", options, environment, workspace, {workspace.data, workspace.tablespaces});
+absl::Status RunFetchCommand(const Options& options, const Workspace& workspace,
+                             const std::optional<RecoveryTarget>& target) {
+  auto shell = UserCommand("--fetch-command", options, workspace, {workspace.data, workspace.tablespaces});
   if (!shell.ok()) return shell.status();
   shell->environment.insert(shell->environment.end(),
                             {"DRILL_DATA=" + workspace.data, "DRILL_TABLESPACES=" + workspace.tablespaces,
@@ -189,9 +188,8 @@ absl::Status RunFetchCommand(const Options& options, const std::vector<std::stri
   return RunToEnd(WithArguments(*shell, {options.fetch_command})).status();
 }
 
-absl::StatusOr<WalArchive> OpenRestoreCommand(const Options& options, const std::vector<std::string>& environment,
-                                              const Workspace& workspace) {
-  const auto shell = UserCommand("--restore-command", options, environment, workspace, {workspace.input});
+absl::StatusOr<WalArchive> OpenRestoreCommand(const Options& options, const Workspace& workspace) {
+  const auto shell = UserCommand("--restore-command", options, workspace, {workspace.input});
   if (!shell.ok()) return shell.status();
   return WalArchive{
       [&workspace, shell = *shell, pattern = options.restore_command](const std::string& name) -> absl::StatusOr<bool> {

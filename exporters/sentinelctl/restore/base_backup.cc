@@ -269,8 +269,8 @@ absl::Status LinkTablespaces(const Workspace& workspace) {
 
 }  // namespace
 
-absl::Status CopyBaseBackup(const Options& options, const std::vector<std::string>& environment,
-                            const Workspace& workspace, const std::optional<RecoveryTarget>& target) {
+absl::Status CopyBaseBackup(const Options& options, const Workspace& workspace,
+                            const std::optional<RecoveryTarget>& target) {
   const auto backup = ChooseBaseBackup(options, target);
   if (!backup.ok()) return backup.status();
   if (IsIncremental(*backup))
@@ -280,7 +280,7 @@ absl::Status CopyBaseBackup(const Options& options, const std::vector<std::strin
   PrintProgress("restoring " + backup->path.string());
   for (const std::string& folder : {workspace.data, workspace.tablespaces})
     if (absl::Status created = workspace.CreateFolder(folder, std::nullopt); !created.ok()) return created;
-  const std::optional<Command> decrypt = DecryptCommand(options, environment);
+  const std::optional<Command> decrypt = DecryptCommand(options);
   absl::Status copied;
   switch (backup->layout) {
     case BaseBackup::Layout::kPlain:

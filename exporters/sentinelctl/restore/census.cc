@@ -24,51 +24,48 @@ absl::Status RollBackPrepared(Session& session) {
   return absl::OkStatus();
 }
 
-absl::Status CountDatabase(const ScratchServer& server, const std::string& database, Census& census) {
-  auto session = server.Connect(database);
-  if (!session.ok()) return session.status();
-  if (auto set = session->Query("SET search_path = pg_catalog"); !set.ok()) return set.status();
-  if (absl::Status rolled_back = RollBackPrepared(*session); !rolled_back.ok()) return rolled_back;
-  const auto tables = session->Query(kListTables);
+absl::Status CountDatabase(Session& session, Census& census) {
+  if (auto set = session.Query("SET search_path = pg_catalog"); !set.ok()) return set.status();
+  if (absl::Status rolled_back = RollBackPrepared(session); !rolled_back.ok()) return rolled_back;
+  const auto tables = session.Query(kListTables);
   if (!tables.ok()) return tables.status();
   for (const auto& row : *tables) {
     const std::string table = row[0].value_or("");
-    const auto count = session->QueryValue("SELECT count(*) FROM ONLY " + table);
+    const auto count = session.QueryValue("SELECT count(*) FROM ONLY " + table);
     if (!count.ok()) return Named("table " + table, count.status());
     census.rows += std::atoll(count->value_or("0").c_str());
   }
   census.tables += std::ssize(*tables);
-  if (!tables->empty()) census.databases_with_tables.push_back(database);
+  if (!tables->empty()) census.databases_with_tables.push_back(session.database());
   return absl::OkStatus();
 }
 
 }  // namespace
 
-absl::StatusOr<std::vector<std::string>> ListDatabases(const ScratchServer& server, const std::string& first_database) {
+absl::Status ForEachDatabase(const ScratchServer& server, const std::string& first_database,
+                             const std::function<absl::Status(Session&)>& visit) {
   auto session = server.Connect(first_database);
   const auto rows = session.ok() ? session->Query(kListDatabases) : session.status();
   if (!rows.ok()) return rows.status();
-  std::vector<std::string> databases;
-  for (const auto& row : *rows) databases.push_back(row[0].value_or(""));
-  return databases;
+  for (const auto& row : *rows) {
+    const std::string database = row[0].value_or("");
+    session = server.Connect(database);
+    const absl::Status visited = session.ok() ? visit(*session) : session.status();
+    if (!visited.ok()) return Named("database " + database, visited);
+  }
+  return absl::OkStatus();
 }
 
 absl::StatusOr<Census> TakeCensus(const ScratchServer& server, const std::string& first_database) {
-  const auto databases = ListDatabases(server, first_database);
-  if (!databases.ok()) return databases.status();
   Census census;
-  for (const std::string& database : *databases) {
-    if (absl::Status counted = CountDatabase(server, database, census); !counted.ok())
-      return Named("database " + database, counted);
-  }
+  const auto count = [&](Session& session) { return CountDatabase(session, census); };
+  if (absl::Status counted = ForEachDatabase(server, first_database, count); !counted.ok()) return counted;
   return census;
 }
 
 absl::StatusOr<double> QueryNewestData(const ScratchServer& server, const std::string& database, std::string query) {
   query.erase(query.find_last_not_of("; \n") + 1);
-  auto session = server.Connect(database);
-  const auto value = session.ok() ? session->QueryValue("SELECT extract(epoch FROM (" + query + "\n)::timestamptz)")
-                                  : session.status();
+  const auto value = server.QueryValue(database, "SELECT extract(epoch FROM (" + query + "\n)::timestamptz)");
   if (!value.ok()) return Named("--newest failed in the database " + database, value.status());
   const double seconds = std::strtod(value->value_or("nan").c_str(), nullptr);
   if (!std::isfinite(seconds)) return absl::DataLossError("--newest returned no time: " + query);

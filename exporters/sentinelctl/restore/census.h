@@ -1,4 +1,5 @@
 #pragma once
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -14,8 +15,10 @@ struct Census {
   std::vector<std::string> databases_with_tables;
 };
 
-// Returns the databases that accept connections. `first_database` is any database that exists.
-absl::StatusOr<std::vector<std::string>> ListDatabases(const ScratchServer& server, const std::string& first_database);
+// Calls `visit` with a session in each database that accepts connections, until it fails. The error names the database.
+// `first_database` is any database that exists.
+absl::Status ForEachDatabase(const ScratchServer& server, const std::string& first_database,
+                             const std::function<absl::Status(Session&)>& visit);
 // Reads every ordinary table.
 absl::StatusOr<Census> TakeCensus(const ScratchServer& server, const std::string& first_database);
 

@@ -31,10 +31,12 @@ std::vector<std::string> DecompressorFor(Compression compression) {
 
 }  // namespace
 
-std::optional<Command> DecryptCommand(const Options& options, const std::vector<std::string>& environment) {
+std::optional<Command> DecryptCommand(const Options& options) {
   if (options.decrypt.empty()) return std::nullopt;
-  return Command{
-      .name = "--decrypt", .words = {"/bin/sh", "-c", options.decrypt}, .environment = environment, .directory = ""};
+  return Command{.name = "--decrypt",
+                 .words = {"/bin/sh", "-c", options.decrypt},
+                 .environment = options.environment,
+                 .directory = ""};
 }
 
 Decoded DecodePartly(const Workspace& workspace, const std::optional<Command>& decrypt, const std::string& path) {

@@ -18,8 +18,8 @@ struct Decoded {
   absl::Status error{};  // Only DecodePartly sets it.
 };
 
-// The command of --decrypt, if that was given. It runs as the caller, in the caller's `environment`.
-std::optional<Command> DecryptCommand(const Options& options, const std::vector<std::string>& environment);
+// The command of --decrypt, if that was given. It runs as the caller, in the caller's environment.
+std::optional<Command> DecryptCommand(const Options& options);
 
 // Finds the filters that yield the contents. NotFound means that a file of an unknown format did not decrypt.
 absl::StatusOr<Decoded> Decode(const Workspace& workspace, const std::optional<Command>& decrypt,

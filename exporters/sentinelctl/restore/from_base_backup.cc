@@ -43,13 +43,13 @@ absl::StatusOr<std::optional<RecoveryTarget>> ParseTarget(const std::string& to,
   return RecoveryTarget{seconds, UtcText(seconds, "%F %T+00")};
 }
 
-absl::StatusOr<WalArchive> FetchBackup(const Options& options, const std::vector<std::string>& environment,
-                                       const Workspace& workspace, const std::optional<RecoveryTarget>& target) {
-  if (!options.stanza.empty()) return RestoreStanza(options, environment, workspace, target);
+absl::StatusOr<WalArchive> FetchBackup(const Options& options, const Workspace& workspace,
+                                       const std::optional<RecoveryTarget>& target) {
+  if (!options.stanza.empty()) return RestoreStanza(options, workspace, target);
   const auto fetch = options.fetch_command.empty() ? CopyBaseBackup : RunFetchCommand;
-  if (absl::Status fetched = fetch(options, environment, workspace, target); !fetched.ok()) return fetched;
-  if (!options.wal.empty()) return OpenWalFolder(options, environment, workspace);
-  if (!options.restore_command.empty()) return OpenRestoreCommand(options, environment, workspace);
+  if (absl::Status fetched = fetch(options, workspace, target); !fetched.ok()) return fetched;
+  if (!options.wal.empty()) return OpenWalFolder(options, workspace);
+  if (!options.restore_command.empty()) return OpenRestoreCommand(options, workspace);
   if (absl::Status created = workspace.CreateFolder(workspace.input, std::nullopt); !created.ok()) return created;
   return WalArchive{};
 }
@@ -121,18 +121,9 @@ absl::StatusOr<Recovery> Recover(const Workspace& workspace, ScratchServer& serv
   return recovery;
 }
 
-absl::Status ConnectToEveryDatabase(const ScratchServer& server) {
-  const auto databases = ListDatabases(server, "postgres");
-  if (!databases.ok()) return databases.status();
-  for (const std::string& database : *databases)
-    if (const auto session = server.Connect(database); !session.ok())
-      return Named("database " + database, session.status());
-  return absl::OkStatus();
-}
-
 absl::Status SupplyLocales(const Workspace& workspace, ScratchServer& server, const ScratchServer::Launch& launch) {
   while (true) {
-    const absl::Status connected = ConnectToEveryDatabase(server);
+    const absl::Status connected = ForEachDatabase(server, "postgres", [](Session&) { return absl::OkStatus(); });
     const std::optional<std::string> locale = MissingLocale(std::string(connected.message()));
     if (!locale) return connected;
     if (absl::Status supplied = SupplyLocale(workspace, *locale); !supplied.ok()) return supplied;
@@ -173,14 +164,13 @@ absl::Status PrepareRecovery(const Options& options, const Workspace& workspace,
 
 }  // namespace
 
-absl::StatusOr<Restored> RestoreBaseBackup(const Options& options, const std::vector<std::string>& environment,
-                                           const Workspace& workspace, ScratchServer& server) {
-  const auto target = ParseTarget(options.to, environment);
+absl::StatusOr<Restored> RestoreBaseBackup(const Options& options, const Workspace& workspace, ScratchServer& server) {
+  const auto target = ParseTarget(options.to, options.environment);
   if (!target.ok()) return target.status();
   PrintProgress("recovering " + (options.stanza.empty() ? "" : options.stanza + " ") + "to " + options.to);
 
   const Instant began = Clock::now();
-  const auto archive = FetchBackup(options, environment, workspace, *target);
+  const auto archive = FetchBackup(options, workspace, *target);
   if (!archive.ok()) return archive.status();
   if (absl::Status adopted = AdoptRestoredFiles(workspace); !adopted.ok()) return adopted;
   const auto control = ReadControlData(workspace);

@@ -84,12 +84,9 @@ absl::Status DumpLoader::CreateDatabase(const Dump& dump, const std::string& dat
   const auto head = ReadHead(dump.sql, kFormatHeadBytes);
   if (!head.ok()) return head.status();
   const bool is_sql_ascii = TextBetween(*head, "SET client_encoding = '", "'") == "SQL_ASCII";
-  auto session = server_.Connect("postgres");
-  if (!session.ok()) return session.status();
-  return session
-      ->Query("CREATE DATABASE " + QuoteIdentifier(database) + " TEMPLATE template0" +
-              (is_sql_ascii ? " ENCODING 'SQL_ASCII'" : ""))
-      .status();
+  const std::string encoding = is_sql_ascii ? " ENCODING 'SQL_ASCII'" : "";
+  const std::string statement = "CREATE DATABASE " + QuoteIdentifier(database) + " TEMPLATE template0" + encoding;
+  return server_.QueryValue("postgres", statement).status();
 }
 
 absl::Status DumpLoader::Connect(const std::string& database) {
@@ -184,8 +181,7 @@ bool DumpLoader::SupplyMissing(const ScriptItem& statement, const SqlError& erro
 
 // The dump's own session may have changed its role.
 bool DumpLoader::ExecuteAsSuperuser(const std::string& statement) {
-  auto session = server_.Connect(session_->database());
-  const absl::Status executed = session.ok() ? session->Query(statement).status() : session.status();
+  const absl::Status executed = server_.QueryValue(session_->database(), statement).status();
   if (!executed.ok()) PrintProgress(statement + " failed: " + std::string(executed.message()));
   return executed.ok();
 }
@@ -260,15 +256,14 @@ std::optional<DataTime> TimeOfFiles(const std::vector<Dump>& dumps) {
 
 }  // namespace
 
-absl::StatusOr<Restored> RestoreDumps(const Options& options, const std::vector<std::string>& environment,
-                                      const Workspace& workspace, ScratchServer& server) {
+absl::StatusOr<Restored> RestoreDumps(const Options& options, const Workspace& workspace, ScratchServer& server) {
   const auto programs = FindServerPrograms("");
   if (!programs.ok()) return programs.status();
   if (absl::Status created = workspace.CreateFolder(workspace.input, std::nullopt); !created.ok()) return created;
 
   // Unpacking an archive is part of the time that a restore takes.
   const Instant began = Clock::now();
-  DumpReader reader(workspace, *programs, DecryptCommand(options, environment));
+  DumpReader reader(workspace, *programs, DecryptCommand(options));
   const auto dumps = NewestDumps(options.dumps, options.names, reader);
   if (!dumps.ok()) return dumps.status();
 

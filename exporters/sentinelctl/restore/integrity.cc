@@ -22,23 +22,9 @@ absl::StatusOr<Child> StartReader(const Workspace& workspace, std::vector<std::s
       std::move(words), {.readable = {workspace.data, workspace.tablespaces}, .mounts = mounts}));
 }
 
-absl::Status CheckRelationFiles(const ScratchServer& server) {
-  const auto databases = ListDatabases(server, "postgres");
-  if (!databases.ok()) return databases.status();
-  for (const std::string& database : *databases) {
-    auto session = server.Connect(database);
-    const auto loss = session.ok() ? session->QueryValue(kRelationWithoutFile) : session.status();
-    if (!loss.ok()) return Named("database " + database, loss.status());
-    if (*loss) return absl::DataLossError("database " + database + ": " + **loss);
-  }
-  return absl::OkStatus();
-}
-
-absl::StatusOr<bool> HasPageChecksums(const ScratchServer& server) {
-  auto session = server.Connect("postgres");
-  const auto setting = session.ok() ? session->QueryValue("SHOW data_checksums") : session.status();
-  if (!setting.ok()) return setting.status();
-  return *setting == "on";
+absl::Status CheckRelationFiles(Session& session) {
+  const auto loss = session.QueryValue(kRelationWithoutFile);
+  return loss.ok() && *loss ? absl::DataLossError(**loss) : loss.status();
 }
 
 }  // namespace
@@ -56,14 +42,15 @@ absl::Status VerifyManifest(const Workspace& workspace, const std::string& progr
 }
 
 absl::Status VerifyCluster(const Workspace& workspace, ScratchServer& server, const ScratchServer::Launch& launch) {
-  if (absl::Status complete = CheckRelationFiles(server); !complete.ok()) return complete;
-  const auto has_checksums = HasPageChecksums(server);
-  if (!has_checksums.ok()) return has_checksums.status();
+  if (absl::Status complete = ForEachDatabase(server, "postgres", CheckRelationFiles); !complete.ok()) return complete;
+  const auto setting = server.QueryValue("postgres", "SHOW data_checksums");
+  if (!setting.ok()) return setting.status();
+  const bool has_checksums = *setting == "on";
   server.Stop();
   const std::string program = launch.programs + "/pg_checksums";
-  if (!*has_checksums || access(program.c_str(), X_OK) != 0) {
+  if (!has_checksums || access(program.c_str(), X_OK) != 0) {
     PrintProgress(std::string("pages were not verified, because ") +
-                  (*has_checksums ? "this version lacks pg_checksums" : "the cluster has no data checksums"));
+                  (has_checksums ? "this version lacks pg_checksums" : "the cluster has no data checksums"));
     return absl::OkStatus();
   }
   auto verifier = StartReader(workspace, {program, "--check", "--pgdata", workspace.data}, launch.mounts);

@@ -34,6 +34,8 @@ struct Options {
   std::vector<std::string> settings;  // NAME=VALUE
   std::chrono::seconds timeout{};
   bool require_isolation = false;
+  // The caller's, as NAME=VALUE. Only date(1), the decryption command and the backup tools receive it.
+  std::vector<std::string> environment{};
 };
 
 std::string HelpText(const std::string& program);

@@ -28,21 +28,19 @@ struct RecoveryTarget {
 };
 
 // Each of these creates the data folder and the folder of tablespaces, and fills them from the newest base backup that
-// precedes `target`. `environment` is the caller's.
-absl::Status CopyBaseBackup(const Options& options, const std::vector<std::string>& environment,
-                            const Workspace& workspace, const std::optional<RecoveryTarget>& target);
-absl::Status RunFetchCommand(const Options& options, const std::vector<std::string>& environment,
-                             const Workspace& workspace, const std::optional<RecoveryTarget>& target);
+// precedes `target`.
+absl::Status CopyBaseBackup(const Options& options, const Workspace& workspace,
+                            const std::optional<RecoveryTarget>& target);
+absl::Status RunFetchCommand(const Options& options, const Workspace& workspace,
+                             const std::optional<RecoveryTarget>& target);
 
 // Each of these creates the input folder.
-absl::StatusOr<WalArchive> OpenWalFolder(const Options& options, const std::vector<std::string>& environment,
-                                         const Workspace& workspace);
-absl::StatusOr<WalArchive> OpenRestoreCommand(const Options& options, const std::vector<std::string>& environment,
-                                              const Workspace& workspace);
+absl::StatusOr<WalArchive> OpenWalFolder(const Options& options, const Workspace& workspace);
+absl::StatusOr<WalArchive> OpenRestoreCommand(const Options& options, const Workspace& workspace);
 
 // Creates all three folders.
-absl::StatusOr<WalArchive> RestoreStanza(const Options& options, const std::vector<std::string>& environment,
-                                         const Workspace& workspace, const std::optional<RecoveryTarget>& target);
+absl::StatusOr<WalArchive> RestoreStanza(const Options& options, const Workspace& workspace,
+                                         const std::optional<RecoveryTarget>& target);
 
 // Gives the restored files to the sandbox's account. Fails if a link among them leads out of the workspace.
 absl::Status AdoptRestoredFiles(const Workspace& workspace);

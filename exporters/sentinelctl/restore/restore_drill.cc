@@ -95,8 +95,8 @@ std::string DetailsJson(double seconds, const Restored& restored, const Census& 
   return JsonValue(details).text();
 }
 
-absl::Status PerformDrill(const Options& options, const std::string& folder, std::ostream& details) {
-  const std::vector<std::string> environment = DetachEnvironment();
+absl::Status PerformDrill(Options options, const std::string& folder, std::ostream& details) {
+  options.environment = DetachEnvironment();
   const auto workspace = Workspace::Create(folder);
   if (!workspace.ok()) return workspace.status();
   PrintProgress(workspace->sandbox.Describe());
@@ -104,8 +104,8 @@ absl::Status PerformDrill(const Options& options, const std::string& folder, std
     return absl::FailedPreconditionError("--require-isolation is not met; " + workspace->sandbox.Describe());
 
   ScratchServer server(*workspace);
-  auto restored = options.to.empty() ? RestoreDumps(options, environment, *workspace, server)
-                                     : RestoreBaseBackup(options, environment, *workspace, server);
+  auto restored =
+      options.to.empty() ? RestoreDumps(options, *workspace, server) : RestoreBaseBackup(options, *workspace, server);
   if (!restored.ok()) return restored.status();
   const auto census = TakeCensus(server, restored->default_database);
   if (!census.ok()) return census.status();

@@ -25,10 +25,7 @@ struct Restored {
   std::function<absl::Status()> verify{};  // The last check, after which the server may be stopped.
 };
 
-// `environment` is the caller's, as NAME=VALUE. Only the decryption command and the backup tools receive it.
-absl::StatusOr<Restored> RestoreDumps(const Options& options, const std::vector<std::string>& environment,
-                                      const Workspace& workspace, ScratchServer& server);
-absl::StatusOr<Restored> RestoreBaseBackup(const Options& options, const std::vector<std::string>& environment,
-                                           const Workspace& workspace, ScratchServer& server);
+absl::StatusOr<Restored> RestoreDumps(const Options& options, const Workspace& workspace, ScratchServer& server);
+absl::StatusOr<Restored> RestoreBaseBackup(const Options& options, const Workspace& workspace, ScratchServer& server);
 
 }  // namespace sentinelctl::restore

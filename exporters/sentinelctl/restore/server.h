@@ -41,6 +41,13 @@ class ScratchServer {
   // Shuts the server down cleanly.
   void Stop();
   absl::StatusOr<Session> Connect(const std::string& database) const { return Session::Open(address_, database); }
+  // Runs one statement in a session of its own. See Session::QueryValue().
+  absl::StatusOr<std::optional<std::string>> QueryValue(const std::string& database,
+                                                        const std::string& statement) const {
+    auto session = Connect(database);
+    return session.ok() ? session->QueryValue(statement) : session.status();
+  }
+
   // The end of the log since the last start.
   std::string Log() const { return postmaster_ ? postmaster_->Log() : ""; }
 

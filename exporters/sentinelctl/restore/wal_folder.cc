@@ -60,14 +60,13 @@ absl::Status CopyDecoded(const Workspace& workspace, const std::optional<Command
 
 }  // namespace
 
-absl::StatusOr<WalArchive> OpenWalFolder(const Options& options, const std::vector<std::string>& environment,
-                                         const Workspace& workspace) {
+absl::StatusOr<WalArchive> OpenWalFolder(const Options& options, const Workspace& workspace) {
   if (absl::Status created = workspace.CreateFolder(workspace.input, std::nullopt); !created.ok()) return created;
   auto listed = ListWalFolder(options.wal);
   if (!listed.ok()) return listed.status();
   const auto paths = std::make_shared<const WalPaths>(*std::move(listed));
   const auto fetch = [&workspace, paths, folder = options.wal,
-                      decrypt = DecryptCommand(options, environment)](const std::string& name) -> absl::StatusOr<bool> {
+                      decrypt = DecryptCommand(options)](const std::string& name) -> absl::StatusOr<bool> {
     const auto found = paths->find(name);
     if (found == paths->end()) return false;
     std::string path = found->second;

@@ -18,7 +18,7 @@ TEST(WalFolder, HasTheNamesThatTheExporterCounts) {
     std::filesystem::create_directory(options.wal);
     WriteText(options.wal + "/" + file, "contents");
     const Workspace workspace{.sandbox = {}, .root = scratch.path()};
-    const auto archive = OpenWalFolder(options, {}, workspace);
+    const auto archive = OpenWalFolder(options, workspace);
     ASSERT_TRUE(archive.ok()) << archive.status();
     EXPECT_EQ(Join(*archive->newest_segments(), " "), requested) << file;
   }
