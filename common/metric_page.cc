@@ -5,7 +5,6 @@
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_replace.h>
 #include <absl/strings/strip.h>
-#include <prometheus/collectable.h>
 #include <prometheus/metric_family.h>
 #include <prometheus/text_serializer.h>
 
@@ -24,51 +23,41 @@ MetricType FamilyType(Type type) {
   return type == Type::kHistogram ? MetricType::Histogram : MetricType::Gauge;
 }
 
-// One metric of a scrape. A page collects its metrics one at a time, because the library's values are large: those of
-// thousands of checks would take much of the exporter's memory limit at once.
-class ScrapedMetric : public prometheus::Collectable {
- public:
-  ScrapedMetric(const MetricBase& metric, std::span<const Samples* const> parts) : metric_(metric), parts_(parts) {}
+ClientMetric SeriesOf(const MetricBase& metric, const TargetLabels& base, const Samples::Sample& sample) {
+  ClientMetric series;
+  series.label.reserve(base.size() + metric.labels.size());
+  for (const auto& [name, value] : base) series.label.push_back({name, value});
+  for (std::size_t i = 0; i < metric.labels.size(); ++i)
+    series.label.push_back({std::string(metric.labels.at(i)), sample.label_values.at(i)});
 
-  // Returns no family if the metric has no samples.
-  std::vector<MetricFamily> Collect() const override {
-    std::vector<ClientMetric> all;
-    for (const Samples* part : parts_)
-      for (const Samples::Sample& sample : part->of(metric_)) all.push_back(SeriesOf(part->base(), sample));
-    std::vector<MetricFamily> families;
-    if (all.empty()) return families;
-    families.push_back({.name = std::string(metric_.name),
-                        .help = std::string(metric_.help),
-                        .type = FamilyType(metric_.type),
-                        .metric = std::move(all)});
-    return families;
-  }
-
- private:
-  ClientMetric SeriesOf(const TargetLabels& base, const Samples::Sample& sample) const {
-    ClientMetric series;
-    series.label.reserve(base.size() + metric_.labels.size());
-    for (const auto& [name, value] : base) series.label.push_back({name, value});
-    for (std::size_t i = 0; i < metric_.labels.size(); ++i)
-      series.label.push_back({std::string(metric_.labels.at(i)), sample.label_values.at(i)});
-
-    if (const auto* histogram = std::get_if<Histogram>(&sample.value)) {
-      for (const auto& [bound, count] : histogram->buckets) {
-        series.histogram.sample_count = static_cast<std::uint64_t>(count);
-        series.histogram.bucket.push_back({.cumulative_count = series.histogram.sample_count, .upper_bound = bound});
-      }
-      series.histogram.sample_sum = histogram->sum;
-    } else if (metric_.type == Type::kCounter) {
-      series.counter.value = std::get<double>(sample.value);
-    } else {
-      series.gauge.value = std::get<double>(sample.value);
+  if (const auto* histogram = std::get_if<Histogram>(&sample.value)) {
+    for (const auto& [bound, count] : histogram->buckets) {
+      series.histogram.sample_count = static_cast<std::uint64_t>(count);
+      series.histogram.bucket.push_back({.cumulative_count = series.histogram.sample_count, .upper_bound = bound});
     }
-    return series;
+    series.histogram.sample_sum = histogram->sum;
+  } else if (metric.type == Type::kCounter) {
+    series.counter.value = std::get<double>(sample.value);
+  } else {
+    series.gauge.value = std::get<double>(sample.value);
   }
+  return series;
+}
 
-  const MetricBase& metric_;
-  std::span<const Samples* const> parts_;
-};
+// Returns no family if the metric has no samples. A response collects its metrics one at a time, because the library's
+// values are large: those of thousands of checks would take much of the exporter's memory limit at once.
+std::vector<MetricFamily> FamiliesOf(const MetricBase& metric, const std::vector<const Samples*>& parts) {
+  std::vector<ClientMetric> all;
+  for (const Samples* part : parts)
+    for (const Samples::Sample& sample : part->of(metric)) all.push_back(SeriesOf(metric, part->base(), sample));
+  std::vector<MetricFamily> families;
+  if (all.empty()) return families;
+  families.push_back({.name = std::string(metric.name),
+                      .help = std::string(metric.help),
+                      .type = FamilyType(metric.type),
+                      .metric = std::move(all)});
+  return families;
+}
 
 // The value of the label `le`. OpenMetrics requires a decimal point in a whole number.
 std::string BoundText(double bound) {
@@ -147,7 +136,7 @@ void AppendOpenMetrics(std::string& page, const MetricFamily& family, bool is_in
 std::string RenderPage(const std::vector<const Samples*>& parts, Format format) {
   std::string page;
   for (const MetricBase* metric : MetricBase::Catalogue()) {
-    std::vector<MetricFamily> families = ScrapedMetric(*metric, parts).Collect();
+    std::vector<MetricFamily> families = FamiliesOf(*metric, parts);
     if (families.empty()) continue;
     if (format == Format::kText) {
       AppendTextFormat(page, std::move(families));

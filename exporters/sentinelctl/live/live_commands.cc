@@ -12,7 +12,6 @@
 #include "common/verdict/words.h"
 #include "exporters/sentinelctl/command.h"
 #include "exporters/sentinelctl/live/local_exporters.h"
-#include "exporters/sentinelctl/live/names.h"
 #include "exporters/sentinelctl/live/placement.h"
 #include "exporters/sentinelctl/live/standby_services.h"
 #include "exporters/sentinelctl/live/status.h"

@@ -1,4 +1,4 @@
-#include "exporters/sentinelctl/live/names.h"
+#include "exporters/sentinelctl/live/whatif.h"
 
 #include <ifaddrs.h>
 #include <netdb.h>

@@ -1,4 +1,4 @@
-#include "exporters/sentinelctl/live/remedy.h"
+#include "exporters/sentinelctl/live/whatif.h"
 
 #include <algorithm>
 #include <map>

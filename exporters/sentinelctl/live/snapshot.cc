@@ -155,10 +155,6 @@ void AddServicesOfPeers(Snapshot& snapshot) {
   }
 }
 
-Snapshot ReadExporters(const Access& access, const std::vector<ExporterAddress>& exporters, const Deadline& deadline) {
-  return SnapshotOf(QueryExporters(access, exporters, deadline));
-}
-
 Snapshot ReadExportersAndPeers(const Access& access, const std::vector<ExporterAddress>& exporters,
                                const Deadline& deadline) {
   std::vector<ExporterResponse> responses = QueryExporters(access, exporters, deadline);

@@ -40,9 +40,8 @@ struct ExporterAddress {
   std::string program_in_other_container = {};  // Set if it shares the state volume, and has not stopped.
 };
 
-// Queries the exporters concurrently.
-Snapshot ReadExporters(const Access& access, const std::vector<ExporterAddress>& exporters, const Deadline& deadline);
-// The same, but if an exporter runs in another container, it also queries the peers of those that respond.
+// Queries the exporters concurrently. If one runs in another container, it also queries the peers of those that
+// respond.
 Snapshot ReadExportersAndPeers(const Access& access, const std::vector<ExporterAddress>& exporters,
                                const Deadline& deadline);
 // Adds the /report of the exporter at `url`.

@@ -14,6 +14,10 @@ namespace sentinelctl {
 // Returns a host's name and its addresses.
 using Resolver = std::function<std::set<std::string>(const std::string& host)>;
 
+// Returns `host` and its addresses. For this machine it returns the host name and the addresses of all interfaces,
+// because Debian's /etc/hosts maps the host name to 127.0.1.1, which no other machine uses for it.
+std::set<std::string> NamesOf(const std::string& host, const Deadline& deadline);
+
 // The forecasts that apply to one name.
 struct Selection {
   std::vector<ReportedForecast> forecasts;
@@ -46,6 +50,10 @@ bool AwaitsPoll(const Forecast& forecast, Duration since_question);
 std::string ServiceText(const ReportedForecast& forecast);
 // "machine db1", "site north" or "pg1 on db1".
 std::string FailureName(const ReportedForecast& forecast);
+// What to do before the failure of `forecast` is safe, or "". An exporter gives a remedy only for what it does not
+// know, so that of a failed precondition follows from its name.
+std::string RemedyOf(const Forecast& forecast);
+
 // The sentences that decide the forecast, and its remedy.
 std::string ForecastDetails(const ReportedForecast& forecast);
 // The worst forecast that has this result, unless that is yes. The answer gives its reason.

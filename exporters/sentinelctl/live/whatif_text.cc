@@ -9,7 +9,6 @@
 #include "common/text/strings.h"
 #include "common/verdict/words.h"
 #include "exporters/sentinelctl/live/placement.h"
-#include "exporters/sentinelctl/live/remedy.h"
 #include "exporters/sentinelctl/live/whatif.h"
 
 namespace sentinelctl {

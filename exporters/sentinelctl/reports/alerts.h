@@ -55,6 +55,16 @@ void AddSummaries(const Prometheus& prometheus, std::vector<Alert>& alerts);
 // Merges alerts that read the same and overlap in time, such as those of two Prometheus replicas. Sorts by begin.
 void MergeDuplicateAlerts(std::vector<Alert>& alerts);
 
+struct FilledText {
+  std::string text;
+  LabelNames labels = {};  // Those that the text shows.
+  bool has_value = false;  // Whether the text shows the value.
+  bool is_whole = true;    // False if the template continues with another action.
+};
+
+// Replaces {{$labels.NAME}} and {{$value}} in a template of Prometheus, and ends at any other action.
+FilledText FillPlaceholders(std::string_view form, const Labels& labels, std::optional<double> value);
+
 // Runs a query at the time when the alert began to fire.
 using QueryAt = std::function<std::vector<Series>(const std::string&)>;
 

@@ -4,7 +4,6 @@
 
 #include "common/text/json_writer.h"
 #include "exporters/sentinelctl/reports/alerts.h"
-#include "exporters/sentinelctl/reports/placeholders.h"
 
 namespace sentinelctl {
 namespace {

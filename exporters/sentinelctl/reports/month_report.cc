@@ -15,8 +15,6 @@ constexpr double kNegligibleGapSeconds = 600;  // Two steps of the query that me
 constexpr std::ptrdiff_t kMaxListedCheckOutages = 500;
 
 struct Availability {
-  double down_seconds;
-  double planned_seconds;
   double unmonitored_seconds;
   double budget_left_seconds;
   std::optional<double> ratio = {};
@@ -25,8 +23,7 @@ struct Availability {
 Availability AvailabilityOf(const Month& month, const ServiceMonth& service, double target) {
   const Period& period = month.period;
   const double down = service.down_seconds;
-  Availability availability{down, service.planned_seconds,
-                            std::max(0.0, period.to - period.from - service.monitored_seconds),
+  Availability availability{std::max(0.0, period.to - period.from - service.monitored_seconds),
                             (1 - target) * (period.budget_end - period.from) - down};
   if (service.monitored_seconds > 0) availability.ratio = std::max(0.0, 1 - down / service.monitored_seconds);
   return availability;
@@ -56,14 +53,14 @@ void AddAvailabilityTable(const std::vector<Month>& months, double target, Docum
   std::vector<std::vector<Line>> rows;
   for (const Month& month : months)
     for (const ServiceMonth& service : month.services) {
-      const auto [down, planned, unmonitored, budget, ratio] = AvailabilityOf(month, service, target);
+      const auto [unmonitored, budget, ratio] = AvailabilityOf(month, service, target);
       const char* counts = service.service == "postgres_clients" ? ", only while the database was up" : "";
       rows.push_back(
           {{WithEnvironment(ServiceName(service.service, service.scope) + counts, month)},
            {ratio ? Span(Percent(*ratio), "", *ratio < target) : Span("unknown")},
-           {InWords(down)},
+           {InWords(service.down_seconds)},
            {budget < 0 ? Span("exceeded by " + RoundedInWords(-budget), "", true) : Span(RoundedInWords(budget))},
-           {InWords(planned)},
+           {InWords(service.planned_seconds)},
            {unmonitored < kNegligibleGapSeconds ? "-" : RoundedInWords(unmonitored)}});
     }
   document.Table(
@@ -163,10 +160,10 @@ std::vector<CsvRow> CsvRows(const Month& month, double target) {
   std::vector<CsvRow> rows;
   const double from = month.period.from;
   for (const ServiceMonth& service : month.services) {
-    const auto [down, planned, unmonitored, budget, ratio] = AvailabilityOf(month, service, target);
+    const auto [unmonitored, budget, ratio] = AvailabilityOf(month, service, target);
     const std::string name = service.service + " " + service.scope;
-    rows.push_back({"down", name, from, down});
-    rows.push_back({"planned", name, from, planned});
+    rows.push_back({"down", name, from, service.down_seconds});
+    rows.push_back({"planned", name, from, service.planned_seconds});
     if (const double seconds = SecondsLeftOut(month, service); seconds > 0)
       rows.push_back({"not_listed", name, from, seconds});
     rows.push_back({"not_watched", name, from, unmonitored});

@@ -1,4 +1,4 @@
-#include "exporters/sentinelctl/reports/placeholders.h"
+#include "exporters/sentinelctl/reports/alerts.h"
 
 #include <cmath>
 

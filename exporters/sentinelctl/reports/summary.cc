@@ -6,7 +6,6 @@
 #include "common/text/strings.h"
 #include "exporters/sentinelctl/reports/alerts.h"
 #include "exporters/sentinelctl/reports/outages.h"
-#include "exporters/sentinelctl/reports/placeholders.h"
 
 namespace sentinelctl {
 namespace {

@@ -5,8 +5,6 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "exporters/sentinelctl/live/names.h"
-
 namespace sentinelctl::whatif_test {
 
 using testing::ElementsAre;
