@@ -49,13 +49,11 @@ absl::Status CheckDnsName(std::string_view name) {
   if (!std::all_of(rest.begin(), rest.end(), IsPlain)) {
     return BadName(name, "only printable ASCII without blanks and backslashes is allowed");
   }
-  while (true) {
-    std::size_t size = std::min(rest.find('.'), rest.size());
-    if (size == 0) return BadName(name, "a label is empty");
-    if (size > kMaxDnsLabel) return BadName(name, "a label is longer than 63 characters");
-    if (size == rest.size()) return absl::OkStatus();
-    rest.remove_prefix(size + 1);
+  for (const std::string_view label : Split(rest, '.')) {
+    if (label.empty()) return BadName(name, "a label is empty");
+    if (label.size() > kMaxDnsLabel) return BadName(name, "a label is longer than 63 characters");
   }
+  return absl::OkStatus();
 }
 
 absl::StatusOr<std::string> FormatDnsQuery(const DnsQuery& query, uint16_t id) {

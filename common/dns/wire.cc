@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "common/text/strings.h"
+
 namespace {
 
 constexpr unsigned kPointer = 0xC0;  // the two highest bits of a length byte
@@ -30,11 +32,9 @@ void AppendU16(std::string& wire, std::size_t number) {
 }
 
 void AppendDnsName(std::string& wire, std::string_view name) {
-  while (!name.empty() && name != ".") {
-    std::string_view label = name.substr(0, name.find('.'));
+  for (const std::string_view label : SplitWords(name, ".")) {
     wire += static_cast<char>(label.size());
     wire += label;
-    name.remove_prefix(std::min(name.size(), label.size() + 1));
   }
   wire += '\0';
 }

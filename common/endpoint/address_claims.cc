@@ -88,10 +88,7 @@ class ClaimIndex {
   }
 
  private:
-  void Add(Claim claim) {
-    Claims& claims = by_key_[AddressKeyOf(claim.address)];
-    claims.push_back(std::move(claim));
-  }
+  void Add(const Claim& claim) { by_key_[AddressKeyOf(claim.address)].push_back(claim); }
 
   const MachineList& machines_;
   std::map<AddressKey, Claims> by_key_;

@@ -28,6 +28,13 @@ std::string Part(CURLU* url, CURLUPart part, unsigned flags = 0) {
   return copy;
 }
 
+// For the kinds of information that are a long.
+int NumberOf(CURL* easy, CURLINFO info) {
+  long number = 0;
+  curl_easy_getinfo(easy, info, &number);
+  return static_cast<int>(number);
+}
+
 // An entry of CURLOPT_RESOLVE.
 std::string ResolveEntry(const std::string& host, const std::string& port,
                          const std::vector<std::string>& addresses) {
@@ -419,17 +426,9 @@ bool HttpHandle::MetStaleConnection(CURLcode code) const {
   return transfer->on_kept_connection && (got_no_response || reply_code() == kRequestTimeout);
 }
 
-int HttpHandle::reply_code() const {
-  long code = 0;
-  curl_easy_getinfo(easy, CURLINFO_RESPONSE_CODE, &code);
-  return static_cast<int>(code);
-}
+int HttpHandle::reply_code() const { return NumberOf(easy, CURLINFO_RESPONSE_CODE); }
 
-int HttpHandle::proxy_code() const {
-  long code = 0;
-  curl_easy_getinfo(easy, CURLINFO_HTTP_CONNECTCODE, &code);
-  return static_cast<int>(code);
-}
+int HttpHandle::proxy_code() const { return NumberOf(easy, CURLINFO_HTTP_CONNECTCODE); }
 
 bool HttpHandle::AwaitsTunnel() const {
   return tunnel != nullptr && transfer->trace.ended == HttpPhase::kConnect && proxy_code() / 100 != 2;
@@ -448,8 +447,6 @@ absl::Status HttpHandle::Error(CURLcode code) const {
     if (transfer->headers_complete && reply_code() >= 200) return absl::OkStatus();
     return absl::DataLossError(transfer->shown + ": the response is cut off in its headers");
   }
-  long os_error = 0;
-  curl_easy_getinfo(easy, CURLINFO_OS_ERRNO, &os_error);
   std::string text = transfer->detail[0] != '\0' ? transfer->detail : curl_easy_strerror(code);
   if (text.find("wrong version number") != text.npos) text += " (the server does not speak TLS: try http://)";
   if (AwaitsTunnel()) return TunnelError(code, *this, text);
@@ -457,7 +454,7 @@ absl::Status HttpHandle::Error(CURLcode code) const {
   // connection is already closed when the request is sent.
   const bool closed_before_request = code == CURLE_SEND_ERROR && handshake.client_certificate_requested;
   const bool rejected = handshake.client_certificate_rejected || closed_before_request;
-  const absl::Status error = TransferError(code, *transfer, static_cast<int>(os_error), text, rejected);
+  const absl::Status error = TransferError(code, *transfer, NumberOf(easy, CURLINFO_OS_ERRNO), text, rejected);
   const bool expired = code == CURLE_PEER_FAILED_VERIFICATION && handshake.certificate &&
                        handshake.certificate->fault == CertificateFault::kExpired;
   return expired ? WithFault(error, NetworkFault::kCertificateExpired) : error;
@@ -465,8 +462,7 @@ absl::Status HttpHandle::Error(CURLcode code) const {
 
 HttpResponseInfo HttpHandle::ResponseInfo() const {
   HttpResponseInfo info{.body_bytes = transfer->body.size()};
-  long version = 0;
-  curl_easy_getinfo(easy, CURLINFO_HTTP_VERSION, &version);
+  const int version = NumberOf(easy, CURLINFO_HTTP_VERSION);
   if (version == CURL_HTTP_VERSION_1_0) info.version = 1;
   if (version == CURL_HTTP_VERSION_1_1) info.version = 1.1;
   if (version == CURL_HTTP_VERSION_2_0) info.version = 2;

@@ -67,19 +67,14 @@ absl::StatusOr<Json> ParseState(const std::string& contents) {
 absl::Status WriteFileAtomically(const std::string& path, const std::string& contents) {
   if (contents.size() > kMaxStateBytes) return TooLarge(path);
   std::string temporary = path + ".new";
-  {
-    Descriptor file(open(temporary.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600));
-    if (!file.open()) return Errno("open", temporary);
-    auto written = WriteAll(file.fd(), contents, temporary);
-    if (!written.ok()) {
-      unlink(temporary.c_str());
-      return written;
-    }
-  }
-  if (rename(temporary.c_str(), path.c_str()) != 0) {
-    auto failed = Errno("rename", temporary);
+  Descriptor file(open(temporary.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600));
+  if (!file.open()) return Errno("open", temporary);
+  absl::Status status = WriteAll(file.fd(), contents, temporary);
+  file.Close();
+  if (status.ok() && rename(temporary.c_str(), path.c_str()) != 0) status = Errno("rename", temporary);
+  if (!status.ok()) {
     unlink(temporary.c_str());
-    return failed;
+    return status;
   }
   Descriptor directory(open(path.substr(0, path.rfind('/') + 1).c_str(), O_RDONLY | O_CLOEXEC));
   if (directory.open()) fsync(directory.fd());

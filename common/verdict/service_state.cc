@@ -12,6 +12,7 @@ namespace {
 constexpr double kOpenAtMostSeconds = 600;
 constexpr double kMaxAgoSeconds = 1e8;   // three years: fits into a Duration
 constexpr double kMaxUnixSeconds = 1e11;
+constexpr double kMaxFigure = 1e18;
 constexpr std::size_t kMaxText = 256;
 constexpr std::size_t kEpisodesPerFact = 18;  // With kKeptFacts, that is all that a DowntimeWindow holds.
 
@@ -27,32 +28,13 @@ std::optional<double> Microseconds(std::optional<double> seconds) {
   return std::round(*seconds * 1e6) / 1e6;
 }
 
-// Names the optional numbers of a fact once, for writing and for reading.
-template <class Fact>
-struct Number {
-  const char* key;
-  std::optional<double> Fact::*field;
-};
-constexpr Number<OutageFact> kOutageNumbers[] = {{"mid_seconds", &OutageFact::mid_seconds},
-                                                 {"high_seconds", &OutageFact::high_seconds}};
-constexpr Number<FailoverFact> kFailoverNumbers[] = {{"outage_seconds", &FailoverFact::outage_seconds}};
-constexpr Number<Loss> kLossNumbers[] = {
+constexpr std::pair<const char*, std::optional<double> Loss::*> kLossNumbers[] = {
     {"lost_seconds", &Loss::seconds},
     {"lost_low_seconds", &Loss::low_seconds},
     {"lost_high_seconds", &Loss::high_seconds},
     {"lost_bytes", &Loss::bytes},
     {"lost_low_bytes", &Loss::low_bytes},
     {"lost_high_bytes", &Loss::high_bytes}};
-
-template <class Fact, std::size_t N>
-void WriteNumbers(const Fact& fact, const Number<Fact> (&numbers)[N], JsonObject& json) {
-  for (auto& [key, field] : numbers) json.emplace_back(key, Microseconds(fact.*field));
-}
-
-template <class Fact, std::size_t N>
-void ReadNumbers(JsonView json, const Number<Fact> (&numbers)[N], Fact& fact) {
-  for (auto& [key, field] : numbers) fact.*field = Within(json[key], 1e18);
-}
 
 std::string Text(JsonView json) {
   return std::string(json.String().value_or("").substr(0, kMaxText));
@@ -62,16 +44,17 @@ JsonObject Write(const OutageFact& f) {
   JsonObject json = {{"start", Microseconds(f.start_unix_seconds)},
                      {"end", Microseconds(f.end_unix_seconds)},
                      {"low_seconds", Microseconds(f.low_seconds)},
-                     {"end_unknown", f.end_unknown}};
-  WriteNumbers(f, kOutageNumbers, json);
+                     {"end_unknown", f.end_unknown},
+                     {"mid_seconds", Microseconds(f.mid_seconds)},
+                     {"high_seconds", Microseconds(f.high_seconds)}};
   if (!f.cause.empty()) json.emplace_back("cause", f.cause);
   return json;
 }
 
 JsonObject Write(const FailoverFact& f) {
   JsonObject json = {{"at", Microseconds(f.unix_seconds)}, {"from", f.from}, {"to", f.to}, {"kind", f.kind}};
-  WriteNumbers(f, kFailoverNumbers, json);
-  WriteNumbers(f.loss, kLossNumbers, json);
+  json.emplace_back("outage_seconds", Microseconds(f.outage_seconds));
+  for (auto& [key, field] : kLossNumbers) json.emplace_back(key, Microseconds(f.loss.*field));
   return json;
 }
 
@@ -90,7 +73,8 @@ std::optional<OutageFact> ReadOutage(JsonView j) {
   auto low = Within(j["low_seconds"], kMaxUnixSeconds);
   if (!start || !end || !low || *end < *start) return std::nullopt;
   OutageFact f{*start, *end, *low, {}, {}, j["end_unknown"].Bool().value_or(false), Text(j["cause"])};
-  ReadNumbers(j, kOutageNumbers, f);
+  f.mid_seconds = Within(j["mid_seconds"], kMaxFigure);
+  f.high_seconds = Within(j["high_seconds"], kMaxFigure);
   return f;
 }
 
@@ -102,8 +86,8 @@ std::optional<FailoverFact> ReadFailover(JsonView j) {
   f.from = Text(j["from"]);
   f.to = Text(j["to"]);
   f.kind = Text(j["kind"]);
-  ReadNumbers(j, kFailoverNumbers, f);
-  ReadNumbers(j, kLossNumbers, f.loss);
+  f.outage_seconds = Within(j["outage_seconds"], kMaxFigure);
+  for (auto& [key, field] : kLossNumbers) f.loss.*field = Within(j[key], kMaxFigure);
   return f;
 }
 

@@ -23,13 +23,6 @@ namespace {
 
 constexpr Duration kRequestTimeout = std::chrono::seconds(10);
 
-sigset_t StopSignalSet() {
-  sigset_t signals;
-  sigemptyset(&signals);
-  for (int number : {SIGINT, SIGTERM, SIGHUP}) sigaddset(&signals, number);
-  return signals;
-}
-
 // The request runs in a thread that is abandoned if a signal arrives.
 absl::StatusOr<std::string> FetchUnlessStopped(const Access& access, const HttpCall& call, const StopSignals& stop) {
   struct Response {
@@ -52,19 +45,17 @@ absl::StatusOr<std::string> FetchUnlessStopped(const Access& access, const HttpC
 }  // namespace
 
 StopSignals::StopSignals() {
-  const sigset_t signals = StopSignalSet();
-  sigprocmask(SIG_BLOCK, &signals, nullptr);
-  signals_ = Descriptor(signalfd(-1, &signals, SFD_CLOEXEC));
+  sigemptyset(&blocked_);
+  for (int number : {SIGINT, SIGTERM, SIGHUP}) sigaddset(&blocked_, number);
+  sigprocmask(SIG_BLOCK, &blocked_, nullptr);
+  signals_ = Descriptor(signalfd(-1, &blocked_, SFD_CLOEXEC));
 }
 
 bool StopSignals::ArriveWithin(Duration timeout) const {
   return Deadline::In(timeout).Wait(signals_.fd(), POLLIN) != 0;
 }
 
-void StopSignals::Unblock() const {
-  const sigset_t signals = StopSignalSet();
-  sigprocmask(SIG_UNBLOCK, &signals, nullptr);
-}
+void StopSignals::Unblock() const { sigprocmask(SIG_UNBLOCK, &blocked_, nullptr); }
 
 absl::StatusOr<std::string> Request(const DrillServer& server, HttpCall call, const StopSignals* stop) {
   call.url = server.url + call.url;

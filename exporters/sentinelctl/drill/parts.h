@@ -1,4 +1,5 @@
 #pragma once
+#include <csignal>
 #include <optional>
 #include <string>
 #include <vector>
@@ -53,6 +54,7 @@ class StopSignals {
   void Unblock() const;  // Before exec(), which would inherit the mask.
 
  private:
+  sigset_t blocked_{};
   Descriptor signals_;
 };
 

@@ -10,7 +10,7 @@
 #include "absl/strings/str_replace.h"
 #include "common/json.h"
 #include "common/system/file.h"
-#include "exporters/sentinelctl/restore/dump_stream.h"
+#include "exporters/sentinelctl/restore/decode.h"
 #include "exporters/sentinelctl/restore/kernel_limits.h"
 #include "exporters/sentinelctl/restore/physical_backup.h"
 
@@ -144,8 +144,8 @@ absl::Status CopyControlFile(const Workspace& workspace) {
 // A stanza has an archive for each repository and for each cluster that it has ever served. The type overrides a
 // PGBACKREST_TYPE that is meant for restores.
 absl::StatusOr<std::vector<std::string>> NewestSegmentsOfStanza(const Command& pgbackrest) {
-  auto stream = DumpStream::Open({"/dev/null", {WithArguments(pgbackrest, {"--output=json", "--type=full", "info"})}});
-  const auto text = stream.ok() ? stream->Read(kMaxInfoBytes) : stream.status();
+  const Command command = WithArguments(pgbackrest, {"--output=json", "--type=full", "info"});
+  const auto text = ReadHead({"/dev/null", {command}}, kMaxInfoBytes);
   const auto info = text.ok() ? Json::Parse(*text) : text.status();
   if (!info.ok()) return info.status();
   std::vector<std::string> names;

@@ -77,7 +77,10 @@ absl::StatusOr<Decoded> Decode(const Workspace& workspace, const std::optional<C
 
 absl::StatusOr<std::string> ReadHead(const FilteredFile& contents, std::size_t bytes) {
   auto stream = DumpStream::Open(contents);
-  return stream.ok() ? stream->Read(bytes) : stream.status();
+  std::string head;
+  const absl::Status read = stream.ok() ? stream->ReadInto(head, bytes) : stream.status();
+  if (!read.ok()) return read;
+  return head;
 }
 
 absl::Status CopyContents(const FilteredFile& contents, const std::string& path) {

@@ -29,12 +29,6 @@ absl::StatusOr<DumpStream> DumpStream::Open(const FilteredFile& source) {
   return stream;
 }
 
-absl::StatusOr<std::string> DumpStream::Read(std::size_t bytes) {
-  std::string text;
-  if (absl::Status read = ReadInto(text, bytes); !read.ok()) return read;
-  return text;
-}
-
 absl::Status DumpStream::ReadInto(std::string& text, std::size_t bytes) {
   text.resize(bytes);
   text.resize(std::fread(text.data(), 1, bytes, file()));

@@ -21,9 +21,8 @@ class DumpStream {
   static absl::StatusOr<DumpStream> Open(const FilteredFile& source);
 
   std::FILE* file() const { return output_.get(); }
-  // Returns fewer bytes only at the end of the stream, or an error if a filter caused that end.
-  absl::StatusOr<std::string> Read(std::size_t bytes);
-  // Likewise, but `text` also receives the bytes before an error.
+  // Reads fewer bytes only at the end of the stream, and fails if a filter caused that end. Even then, `text` receives
+  // the bytes before it.
   absl::Status ReadInto(std::string& text, std::size_t bytes);
   // Reads the rest, and reports whether a filter failed. Compressed formats have their checksum at the end.
   absl::Status Finish();
