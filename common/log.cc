@@ -1,7 +1,6 @@
 #include "common/log.h"
 
 #include <math.h>
-#include <time.h>
 #include <unistd.h>
 
 #include <algorithm>

@@ -4,8 +4,6 @@
 
 #include <algorithm>
 
-#include "absl/strings/str_format.h"
-
 #include "common/dns/wire.h"
 #include "common/text/strings.h"
 #include "common/utf8.h"

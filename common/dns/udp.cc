@@ -8,7 +8,6 @@
 
 #include <algorithm>
 
-#include "absl/strings/str_format.h"
 #include "common/endpoint/host_port.h"
 #include "common/text/quantity.h"
 

@@ -1,7 +1,5 @@
 #include "common/dns/wire.h"
 
-#include <algorithm>
-
 #include "common/text/strings.h"
 
 namespace {

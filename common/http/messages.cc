@@ -1,7 +1,6 @@
 #include "common/http/messages.h"
 
 #include <algorithm>
-#include <ctime>
 #include <filesystem>
 
 #include "absl/strings/str_format.h"

@@ -1,6 +1,5 @@
 #include "common/net/net.h"
 
-#include <arpa/inet.h>
 #include <errno.h>
 #include <netdb.h>
 #include <netinet/tcp.h>

@@ -5,7 +5,6 @@
 #include <string.h>
 #include <sys/eventfd.h>
 #include <sys/socket.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <atomic>
@@ -14,7 +13,6 @@
 #include <optional>
 #include <random>
 #include <system_error>
-#include <thread>
 
 #include "common/endpoint/cidr.h"
 #include "common/endpoint/host_port.h"

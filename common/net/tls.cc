@@ -1,6 +1,5 @@
 #include "common/net/tls.h"
 
-#include <arpa/inet.h>
 #include <errno.h>
 #include <sys/socket.h>
 

@@ -2,7 +2,6 @@
 #include <functional>
 #include <map>
 #include <set>
-#include <tuple>
 
 #include "common/pages/report_parts.h"
 #include "common/pages/service_page.h"

@@ -4,7 +4,6 @@
 #include <set>
 #include <system_error>
 #include <thread>
-#include <tuple>
 #include <utility>
 
 #include "common/guarded.h"

@@ -3,7 +3,6 @@
 #include <fnmatch.h>
 
 #include <algorithm>
-#include <ctime>
 
 #include "absl/strings/str_replace.h"
 #include "common/text/key_variable.h"

@@ -1,13 +1,10 @@
 #include "common/verdict/report.h"
 
-#include <time.h>
-
 #include <algorithm>
 #include <cctype>
 #include <cmath>
 #include <map>
 
-#include "absl/strings/str_format.h"
 #include "common/text/utc_text.h"
 
 #include "common/verdict/words.h"

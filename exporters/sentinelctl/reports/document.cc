@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <cctype>
 
-#include "absl/strings/str_format.h"
-
 #include "common/pages/html.h"
 #include "common/text/strings.h"
 #include "common/verdict/words.h"

@@ -5,7 +5,6 @@
 
 #include <filesystem>
 #include <fstream>
-#include <map>
 
 #include "absl/strings/str_replace.h"
 #include "common/json.h"

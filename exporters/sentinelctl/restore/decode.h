@@ -2,7 +2,6 @@
 // Removes the compression and encryption around a file of a backup.
 #include <optional>
 #include <string>
-#include <vector>
 
 #include "absl/status/statusor.h"
 #include "common/dumps/signatures.h"

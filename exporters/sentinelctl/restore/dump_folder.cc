@@ -8,6 +8,7 @@
 #include <filesystem>
 #include <span>
 
+#include "common/dumps/names.h"
 #include "common/dumps/wal_names.h"
 #include "common/system/errors.h"
 #include "exporters/sentinelctl/restore/messages.h"

@@ -4,6 +4,7 @@
 #include <filesystem>
 #include <map>
 
+#include "common/dumps/names.h"
 #include "common/system/errors.h"
 #include "exporters/sentinelctl/restore/messages.h"
 #include "exporters/sentinelctl/restore/unpack.h"

@@ -3,7 +3,6 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "common/dumps/names.h"
 #include "exporters/sentinelctl/restore/decode.h"
 #include "exporters/sentinelctl/restore/workspace.h"
 

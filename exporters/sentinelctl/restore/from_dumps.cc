@@ -1,7 +1,6 @@
 // Restores the newest dumps into a new cluster.
 #include <unistd.h>
 
-#include <algorithm>
 #include <set>
 
 #include "common/system/errors.h"

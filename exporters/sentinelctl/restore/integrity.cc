@@ -1,7 +1,6 @@
 // Finds damage in a physical backup that counting the rows does not touch: in indexes, in TOAST data and in catalogues.
 #include <unistd.h>
 
-#include "common/system/errors.h"
 #include "common/text/strings.h"
 #include "exporters/sentinelctl/restore/census.h"
 #include "exporters/sentinelctl/restore/messages.h"
