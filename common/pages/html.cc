@@ -1,8 +1,8 @@
 #include "common/pages/html.h"
 
+#include "absl/strings/escaping.h"
 #include "absl/strings/str_replace.h"
 #include "common/sha256.h"
-#include "common/text/base64.h"
 
 namespace {
 
@@ -113,7 +113,7 @@ constexpr char kStyle[] =
 // Returns the hash by which a Content-Security-Policy allows inline content.
 std::string DigestOf(std::string_view text) {
   const auto digest = Sha256(text);
-  return "'sha256-" + ToBase64({reinterpret_cast<const char*>(digest.data()), digest.size()}) + "'";
+  return "'sha256-" + absl::Base64Escape({reinterpret_cast<const char*>(digest.data()), digest.size()}) + "'";
 }
 
 }  // namespace

@@ -4,10 +4,10 @@
 
 #include <gtest/gtest.h>
 
+#include "absl/strings/escaping.h"
 #include "common/pages/html.h"
 #include "common/pages/runbooks.h"
 #include "common/sha256.h"
-#include "common/text/base64.h"
 
 namespace runbook_page_test {
 
@@ -72,7 +72,7 @@ TEST(RunbookPage, TheIndexSummarisesEveryRunbook) {
 TEST(Html, ThePolicyAllowsOnlyTheInlineStyleAndScript) {
   auto digest_of = [](std::string_view text) {
     const auto digest = Sha256(text);
-    return "'sha256-" + ToBase64({reinterpret_cast<const char*>(digest.data()), digest.size()}) + "'";
+    return "'sha256-" + absl::Base64Escape({reinterpret_cast<const char*>(digest.data()), digest.size()}) + "'";
   };
   const std::string head = PageHead("<a>");
   EXPECT_NE(head.find("<title>&lt;a&gt;</title>"), head.npos);

@@ -118,6 +118,10 @@ TEST_F(WebGuardTest, RequiresAUserAndItsPassword) {
   EXPECT_EQ(with("c29tZWJvZHk6c2VjcmV0"), 401);      // somebody:secret
   EXPECT_EQ(with("cHJvbWV0aGV1cw=="), 401);          // prometheus
   EXPECT_EQ(with("???"), 401);
+  // These are malformed spellings of the right login, which a lenient decoder would accept.
+  for (const char* login : {"cHJvbWV0aGV1czpzZWNyZXQ", "cHJvbWV0aGV1czpzZWNyZXQ.", "cHJvbWV0    aGV1czpzZWNyZXQ=",
+                            "cHJvbWV0 aGV1czpzZWNyZXQ", " cHJvbWV0aGV1czpzZWNyZXQ=", "cHJvbWV0aGV1czpzZWNyZXQ=="})
+    EXPECT_EQ(with(login), 401) << login;
   Write("");  // The file is read again without a reload.
   EXPECT_EQ(Ask(e.port(), "/metrics").code, 200);
   Write("basic_auth_users: {a: b}\n");  // It is invalid, so the previous version remains in use.

@@ -1,7 +1,7 @@
 #include "exporters/postgres-ha/eyes/lock_watch.h"
 
+#include "absl/strings/escaping.h"
 #include "common/net/patience.h"
-#include "common/text/base64.h"
 #include "common/text/json_writer.h"
 #include "exporters/postgres-ha/eyes/http_access.h"
 

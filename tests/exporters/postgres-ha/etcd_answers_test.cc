@@ -185,8 +185,8 @@ TEST(EtcdWatch, DamagedLinesAreDataLoss) {
 TEST(EtcdWatch, KeysThatSayNothingAreLeftOut) {
   auto told = [](const std::string& key, const std::string& value) {
     auto keys = ParseEtcdWatch(
-        R"({"result":{"events":[{"kv":{"mod_revision":"1","key":")" + ToBase64(kPrefix + key) +
-            R"(","value":")" + ToBase64(value) + "\"}}]}}", kPrefix, kNow);
+        R"({"result":{"events":[{"kv":{"mod_revision":"1","key":")" + absl::Base64Escape(kPrefix + key) +
+            R"(","value":")" + absl::Base64Escape(value) + "\"}}]}}", kPrefix, kNow);
     return keys.ok() ? Told(keys->looks) : std::vector<std::string>{keys.status().ToString()};
   };
   for (auto* value : {"pg1:pg2", "[]", "{"}) EXPECT_THAT(told("failover", value), IsEmpty());
@@ -201,12 +201,12 @@ TEST(EtcdWatch, KeysThatSayNothingAreLeftOut) {
 
 TEST(Base64, BothWays) {
   for (std::string text : {"", "a", "ab", "abc", "/service/sentinel/"})
-    EXPECT_EQ(FromBase64(ToBase64(text)), text);
+    EXPECT_EQ(FromBase64(absl::Base64Escape(text)), text);
   std::string all;
   for (int i = 0; i < 256; ++i) all += static_cast<char>(i);
-  EXPECT_EQ(FromBase64(ToBase64(all)), all);
-  EXPECT_EQ(ToBase64("/service/sentinel/"), "L3NlcnZpY2Uvc2VudGluZWwv");
-  for (auto* text : {"a", "ab", "abc", "a===", "====", "ab=c", "ab c", "YQ==YQ=="})
+  EXPECT_EQ(FromBase64(absl::Base64Escape(all)), all);
+  EXPECT_EQ(absl::Base64Escape("/service/sentinel/"), "L3NlcnZpY2Uvc2VudGluZWwv");
+  for (auto* text : {"a", "ab", "abc", "a===", "====", "ab=c", "ab c", "YQ==YQ==", "YQ", "YQ..", "YQ==\n", "YW\r\nJj  "})
     EXPECT_EQ(FromBase64(text), std::nullopt) << text;
 }
 

@@ -6,8 +6,8 @@
 #include <thread>
 #include <vector>
 
+#include "absl/strings/escaping.h"
 #include "common/guarded.h"
-#include "common/text/base64.h"
 #include "tests/support/post_peer.h"
 
 class FakeEtcd {
@@ -75,12 +75,12 @@ class FakeEtcd {
       });
       while (!Gone(s) && state_.With([](State& st) { return st.hangs; })) Pause(s);
       if (path == "/v3/watch") return Stream(s, now);
-      std::string kv = R"({"key":")" + ToBase64("/service/main/leader") + R"(","mod_revision":")" +
+      std::string kv = R"({"key":")" + absl::Base64Escape("/service/main/leader") + R"(","mod_revision":")" +
                        std::to_string(now.lock_revision) + R"(","value":")" +
-                       ToBase64(now.holder) + "\"}";
+                       absl::Base64Escape(now.holder) + "\"}";
       if (body.find("keys_only") != body.npos) {
         now.holder = "x", kv = R"({"key":""})";
-        for (auto& key : now.others) kv += R"(,{"key":")" + ToBase64(key) + "\"}";
+        for (auto& key : now.others) kv += R"(,{"key":")" + absl::Base64Escape(key) + "\"}";
       }
       std::string answer = R"({"header":{"revision":")" + std::to_string(now.revision) +
                            R"("},"kvs":[)" + (now.holder.empty() ? "" : kv) + "]}";

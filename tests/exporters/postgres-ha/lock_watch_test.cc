@@ -15,8 +15,8 @@ using testing::SizeIs;
 namespace lock_watch_test {
 
 std::string Change(const std::string& key, const std::string& value, int revision) {
-  std::string kv = R"("key":")" + ToBase64("/service/main/" + key) + R"(","value":")" +
-                   ToBase64(value) + R"(","mod_revision":")" + std::to_string(revision) + '"';
+  std::string kv = R"("key":")" + absl::Base64Escape("/service/main/" + key) + R"(","value":")" +
+                   absl::Base64Escape(value) + R"(","mod_revision":")" + std::to_string(revision) + '"';
   std::string type = value.empty() ? R"("type":"DELETE",)" : "";
   return R"({"result":{"events":[{)" + type + R"("kv":{)" + kv + "}}]}}";
 }

@@ -24,6 +24,6 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   ReadEtcdMemberList(text, listed);
   if (listed.voters == 0 || listed.name.size() > text.size() || listed.voter_urls.size() > 16) std::abort();
   auto bytes = FromBase64(text);
-  if (bytes && ToBase64(*bytes).size() != text.size()) std::abort();
+  if (bytes && absl::Base64Escape(*bytes).size() != text.size()) std::abort();
   return 0;
 }
