@@ -45,7 +45,7 @@ std::string Variables(const Exporter& exporter) {
   for (auto& [name, meaning] : exporter.variables) width = std::max(width, name.size());
   for (auto& [name, meaning] : exporter.variables)
     text += "  " + name + std::string(width + 2 - name.size(), ' ') + meaning + '\n';
-  return "\nPEER_URLS is a comma-separated list of other exporters for the page /service. The key `peers` overrides it.\n" + text;
+  return "\nPEER_URLS is a comma-separated list of other exporters for the service map, /service. The key `peers` overrides it.\n" + text;
 }
 
 std::string DropInHelp(const Exporter& exporter) {

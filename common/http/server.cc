@@ -206,7 +206,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
     });
     if (!bug.ok()) replace(500, "internal error: see the exporter's log\n");
     if (parsed.is_head) response.pieces = nullptr;
-    if (response.pieces && !streaming_slots.try_acquire()) replace(503, "too many clients are reading long pages\n");
+    if (response.pieces && !streaming_slots.try_acquire()) replace(503, "too many clients are reading long responses\n");
     output_ = ResponseHead(response, bytes, parsed.keep_alive);
     if (!parsed.is_head) output_ += response.body;
     if (!response.pieces) return true;

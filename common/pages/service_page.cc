@@ -136,7 +136,7 @@ ReportCard NoProblemCard(const std::vector<Reporter>& reporters) {
   if (reporters.size() == 1)
     card.rows.emplace_back(
         "Scope",
-        "This page covers no other exporter. List the others under peers in the configuration, or in PEER_URLS.");
+        "This map covers no other exporter. List the others under peers in the configuration, or in PEER_URLS.");
   return card;
 }
 

@@ -28,7 +28,7 @@ Commands:
   status         shows whether each service is up and would survive the next failure
   whatif         shows what would happen if NAME failed now: a machine, a site or a part of a service
   incident       writes a report of the last incident, or of the one at TIME, as Markdown
-  month          reports the availability, outages and drills since the first of the month
+  month          reports the availability, outages, failover drills and restore drills since the first of the month
   drill          watches a failover drill and scores it; see drill --help
   restore-drill  restores a backup into a scratch server; see restore-drill --help
 
@@ -64,7 +64,7 @@ std::vector<Flag> CommandFlags() {
           {"from", "TIME", "ignore what ended before this time; default for month: its first day"},
           {"to", "TIME", "the end of the period, exclusive; default: now"},
           {"target", "PERCENT", "the availability target", "99.9"},
-          {"html", "", "write the report as one HTML page"},
+          {"html", "", "write the report as one HTML file"},
           {"csv", "", "write the report of the month as CSV"}};
 }
 

@@ -125,7 +125,7 @@ TEST(ServicePage, ShowsUnresponsivePeersAndNoPeerTwice) {
 TEST(ServicePage, ItsTitleClaimsNoMoreThanItCovers) {
   const std::string page = Page({});
   EXPECT_THAT(page, HasSubstr("<title>No outage reported by own-exporter</title>"));
-  EXPECT_THAT(page, HasSubstr("This page covers no other exporter."));
+  EXPECT_THAT(page, HasSubstr("This map covers no other exporter."));
   EXPECT_THAT(page, Not(HasSubstr("Everything")));
 }
 

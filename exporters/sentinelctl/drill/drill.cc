@@ -25,8 +25,8 @@ namespace {
 
 constexpr char kDrillSynopsis[] = R"usage( NAME --prometheus URL [OPTION...]
 
-Watches a drill and scores it by the exporters' measurements. You cause the fault, following the drill's procedure,
-when this command tells you to. It runs until the service is healthy again.
+Watches a failover drill and scores it by the exporters' measurements. You cause the fault, following the drill's
+procedure, when this command tells you to. It runs until the service is healthy again.
 
 NAME also names the report for backup-status-exporter. The drills and their procedures are:
   database-failover  test-1-database-failover.md

@@ -48,13 +48,13 @@ absl::Status VerifyCluster(const Workspace& workspace, ScratchServer& server, co
   server.Stop();
   const std::string program = launch.programs + "/pg_checksums";
   if (!has_checksums || access(program.c_str(), X_OK) != 0) {
-    PrintProgress(std::string("pages were not verified, because ") +
+    PrintProgress(std::string("data pages were not verified, because ") +
                   (has_checksums ? "this version lacks pg_checksums" : "the cluster has no data checksums"));
     return absl::OkStatus();
   }
   auto verifier = StartReader(workspace, {program, "--check", "--pgdata", workspace.data}, launch.mounts);
   const absl::Status verified = verifier.ok() ? verifier->Finish() : verifier.status();
-  if (verified.ok()) PrintProgress("the checksums of all pages are right");
+  if (verified.ok()) PrintProgress("the checksums of all data pages are right");
   return verified;
 }
 

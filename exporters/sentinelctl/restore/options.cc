@@ -15,7 +15,7 @@ constexpr char kUsageFormat[] = R"(usage: %1$s NAME --dumps FOLDER [--names PATT
 Restores a backup into a scratch PostgreSQL server and reports the result.
 The first form restores the newest dump of pg_dump or pg_dumpall, which may be compressed or inside a tar or ZIP
 archive. The others recover to TIME from pgBackRest, from pg_basebackup, or from another tool such as Barman. NAME is
-the drill's name in the configuration of backup-status-exporter.
+the restore drill's name in the configuration of backup-status-exporter.
 
 Options:
 %2$s

@@ -103,7 +103,7 @@ TEST_F(PointInTimeLab, RecipeRestoresAPlainBackup) {
                                                      {"/var/lib/postgresql/wal-archive", base_ + "/archive"}});
   EXPECT_THAT(drill, Passes(Rows(300)));
   EXPECT_THAT(drill.output, HasSubstr("lacks the locale xx_XX.utf8"));
-  EXPECT_THAT(drill.output, HasSubstr("the checksums of all pages are right"));
+  EXPECT_THAT(drill.output, HasSubstr("the checksums of all data pages are right"));
   EXPECT_EQ(Reported("newest_data_at"), std::stod(Noted("moment")));
 }
 
