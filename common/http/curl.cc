@@ -338,7 +338,8 @@ absl::Status HttpHandle::Begin(const HttpCall& call, const HttpUrl& url,
   curl_easy_setopt(easy, CURLOPT_ACCEPT_ENCODING, call.decodes ? "" : nullptr);
   auto header = [&](const std::string& line) { Append(transfer->headers, line); };
   // CURLOPT_PROXYPASSWORD would decode a percent sign in the password.
-  if (!proxy_login.empty()) Append(transfer->proxy_headers, "Proxy-Authorization: Basic " + absl::Base64Escape(proxy_login));
+  if (!proxy_login.empty())
+    Append(transfer->proxy_headers, "Proxy-Authorization: Basic " + absl::Base64Escape(proxy_login));
   curl_easy_setopt(easy, CURLOPT_PROXYHEADER, transfer->proxy_headers.get());
   // libcurl divides this time among the addresses, so that a silent one leaves time for the next.
   if (several_addresses && !options.one_connection)

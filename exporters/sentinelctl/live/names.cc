@@ -1,5 +1,3 @@
-#include "exporters/sentinelctl/live/whatif.h"
-
 #include <ifaddrs.h>
 #include <netdb.h>
 #include <netinet/in.h>
@@ -8,6 +6,7 @@
 
 #include "common/endpoint/machines.h"
 #include "common/net/net.h"
+#include "exporters/sentinelctl/live/whatif.h"
 
 namespace sentinelctl {
 namespace {

@@ -1,8 +1,8 @@
-#include "exporters/sentinelctl/live/whatif.h"
-
 #include <algorithm>
 #include <map>
 #include <string_view>
+
+#include "exporters/sentinelctl/live/whatif.h"
 
 namespace sentinelctl {
 namespace {

@@ -1,11 +1,10 @@
-#include "exporters/sentinelctl/reports/alerts.h"
-
 #include <cmath>
 
 #include "absl/strings/str_format.h"
 
 #include "common/text/strings.h"
 #include "common/verdict/words.h"
+#include "exporters/sentinelctl/reports/alerts.h"
 
 namespace sentinelctl {
 namespace {
