@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <set>
 
+#include "absl/strings/str_replace.h"
 #include "common/config/moment.h"
 #include "common/config/server.h"
 #include "common/config/transient.h"
@@ -206,9 +207,7 @@ std::string OwnUser() {
 // Returns `text` as one word of a shell command.
 std::string ShellWord(const std::string& text) {
   if (PercentEncoded(text, "/:,") == text) return text;
-  std::string word = "'";
-  for (char c : text) word += c == '\'' ? "'\\''" : std::string(1, c);
-  return word + "'";
+  return "'" + absl::StrReplaceAll(text, {{"'", "'\\''"}}) + "'";
 }
 
 std::string AccessAdvice(SourceOptions where) {
@@ -259,19 +258,16 @@ BackupOptions ReadBackup(Fields& fields) {
 }
 
 DrillOptions ReadDrill(Fields& fields) {
-  DrillOptions d;
-  d.name = ReadReportName(fields);
-  d.max_age = fields.Time("max_age", 24h * 35, 1min, kYears);
-  d.rto = fields.Time("rto", 0s, 1s, kYears);
-  d.rpo = fields.Time("rpo", 0s, 1s, kYears);
-  return d;
+  return {.name = ReadReportName(fields),
+          .max_age = fields.Time("max_age", 24h * 35, 1min, kYears),
+          .rto = fields.Time("rto", 0s, 1s, kYears),
+          .rpo = fields.Time("rpo", 0s, 1s, kYears)};
 }
 
 }  // namespace
 
 bool FilesOptions::IsRetired(const std::string& name) const {
-  return std::any_of(retired.begin(), retired.end(),
-                     [&](auto& pattern) { return MatchBackup(pattern, name).has_value(); });
+  return std::ranges::any_of(retired, [&](auto& pattern) { return MatchBackup(pattern, name).has_value(); });
 }
 
 absl::StatusOr<BackupsOptions> ReadBackups(Fields& fields) {
@@ -285,9 +281,9 @@ absl::StatusOr<BackupsOptions> ReadBackups(Fields& fields) {
     all.drills.push_back(ReadDrill(item));
     item.Once(names, "name", all.drills.back().name, "backup or drill");  // Their reports share a folder.
   }
-  all.reports_expected = fields.Has("reports") || !all.drills.empty() ||
-                         std::any_of(all.backups.begin(), all.backups.end(),
-                                     [](auto& b) { return b.places.empty() && !b.pgbackrest && !b.wal; });
+  auto needs_reports = [](auto& backup) { return backup.HasOnlyReports() && !backup.wal; };
+  all.reports_expected =
+      fields.Has("reports") || !all.drills.empty() || std::ranges::any_of(all.backups, needs_reports);
   all.reports = fields.String("reports", "/var/lib/sentinel-reports");
   all.max_read_rate = fields.Size("max_read_rate", 50e6, 1e5, 1e12);
   const bool reads_files = std::any_of(all.backups.begin(), all.backups.end(), [](auto& b) {

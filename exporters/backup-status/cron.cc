@@ -5,7 +5,6 @@
 #include <limits>
 #include <map>
 #include <optional>
-#include <sstream>
 
 #include "common/text/strings.h"
 
@@ -61,20 +60,18 @@ bool SetItem(const std::string& item, const Range& range, std::bitset<N>& bits) 
 
 template <std::size_t N>
 absl::Status SetField(const std::string& field, const Range& range, std::bitset<N>& bits) {
-  const absl::Status error = absl::InvalidArgumentError("'" + field + "' is not a valid " + std::string(range.what));
-  std::istringstream items(field);
-  for (std::string item; std::getline(items, item, ',');)
-    if (!SetItem(item, range, bits)) return error;
-  return bits.any() && field.back() != ',' ? absl::OkStatus() : error;
+  for (const std::string_view item : Split(field, ','))
+    if (!SetItem(std::string(item), range, bits))
+      return absl::InvalidArgumentError("'" + field + "' is not a valid " + std::string(range.what));
+  return absl::OkStatus();
 }
 
 }  // namespace
 
 absl::StatusOr<Cron> Cron::Parse(const std::string& text) {
   auto full = kShort.find(text);
-  std::istringstream words(full == kShort.end() ? text : full->second);
-  std::vector<std::string> fields;
-  for (std::string word; words >> word;) fields.push_back(word);
+  const std::vector<std::string_view> words = SplitWords(full == kShort.end() ? text : full->second);
+  const std::vector<std::string> fields(words.begin(), words.end());
   if (fields.size() != kRanges.size())
     return absl::InvalidArgumentError("not the five time fields of a crontab: '" + text + "' (like 0 */6 * * *)");
   Cron cron;
@@ -96,23 +93,25 @@ bool Cron::Matches(const CivilTime& t) const {
   return any_day_ || any_weekday_ ? day && of_week : day || of_week;
 }
 
-void Cron::AddDay(CivilTime day, const Zone& zone, std::vector<double>& times) const {
-  if (!Matches(day)) return;
+std::vector<double> Cron::TimesOn(double noon, const Zone& zone) const {
+  CivilTime day = Zone().ToCivil(noon);
+  if (!Matches(day)) return {};
+  std::vector<double> times;
   for (day.hour = 0; day.hour < 24; ++day.hour)
     for (day.minute = 0; hours_[static_cast<std::size_t>(day.hour)] && day.minute < 60; ++day.minute)
       if (minutes_[static_cast<std::size_t>(day.minute)]) times.push_back(zone.ToUnix(day));
+  std::ranges::sort(times);
+  return times;
 }
 
 std::vector<double> Cron::Between(double from, double to, const Zone& zone, std::size_t max) const {
   std::vector<double> times;  // Newest first.
   // Stepping from noon to noon never skips a day of 23 hours or visits one of 25 hours twice.
-  CivilTime day = zone.ToCivil(to);
+  const CivilTime day = zone.ToCivil(to);
   double noon = Zone().ToUnix({day.year, day.month, day.day, 12, 0, 0});
   for (; times.size() < max && noon > from - 3 * kDay; noon -= kDay) {
-    day = Zone().ToCivil(noon);
-    std::vector<double> of_day;
-    AddDay({day.year, day.month, day.day, 0, 0, 0}, zone, of_day);
-    std::sort(of_day.rbegin(), of_day.rend());
+    std::vector<double> of_day = TimesOn(noon, zone);
+    std::ranges::reverse(of_day);
     for (double t : of_day)
       if (t > from && t <= to && (times.empty() || t < times.back())) times.push_back(t);
   }
@@ -125,10 +124,7 @@ double Cron::Next(double from, const Zone& zone) const {
   const CivilTime start = zone.ToCivil(from);
   const double noon = Zone().ToUnix({start.year, start.month, start.day, 12, 0, 0});
   for (int days = 0; days < 5 * 366; ++days) {
-    const CivilTime day = Zone().ToCivil(noon + days * kDay);
-    std::vector<double> times;
-    AddDay({day.year, day.month, day.day, 0, 0, 0}, zone, times);
-    std::sort(times.begin(), times.end());
+    const std::vector<double> times = TimesOn(noon + days * kDay, zone);
     auto next = std::upper_bound(times.begin(), times.end(), from);
     if (next != times.end()) return *next;
   }

@@ -21,7 +21,8 @@ class Cron {
 
  private:
   bool Matches(const CivilTime& day) const;
-  void AddDay(CivilTime day, const Zone& zone, std::vector<double>& times) const;
+  // Returns the times of the day whose noon in UTC is given, in order.
+  std::vector<double> TimesOn(double noon, const Zone& zone) const;
   std::bitset<60> minutes_;
   std::bitset<24> hours_;
   std::bitset<32> days_;

@@ -1,17 +1,10 @@
 #include "exporters/backup-status/file_names.h"
 
-#include <algorithm>
 #include <array>
 
 bool FileNames::Token::Takes(char c) const {
-  switch (kind) {
-    case kLetter:
-      return c == letter;
-    case kDigit:
-      return c >= '0' && c <= '9';
-    default:
-      return c != '/';
-  }
+  if (kind == kLetter) return c == letter;
+  return kind == kDigit ? c >= '0' && c <= '9' : c != '/';
 }
 
 namespace {
@@ -54,18 +47,15 @@ absl::StatusOr<FileNames> FileNames::Parse(const std::string& pattern, const Zon
       names.AddTime(pattern[i]);
     } else {
       return absl::InvalidArgumentError("not a pattern: '" + pattern +
-                                        "' (% must be followed by one of Y m d H M S y F T "
-                                        "s %)");
+                                        "' (% must be followed by one of Y m d H M S y F T s %)");
     }
   }
   if (pattern.empty() || pattern[0] == '/' || pattern.find("..") != pattern.npos)
     return absl::InvalidArgumentError("not a pattern of names below the folder: '" + pattern + "'");
   names.uses_zone_ = std::count(names.tokens_.begin(), names.tokens_.end(), Token{Token::kDigit, 'd'}) > 0;
-  names.takes_hidden_ = names.tokens_[0] == Token{Token::kLetter, '.'};
+  names.takes_hidden_ = pattern.starts_with('.') || pattern.find("/.") != pattern.npos;
   for (std::size_t i = 1; i < names.tokens_.size(); ++i) {
     const Token &before = names.tokens_[i - 1], &letter = names.tokens_[i];
-    names.takes_hidden_ =
-        names.takes_hidden_ || (before == Token{Token::kLetter, '/'} && letter == Token{Token::kLetter, '.'});
     if (letter == Token{Token::kLetter, 'Z'} && before.kind == Token::kDigit &&
         (before.letter == 'S' || before.letter == 'M')) {
       names.zone_ = Zone();

@@ -28,8 +28,7 @@ class FileNames {
   // may still follow, or npos.
   std::string WithoutTime(std::string_view name, std::size_t* after_time = nullptr) const;
   // Returns the only name that the pattern matches below `folder`, such as "base.tar" for the pattern "%F/base.tar". It
-  // is
-  // "" if several names may match, and nothing if none can.
+  // is "" if several names may match, and nothing if none can.
   std::optional<std::string> NameBelow(std::string_view folder) const;
   // Whether the pattern is "*", the default.
   bool takes_any() const { return tokens_.size() == 1 && tokens_[0].kind == Token::kStar; }

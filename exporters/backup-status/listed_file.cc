@@ -2,24 +2,18 @@
 
 #include <algorithm>
 
-namespace {
-
-constexpr double kYounger = 300, kAnHour = 3600, kADay = 24 * kAnHour;
-
-}  // namespace
-
 std::optional<FileNames::Match> MatchBackup(const FileNames& names, const std::string& name) {
   const std::size_t slash = name.rfind('/');
-  const std::string_view last = std::string_view(name).substr(slash + 1);  // npos + 1 is 0
+  const std::string_view last = BaseName(name);
   const bool is_hidden = name.starts_with('.') || name.find("/.") != name.npos;
   const bool is_unrelated = names.takes_any() && IsNamedLikeSideFile(last) && !IsMetadataFile(last);
   if (IsChecksumName(last) || IsTemporaryName(last) || is_unrelated || (is_hidden && !names.takes_hidden()))
     return std::nullopt;
   auto match = names.Find(name);
+  if (match) return match;
   auto or_else = [&](const std::string& other) {
     if (!match) match = names.Find(other);
   };
-  if (match) return match;
   const bool is_of_dump = slash != name.npos && IsPartOfDirectoryDump(last);
   const bool is_of_base_backup = IsSignOfBaseBackup(last);
   if (slash != name.npos && (is_of_dump || is_of_base_backup)) or_else(name.substr(0, slash));
@@ -39,6 +33,8 @@ std::string SubfolderOfBackup(const FileNames& names, const std::string& name) {
 
 BackupFile ListedFile(std::string name, std::int64_t bytes, double modified, std::string version,
                       const FileNames::Match& match) {
+  constexpr double kAnHour = 3600, kADay = 24 * kAnHour;
+  constexpr double kYounger = 300;  // The name may come from a clock that is ahead by this many seconds.
   BackupFile file{std::move(name), bytes, modified, modified, std::move(version)};
   if (!match.start) return file;
   const double local = *match.start, utc = match.utc_start.value_or(local), latest = modified + kYounger;

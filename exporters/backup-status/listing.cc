@@ -36,8 +36,7 @@ std::string_view SourceState(const absl::Status& status) {
 
 void Listing::Add(BackupFile file) {
   files.push_back(std::move(file));
-  if (files.size() < 2 * kMaxFiles) return;
-  Sort();
+  if (files.size() >= 2 * kMaxFiles) Sort();
 }
 
 void Listing::Sort() {

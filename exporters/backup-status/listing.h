@@ -27,7 +27,7 @@ struct BackupFile {
   std::int64_t bytes = 0;
   double modified = 0;
   double start = 0;                   // From the name if it has a time, otherwise `modified`.
-  std::string version;                // Changes whenever the contents may have changed. For an object, its ETag.
+  std::string version{};              // Changes whenever the contents may have changed. For an object, its ETag.
   std::optional<double> utc_start{};  // The start if the name were in UTC, where that is possible and differs.
   int files = 1;                      // The number of files that it consists of. See eyes/several_files.h.
   bool is_dated_back = false;         // The date in its name is before the day on which it was written.

@@ -2,13 +2,11 @@
 #include <map>
 #include <optional>
 #include <string>
-#include <utility>
 #include <vector>
 
 #include "absl/status/statusor.h"
 #include "exporters/backup-status/file_state.h"
 #include "exporters/backup-status/listing.h"
-#include "exporters/backup-status/shrink.h"
 
 // The output of `pgbackrest --stanza=NAME --output=json info`. It reports "ok" even with a gap in the archive, so see
 // wal_chain.h too. Times are Unix seconds.

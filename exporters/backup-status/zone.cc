@@ -1,10 +1,10 @@
 #include "exporters/backup-status/zone.h"
 
+#include <algorithm>
 #include <cmath>
+#include <cstdio>
 
 absl::StatusOr<Zone> Zone::Load(const std::string& name) {
-#include <algorithm>
-#include <cstdio>
   Zone zone;
   if (name == "local") {
     zone.zone_ = absl::LocalTimeZone();

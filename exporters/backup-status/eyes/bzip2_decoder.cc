@@ -38,15 +38,10 @@ class Bzip2Decoder : public Decoder {
   bool complete() const override { return complete_; }
 
  private:
-  // The next stream, with what is left of the piece.
+  // Starts the next stream. The library leaves the rest of the input in place.
   bool BeginAgain() {
-    char* const in = stream_.next_in;
-    const unsigned left = stream_.avail_in;
     BZ2_bzDecompressEnd(&stream_);
-    stream_ = {};
     usable_ = BZ2_bzDecompressInit(&stream_, 0, 0) == BZ_OK;
-    stream_.next_in = in;
-    stream_.avail_in = left;
     complete_ = false;
     return usable_;
   }

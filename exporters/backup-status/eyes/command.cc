@@ -108,11 +108,6 @@ int Reap(pid_t pid, const Deadline& deadline) {
   return status;
 }
 
-std::string LastLine(std::string_view text) {
-  while (!text.empty() && std::isspace(static_cast<unsigned char>(text.back()))) text.remove_suffix(1);
-  return Abbreviate(text.substr(text.rfind('\n') + 1), 300);
-}
-
 // The error names the program and how it ended, but quotes nothing.
 absl::Status RunWithSinks(const std::vector<std::string>& command, const Sink& to_out, const Sink& to_errors,
                           const Deadline& deadline) {
@@ -134,7 +129,8 @@ absl::Status RunWithSinks(const std::vector<std::string>& command, const Sink& t
 }
 
 absl::Status WithLastLine(const absl::Status& status, std::string_view output) {
-  const std::string reason = LastLine(output);
+  output = output.substr(0, output.find_last_not_of(kWhitespace) + 1);
+  const std::string reason = Abbreviate(output.substr(output.rfind('\n') + 1), 300);
   if (!absl::IsUnknown(status) || reason.empty()) return status;
   return absl::UnknownError(std::string(status.message()) + ": " + reason);
 }

@@ -20,7 +20,6 @@ ContentsCheck::ContentsCheck(std::string name, Contents wanted, int depth, Membe
       depth_(depth),
       visitor_(std::move(visitor)),
       is_table_data_(IsPartOfDirectoryDump(name_) && !name_.ends_with("toc.dat")) {}
-ContentsCheck::~ContentsCheck() = default;
 
 void ContentsCheck::Begin() {
   begun_ = true;
@@ -49,11 +48,8 @@ void ContentsCheck::Begin() {
   // Only the outermost name belongs to a real file, and an encrypted file may have any name.
   if (depth_ > 0 || NameFits(name_, head_)) return;
   const Finding is = KindOf(name_, head_, Contents::kAuto);
-  if (is.kind != FindingKind::kEncrypted)
-    broken_ = {FileState::kWrongFormat,
-               0,
-               {},
-               is.state == FileState::kWrongFormat ? is.note : "not compressed as its name says"};
+  const std::string note = is.state == FileState::kWrongFormat ? is.note : "not compressed as its name says";
+  if (is.kind != FindingKind::kEncrypted) broken_ = {.state = FileState::kWrongFormat, .note = note};
 }
 
 void ContentsCheck::TakeTableData(std::string_view data) {
@@ -149,19 +145,15 @@ Finding ContentsCheck::JudgePlain() {
             .note = "nothing but zeros",
             .kind = FindingKind::kErrorOutput};
   if (dump_.IsDump()) {
-    if (!dump_.complete())
-      return {FileState::kIncomplete,
-              bytes_,
-              {},
-              dump_.has_hole()  ? "it contains zero bytes"
-              : dump_.has_end() ? "an incomplete statement follows its end"
-                                : ""};
+    if (dump_.has_hole()) return {FileState::kIncomplete, bytes_, {}, "it contains zero bytes"};
+    if (!dump_.has_end()) return {FileState::kIncomplete, bytes_};
+    if (!dump_.EndsWithStatement())
+      return {FileState::kIncomplete, bytes_, {}, "an incomplete statement follows its end"};
+    if (dump_.has_messages()) return {FileState::kCorrupt, bytes_, {}, "program messages are mixed into the SQL"};
     // Only `pg_dump --verbose` writes the time.
     const auto started = LatestTimeOf(LineAfter(dump_.head().substr(0, 1024), "-- Started on "));
-    if (!dump_.has_messages())
-      return {
-          .state = FileState::kValid, .contents_bytes = bytes_, .data_time = started, .data_bytes = dump_.data_bytes()};
-    return {FileState::kCorrupt, bytes_, {}, "program messages are mixed into the SQL"};
+    return {
+        .state = FileState::kValid, .contents_bytes = bytes_, .data_time = started, .data_bytes = dump_.data_bytes()};
   }
   Finding is = KindOf(name_, dump_.head(), wanted_);
   is.contents_bytes = bytes_;

@@ -15,7 +15,6 @@ class ContentsCheck {
   // `depth` is the number of containers around the file.
   // `visitor` receives the members of the outermost archive, as in ArchiveMembers.
   ContentsCheck(std::string name, Contents wanted, int depth = 0, MemberVisitor visitor = {});
-  ~ContentsCheck();
   // Returns false once the result is certain.
   bool Add(std::string_view piece);
   Finding Finish();

@@ -1,9 +1,7 @@
 #include "exporters/backup-status/eyes/custom_dump.h"
 
 #include <algorithm>
-#include <string>
 
-#include "exporters/backup-status/eyes/decoder.h"
 #include "exporters/backup-status/zone.h"
 
 namespace {

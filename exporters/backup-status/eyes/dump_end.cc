@@ -16,19 +16,8 @@ constexpr std::size_t kBefore = 4, kBehind = 40;
 
 // Whether the line at `at` follows one that is "--".
 bool FollowsDashes(std::string_view text, std::size_t at) {
-  if (at == 0) return false;
-  std::string_view before = text.substr(0, at - 1);
-  if (text[at - 1] != '\n') return false;
-  if (before.ends_with('\r')) before.remove_suffix(1);
-  return before.ends_with("--");
-}
-
-// Whether the last line of `text` is a comment, a command of psql, or ends a statement.
-bool EndsWithStatement(std::string_view text) {
-  const std::size_t last = text.find_last_not_of(" \t\r\n");
-  if (last == text.npos || text[last] == ';' || text.substr(0, last + 1).ends_with("*/")) return true;
-  const std::size_t line = text.rfind('\n', last) + 1;  // npos + 1 is 0
-  return text.substr(line).starts_with("--") || text.substr(line).starts_with("\\");
+  const std::string_view before = text.substr(0, at);
+  return before.ends_with("--\n") || before.ends_with("--\r\n");
 }
 
 }  // namespace
@@ -95,5 +84,10 @@ void DumpEnd::Begin(std::size_t from, bool ended) {
     is_dump_ = is_dump_ || FindLine(head_, line, from, ended) != head_.npos;
 }
 
-// pg_dumpall writes a complete dump for each database, and its own end after the last.
-bool DumpEnd::complete() const { return has_end() && !has_hole_ && EndsWithStatement(tail_); }
+bool DumpEnd::EndsWithStatement() const {
+  const std::string_view text = tail_;
+  const std::size_t last = text.find_last_not_of(" \t\r\n");
+  if (last == text.npos || text[last] == ';' || text.substr(0, last + 1).ends_with("*/")) return true;
+  const std::size_t line = text.rfind('\n', last) + 1;  // npos + 1 is 0
+  return text.substr(line).starts_with("--") || text.substr(line).starts_with("\\");
+}

@@ -44,8 +44,10 @@ class DumpEnd {
   void Add(std::string_view piece);
   void Finish();                            // Must be called after the last Add().
   bool IsDump() const { return is_dump_; }  // Whether it begins as a dump.
+  // pg_dumpall writes a complete dump for each database, and its own end after the last.
   bool has_end() const { return open_ <= 0 && ended_ > 0 && !cluster_open_; }
-  bool complete() const;  // It has its end, no zero bytes, and only complete statements after the end.
+  // Whether the last line is a comment, a command of psql, or ends a statement.
+  bool EndsWithStatement() const;
   bool has_only_globals() const { return is_dump_ && !has_database_; }
   bool has_messages() const { return messages_.found(); }
   std::int64_t data_bytes() const { return messages_.data_bytes(); }

@@ -2,9 +2,9 @@
 
 #include <algorithm>
 #include <span>
-#include <string>
 #include <vector>
 
+#include "absl/strings/ascii.h"
 #include "common/dumps/names.h"
 #include "common/dumps/signatures.h"
 #include "common/text/strings.h"
@@ -52,7 +52,7 @@ constexpr std::string_view kSql[] = {"--",   "/*",    "\\",     "set ",    "begi
                                      "use ", "copy ", "alter ", "select ", "grant ", "start ",  "truncate ", "delete "};
 
 bool BeginsWithAny(std::string_view text, std::span<const std::string_view> words) {
-  return std::any_of(std::begin(words), std::end(words), [&](auto& word) { return text.starts_with(word); });
+  return std::ranges::any_of(words, [&](auto& word) { return text.starts_with(word); });
 }
 
 // The texts that promise a dump or an archive, wherever they stand in a name.
@@ -64,9 +64,15 @@ std::vector<std::string_view> DumpWords() {
 }
 const std::vector<std::string_view> kDumpWords = DumpWords();
 
+// Whether the name suggests a PostgreSQL dump: "orders.sql", "pg_orders.dump".
+bool PromisesDump(std::string_view name) {
+  const std::string last = AsciiLower(BaseName(name));
+  return std::ranges::any_of(kDumpWords, [&](auto word) { return last.find(word) != last.npos; });
+}
+
 // Whether the name suggests a transformed dump: "orders.sql.br", "orders.dump.enc".
 bool PromisesOther(std::string_view name) {
-  const std::string last = AsciiLower(name.substr(name.rfind('/') + 1));
+  const std::string last = AsciiLower(BaseName(name));
   const std::size_t dot = last.rfind('.');
   return dot != last.npos && last.find_first_not_of("0123456789_-", dot + 1) != last.npos &&
          !BeginsWithAny(std::string_view(last).substr(dot), kDumpWords);
@@ -74,10 +80,8 @@ bool PromisesOther(std::string_view name) {
 
 // Recognises the output of `base64`, and of encryption for mail.
 bool IsBase64(std::string_view line) {
-  return line.size() >= 60 && std::all_of(line.begin(), line.end(), [](char c) {
-           return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c == '+' || c == '/' ||
-                  c == '=';
-         });
+  auto is_digit = [](unsigned char c) { return absl::ascii_isalnum(c) || c == '+' || c == '/' || c == '='; };
+  return line.size() >= 60 && std::ranges::all_of(line, is_digit);
 }
 
 std::string Excerpt(std::string_view line) { return OneLine(Abbreviate(line, 160)); }
@@ -89,20 +93,10 @@ std::string FirstLine(std::string_view head) {
 
 }  // namespace
 
-bool PromisesDump(std::string_view name) {
-  const std::string last = AsciiLower(name.substr(name.rfind('/') + 1));
-  return std::any_of(std::begin(kDumpWords), std::end(kDumpWords),
-                     [&](auto word) { return last.find(word) != last.npos; });
-}
-
 std::optional<Piece> PieceOf(std::string_view name, bool any) {
-  auto count = [&](auto is) {
-    std::size_t n = 0;
-    while (n < name.size() && is(name[name.size() - 1 - n])) ++n;
-    return n;
-  };
-  const std::size_t digits = count([](char c) { return c >= '0' && c <= '9'; }),
-                    letters = count([](char c) { return c >= 'a' && c <= 'z'; });
+  auto count_last = [&](std::string_view of) { return name.size() - (name.find_last_not_of(of) + 1); };
+  const std::size_t digits = count_last("0123456789");
+  const std::size_t letters = count_last("abcdefghijklmnopqrstuvwxyz");
   if (digits == 1 || digits > 4 || (digits == 0 && letters < 2)) return std::nullopt;
   const std::string_view ending = name.substr(name.size() - (digits > 0 ? digits : 2));
   for (std::string_view other : {"gz", "xz", "br", "lz", "zz", "ip", "sh", "py", "db"})

@@ -11,9 +11,6 @@
 // describes it.
 Finding KindOf(std::string_view name, std::string_view head, Contents wanted);
 
-// Whether the name suggests a PostgreSQL dump: "orders.sql", "pg_orders.dump".
-bool PromisesDump(std::string_view name);
-
 // The name of a piece from split(1): "orders.sql.gz.ab", "orders.sql.gz.part-ab", "orders.dump_003".
 struct Piece {
   std::string whole;   // "orders.sql.gz"

@@ -46,10 +46,10 @@ absl::Status AgeOf(const std::string& file, double written_at) {
 
 }  // namespace
 
-absl::StatusOr<std::string> PgbackrestEye::ReadJson(std::optional<int> repo, const Deadline& deadline) const {
+absl::StatusOr<PgbackrestInfo> PgbackrestEye::Query(std::optional<int> repo, const Deadline& deadline) const {
   if (!options_.info_file.empty()) {
     auto text = ReadFile(options_.info_file, kMaxAnswer);
-    if (text.ok()) return JsonIn(*text);
+    if (text.ok()) return ReadPgbackrestInfo(JsonIn(*text), options_.stanza);
     return absl::InvalidArgumentError(options_.info_file + " " + std::string(text.status().message()));
   }
   std::vector<std::string> command = options_.command;
@@ -59,12 +59,7 @@ absl::StatusOr<std::string> PgbackrestEye::ReadJson(std::optional<int> repo, con
   auto text = RunProgram(command, kMaxAnswer, deadline.AtMost(options_.timeout));
   if (absl::IsDeadlineExceeded(text.status()))
     return Reworded(text.status(), std::string(text.status().message()) + " (see pgbackrest.timeout)");
-  return text.ok() ? JsonIn(*text) : text;
-}
-
-absl::StatusOr<PgbackrestInfo> PgbackrestEye::Query(std::optional<int> repo, const Deadline& deadline) const {
-  const auto text = ReadJson(repo, deadline);
-  return text.ok() ? ReadPgbackrestInfo(*text, options_.stanza) : text.status();
+  return text.ok() ? ReadPgbackrestInfo(JsonIn(*text), options_.stanza) : text.status();
 }
 
 absl::StatusOr<PgbackrestInfo> PgbackrestEye::QueryEachRepository(const Deadline& deadline) {

@@ -64,8 +64,7 @@ class PgbackrestEye : public Collector {
   Next Look(const Deadline& deadline) override;
 
  private:
-  // Without `repo`, these two cover all repositories.
-  absl::StatusOr<std::string> ReadJson(std::optional<int> repo, const Deadline& deadline) const;
+  // Without `repo`, it covers all repositories.
   absl::StatusOr<PgbackrestInfo> Query(std::optional<int> repo, const Deadline& deadline) const;
   absl::StatusOr<PgbackrestInfo> QueryEachRepository(const Deadline& deadline);
   absl::StatusOr<PgbackrestInfo> ReadInfo(const Deadline& deadline);

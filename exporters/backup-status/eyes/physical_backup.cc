@@ -6,7 +6,6 @@
 #include "common/dumps/wal_names.h"
 #include "common/json.h"
 #include "common/text/strings.h"
-#include "exporters/backup-status/eyes/etags.h"
 #include "exporters/backup-status/eyes/manifests.h"
 #include "exporters/backup-status/eyes/read_whole.h"
 

@@ -1,15 +1,11 @@
 #include "exporters/backup-status/eyes/read_whole.h"
 
-#include <functional>
 #include <map>
-#include <sstream>
-#include <vector>
 
 #include "common/text/strings.h"
 #include "exporters/backup-status/eyes/checksum_file.h"
 #include "exporters/backup-status/eyes/contents.h"
 #include "exporters/backup-status/eyes/custom_dump.h"
-#include "exporters/backup-status/eyes/etags.h"
 #include "exporters/backup-status/eyes/kinds.h"
 #include "exporters/backup-status/eyes/several_files.h"
 
@@ -56,7 +52,7 @@ absl::StatusOr<Parts> PartsOf(const BackupFile& whole, Source& source, const Rea
 
 // The table of contents, which pg_dump writes last, names every file that must exist.
 absl::StatusOr<Finding> ReadFolder(const BackupFile& dump, const Parts& parts, FileReader& reader) {
-  const std::string folder = dump.name.substr(0, dump.name.rfind('/') + 1);  // npos + 1 is 0
+  const std::string folder(FolderOf(dump.name));
   const auto list = parts.find(dump.name);
   if (list == parts.end())
     return Finding{FileState::kIncomplete, dump.bytes, {}, "toc.dat is missing, which pg_dump writes last"};
@@ -92,8 +88,7 @@ absl::StatusOr<Finding> ReadFolder(const BackupFile& dump, const Parts& parts, F
     }
     found.contents_bytes += in.contents_bytes;
     *found.data_bytes += in.contents_bytes;
-    std::istringstream lines(text);
-    for (std::string line; std::getline(lines, line);) names.push_back(line.substr(line.rfind(' ') + 1));
+    for (std::string_view line : SplitWords(text, "\n")) names.emplace_back(line.substr(line.rfind(' ') + 1));
   }
   return found;
 }
@@ -128,12 +123,9 @@ absl::StatusOr<Finding> ReadBackupFile(const BackupFile& file, FileReader& reade
 
 // An object in an archive storage class is not unreadable. It is opaque by design until it is restored.
 Finding UnreadableFinding(const absl::Status& why) {
-  Finding finding{absl::IsUnimplemented(why) ? FileState::kNotCheckable : FileState::kUnreadable,
-                  0,
-                  {},
-                  std::string(why.message())};
-  if (absl::IsPermissionDenied(why)) finding.kind = FindingKind::kDenied;
-  return finding;
+  return {.state = absl::IsUnimplemented(why) ? FileState::kNotCheckable : FileState::kUnreadable,
+          .note = std::string(why.message()),
+          .kind = absl::IsPermissionDenied(why) ? FindingKind::kDenied : FindingKind::kOther};
 }
 
 FileReader::FileReader(Source& source, const ReadOptions& options, const std::atomic<bool>& stop)

@@ -2,6 +2,7 @@
 
 #include <map>
 
+#include "absl/strings/str_replace.h"
 #include "common/text/strings.h"
 #include "common/utf8.h"
 #include "pugixml.hpp"
@@ -10,25 +11,8 @@
 
 namespace {
 
-int Digit(char c) {
-  if (c >= '0' && c <= '9') return c - '0';
-  if (c >= 'A' && c <= 'F') return c - 'A' + 10;
-  return c >= 'a' && c <= 'f' ? c - 'a' + 10 : -1;
-}
-
 // Some servers write a space as +, others as %20; all write a plus as %2B.
-std::string Decoded(std::string_view text) {
-  std::string out;
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    const bool coded = text[i] == '%' && i + 2 < text.size() && Digit(text[i + 1]) >= 0 && Digit(text[i + 2]) >= 0;
-    if (coded)
-      out += static_cast<char>(Digit(text[i + 1]) * 16 + Digit(text[i + 2]));
-    else
-      out += text[i] == '+' ? ' ' : text[i];
-    if (coded) i += 2;
-  }
-  return out;
-}
+std::string Decoded(const char* text) { return PercentDecoded(absl::StrReplaceAll(text, {{"+", " "}})); }
 
 std::string Unquoted(std::string_view text) {
   if (text.size() >= 2 && text.front() == '"' && text.back() == '"') text = text.substr(1, text.size() - 2);
@@ -52,25 +36,12 @@ const std::map<std::string, absl::StatusCode, std::less<>> kCodes = {
     {"InvalidObjectState", absl::StatusCode::kUnimplemented},  // Glacier
 };
 
-absl::StatusCode CodeOf(int http_code) {
-  switch (http_code) {
-    case 301:
-    case 307:
-      return absl::StatusCode::kFailedPrecondition;
-    case 401:
-      return absl::StatusCode::kUnauthenticated;
-    case 403:
-      return absl::StatusCode::kPermissionDenied;
-    case 404:
-      return absl::StatusCode::kNotFound;
-    case 429:
-      return absl::StatusCode::kResourceExhausted;
-    case 503:
-      return absl::StatusCode::kUnavailable;
-    default:
-      return http_code >= 500 ? absl::StatusCode::kInternal : absl::StatusCode::kDataLoss;
-  }
-}
+const std::map<int, absl::StatusCode> kHttpCodes = {
+    {301, absl::StatusCode::kFailedPrecondition}, {307, absl::StatusCode::kFailedPrecondition},
+    {401, absl::StatusCode::kUnauthenticated},    {403, absl::StatusCode::kPermissionDenied},
+    {404, absl::StatusCode::kNotFound},           {429, absl::StatusCode::kResourceExhausted},
+    {503, absl::StatusCode::kUnavailable},
+};
 
 // Each server has its own code for throttling, and some send it with the status for "unavailable".
 bool IsThrottling(const std::string& code, const std::string& message) {
@@ -83,7 +54,8 @@ absl::StatusCode Meaning(int http_code, const std::string& code, const std::stri
   if (auto known = kCodes.find(code); known != kCodes.end()) return known->second;
   if (IsThrottling(code, message)) return absl::StatusCode::kResourceExhausted;
   if (code.ends_with("NotInitialized")) return absl::StatusCode::kUnavailable;  // MinIO, while it starts
-  return CodeOf(http_code);
+  if (auto known = kHttpCodes.find(http_code); known != kHttpCodes.end()) return known->second;
+  return http_code >= 500 ? absl::StatusCode::kInternal : absl::StatusCode::kDataLoss;
 }
 
 std::string ToBeRestored(pugi::xml_node error) {
@@ -132,25 +104,19 @@ S3Error ReadS3Error(int http_code, const std::string& xml, const std::string& lo
   document.load_buffer(xml.data(), xml.size());
   const pugi::xml_node error = document.child("Error");
   const std::string code = error.child_value("Code"), message = error.child_value("Message");
-  S3Error refusal;
-  refusal.code = code;
-  refusal.region = error.child_value("Region");
+  const std::string region = error.child_value("Region");
   std::string words = "HTTP " + std::to_string(http_code) + (code.empty() ? "" : ", " + code) +
                       (message.empty() ? "" : ": " + Abbreviate(message, 200));
   if (http_code >= 301 && http_code <= 308 && code.empty()) {
     const std::string to = location.substr(0, location.find_first_of("?#"));
-    refusal.status = absl::InvalidArgumentError(words + ": sent to " + (to.empty() ? "another address" : to) +
-                                                ", and not by S3. The server may require https:// in `url`");
-    return refusal;
+    words += ": sent to " + (to.empty() ? "another address" : to) + ", and not by S3.";
+    return {absl::InvalidArgumentError(words + " The server may require https:// in `url`"), code, region};
   }
-  if (http_code == 400 && xml.find("HTTPS") != xml.npos) {
-    refusal.status = absl::InvalidArgumentError(words + ": the server requires https:// in `url`");
-    return refusal;
-  }
+  if (http_code == 400 && xml.find("HTTPS") != xml.npos)
+    return {absl::InvalidArgumentError(words + ": the server requires https:// in `url`"), code, region};
   const absl::StatusCode means = Meaning(http_code, code, message);
   if (means == absl::StatusCode::kUnimplemented) words = ToBeRestored(error);
   if (const std::string endpoint = EndpointIn(error); !endpoint.empty())
     words += std::string(words.ends_with('.') ? "" : ".") + " `url` must lead to " + endpoint;
-  refusal.status = absl::Status(means, words);
-  return refusal;
+  return {absl::Status(means, words), code, region};
 }

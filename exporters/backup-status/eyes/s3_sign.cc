@@ -7,13 +7,6 @@
 #include "exporters/backup-status/eyes/digest.h"
 #include "exporters/backup-status/zone.h"
 
-namespace {
-
-// Of a request without a body.
-constexpr char kNoBody[] = "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855";
-
-}  // namespace
-
 std::string S3Query(const S3Request& request) {
   std::vector<std::pair<std::string, std::string>> encoded;
   for (auto& [key, value] : request.query) encoded.emplace_back(PercentEncoded(key), PercentEncoded(value));
@@ -25,9 +18,10 @@ std::string S3Query(const S3Request& request) {
 
 std::vector<std::string> S3Sign(const S3Request& request, const S3Keys& keys, const std::string& region,
                                 double unix_seconds) {
+  const std::string body_hash = HexSha256("");
   const std::string time = BasicUtc(unix_seconds), day = time.substr(0, 8);
   std::vector<std::pair<std::string, std::string>> headers = {
-      {"host", request.host}, {"x-amz-content-sha256", kNoBody}, {"x-amz-date", time}};
+      {"host", request.host}, {"x-amz-content-sha256", body_hash}, {"x-amz-date", time}};
   if (!keys.session_token.empty()) headers.emplace_back("x-amz-security-token", keys.session_token);
   std::string lines, names;
   for (auto& [name, value] : headers) {
@@ -35,7 +29,7 @@ std::vector<std::string> S3Sign(const S3Request& request, const S3Keys& keys, co
     names += (names.empty() ? "" : ";") + name;
   }
   const std::string canonical =
-      "GET\n" + request.path + "\n" + S3Query(request) + "\n" + lines + "\n" + names + "\n" + kNoBody;
+      "GET\n" + request.path + "\n" + S3Query(request) + "\n" + lines + "\n" + names + "\n" + body_hash;
   const std::string scope = day + "/" + region + "/s3/aws4_request";
   const std::string to_sign = "AWS4-HMAC-SHA256\n" + time + "\n" + scope + "\n" + HexSha256(canonical);
   std::string key = HmacSha256("AWS4" + keys.secret, day);

@@ -21,18 +21,10 @@ void Join(BackupFile& whole, const BackupFile& part) {
   whole.version = part.version;
 }
 
-BackupFile Begin(std::string name) {
-  BackupFile whole;
-  whole.name = std::move(name);
-  whole.files = 0;
-  return whole;
-}
-
 // Returns the file that stands for the base backup in a folder with these signs, if there is one.
 std::optional<BackupFile> BaseBackupAmong(const std::vector<BackupFile>& signs) {
   auto find = [&](std::string_view beginning) {
-    return std::find_if(signs.begin(), signs.end(),
-                        [&](auto& file) { return BaseName(file.name).starts_with(beginning); });
+    return std::ranges::find_if(signs, [&](auto& file) { return BaseName(file.name).starts_with(beginning); });
   };
   for (std::string_view name : {"base.tar", "backup_label"})
     if (const auto sign = find(name); sign != signs.end() && LayoutOf(sign->name)) return *sign;
@@ -46,17 +38,8 @@ std::optional<BackupFile> BaseBackupAmong(const std::vector<BackupFile>& signs) 
   return lost;
 }
 
-}  // namespace
-
-std::string NextEnding(std::string ending) {
-  for (auto letter = ending.rbegin(); letter != ending.rend(); ++letter) {
-    const bool carries = *letter == 'z' || *letter == '9';
-    *letter = !carries ? static_cast<char>(*letter + 1) : *letter == 'z' ? 'a' : '0';
-    if (!carries) break;
-  }
-  return ending;
-}
-
+// Whether these are the pieces of one file: all but the last have the same size, and they were written at about the
+// same time. That excludes rotated and numbered backups.
 bool AreOfOne(const std::map<std::string, BackupFile>& pieces) {
   const std::string& first = pieces.begin()->first;
   const bool begins = first.find_first_not_of(first[0]) == first.npos
@@ -76,14 +59,25 @@ bool AreOfOne(const std::map<std::string, BackupFile>& pieces) {
   return true;
 }
 
+}  // namespace
+
+std::string NextEnding(std::string ending) {
+  for (auto letter = ending.rbegin(); letter != ending.rend(); ++letter) {
+    const bool carries = *letter == 'z' || *letter == '9';
+    *letter = !carries ? static_cast<char>(*letter + 1) : *letter == 'z' ? 'a' : '0';
+    if (!carries) break;
+  }
+  return ending;
+}
+
 bool SeveralFiles::Take(const BackupFile& file) {
   if (IsSignOfBaseBackup(file.name)) {
     signs_[std::string(FolderOf(file.name))].push_back(file);
     return true;
   }
   if (IsPartOfDirectoryDump(file.name)) {
-    const std::string name = file.name.substr(0, file.name.rfind('/') + 1) + "toc.dat";  // npos + 1 is 0
-    Join(folders_.try_emplace(name, Begin(name)).first->second, file);
+    const std::string name = std::string(FolderOf(file.name)) + "toc.dat";
+    Join(folders_.try_emplace(name, BackupFile{.name = name, .files = 0}).first->second, file);
     return true;
   }
   const auto piece = PieceOf(file.name, true);
@@ -119,7 +113,7 @@ void SeveralFiles::AddTo(Listing& listing, const FileNames& names) const {
       for (auto& [ending, piece] : pieces) listing.Add(piece);
       continue;
     }
-    BackupFile whole = Begin(pieces.begin()->second.name);
+    BackupFile whole{.name = pieces.begin()->second.name, .files = 0};
     for (auto& [ending, piece] : pieces) Join(whole, piece);
     listing.Add(whole);
   }

@@ -22,9 +22,5 @@ class SeveralFiles {
   std::map<std::string, std::map<std::string, BackupFile>> pieces_;  // By common prefix, then by ending.
 };
 
-// Whether these are the pieces of one file: all but the last have the same size, and they were written at about the
-// same time. That excludes rotated and numbered backups.
-bool AreOfOne(const std::map<std::string, BackupFile>& pieces);
-
 // Returns the next ending as split(1) counts: "ab" after "aa", "010" after "009".
 std::string NextEnding(std::string ending);

@@ -23,8 +23,8 @@ class Source {
   // Calls visit(file) for each file with a matching name, and visit(nullptr) for every other file.
   using Visit = std::function<void(BackupFile*)>;
   virtual absl::Status ForEach(const Visit& visit, const Deadline& deadline) = 0;
-  // These four describe the last ForEach().
   virtual std::optional<Listing::Space> space() const { return std::nullopt; }
+  // These three describe the last ForEach().
   virtual int links() const { return 0; }
   virtual int too_deep() const { return 0; }
   // A subfolder that cannot be listed does not fail ForEach(), so that it does not hide the others.

@@ -27,11 +27,6 @@ bool BeginsStatement(std::string_view line) {
   return word.empty() || std::binary_search(std::begin(kWords), std::end(kWords), std::string_view(word));
 }
 
-std::string_view WithoutReturn(std::string_view line) {
-  if (line.ends_with('\r')) line.remove_suffix(1);
-  return line;
-}
-
 }  // namespace
 
 std::size_t SqlMessages::Search(std::string_view text) {
@@ -65,8 +60,9 @@ bool SqlMessages::SkipRows(std::string_view& text) {
 bool SqlMessages::SkipLine(std::string_view& text) {
   const std::size_t end = text.find('\n');
   if (end == text.npos && text.size() < kMaxLine) return false;
-  const std::string_view line = text.substr(0, end);
-  Line(end == text.npos ? line : WithoutReturn(line));
+  std::string_view line = text.substr(0, end);
+  if (end != text.npos && line.ends_with('\r')) line.remove_suffix(1);
+  Line(line);
   continues_line_ = end == text.npos;
   // The line break is kept before the rows, because the end marker may follow at once.
   text.remove_prefix(continues_line_ ? text.size() : in_rows_ ? end : end + 1);

@@ -28,15 +28,10 @@ constexpr char kSystemId[] = "select system_identifier from pg_control_system()"
 // after pg_upgrade. It holds the history files and a folder for each log. Returns 0 for other layouts, such as dated
 // folders.
 int ClusterOf(std::string_view name, bool is_history) {
-  auto last = [&] { return name.substr(name.rfind('/') + 1); };  // npos + 1 is 0
-  auto up = [&] {
-    name = name.substr(0, name.size() - last().size());
-    name = name.substr(0, name.size() - !name.empty());
-  };
-  up();
-  if (!is_history && last().size() != 16) return 0;
-  if (!is_history) up();
-  const std::string_view folder = last();
+  const std::vector<std::string_view> parts = Split(name, '/');
+  const std::size_t levels = is_history ? 2 : 3;
+  if (parts.size() < levels || (!is_history && parts[parts.size() - 2].size() != 16)) return 0;
+  const std::string_view folder = parts[parts.size() - levels];
   const std::size_t dash = folder.find('-');
   if (dash == folder.npos || dash == 0 || folder.substr(0, dash).find_first_not_of("0123456789.") != folder.npos)
     return 0;
@@ -64,23 +59,18 @@ struct Cluster {
 
 std::uint64_t Cluster::SegmentBytes(std::uint64_t configured) const {
   if (plain_bytes > 0) return plain_bytes;
-  constexpr std::uint64_t kLog = std::uint64_t{1} << 32, kSmallest = 1 << 20, kLargest = 1 << 30;
-  struct Log {
-    std::uint64_t first, last;
-  };
-  std::map<std::uint32_t, Log> logs;
+  constexpr std::uint64_t kLog = std::uint64_t{1} << 32, kSmallest = 1 << 20;
+  std::set<std::pair<std::uint64_t, std::uint64_t>> numbers;  // The log and the segment of each file.
   std::uint64_t most = 0;
-  for (auto& [wal, modified, bytes, is_plain] : found) {
-    Log& log = logs.try_emplace(wal.log, Log{wal.segment, wal.segment}).first->second;
-    log = {std::min<std::uint64_t>(log.first, wal.segment), std::max<std::uint64_t>(log.last, wal.segment)};
-    most = std::max<std::uint64_t>(most, wal.segment);
+  for (const ArchivedFile& file : found) {
+    numbers.emplace(file.wal.log, file.wal.segment);
+    most = std::max<std::uint64_t>(most, file.wal.segment);
   }
   // Where one log ends and the next begins, the last segment number reveals the size.
-  if ((most & (most + 1)) == 0 && most + 1 >= kLog / kLargest && most < kLog / kSmallest)
-    for (auto log = logs.begin(); log != logs.end(); ++log)
-      if (auto next = std::next(log);
-          log->second.last == most && next != logs.end() && next->first == log->first + 1 && next->second.first == 0)
-        return kLog / (most + 1);
+  for (const auto& [log, segment] : numbers)
+    if (segment == most && numbers.contains({log + 1, 0}) && std::has_single_bit(most + 1) &&
+        IsSegmentSize(kLog / (most + 1)))
+      return kLog / (most + 1);
   // Segments that are smaller than configured have higher numbers.
   while (most >= kLog / configured && configured > kSmallest) configured /= 2;
   return configured;
@@ -153,18 +143,15 @@ absl::StatusOr<WalArchive> WalEye::Read(const Deadline& deadline) {
       deadline);
   if (!listed.ok()) return listed;
   if (const auto unlisted = source_->unlisted(); !unlisted.empty()) return unlisted.front().status;
-  std::erase_if(clusters, [](auto& entry) {
-    auto& found = entry.second.found;
-    return std::none_of(found.begin(), found.end(), [](auto& file) { return file.wal.kind == WalFile::kSegment; });
-  });
+  std::erase_if(clusters, [](auto& entry) { return entry.second.latest.name.empty(); });  // It has no segment.
   if (clusters.empty() && !unrecognised.empty())
     return absl::InvalidArgumentError("no WAL segment was recognised: " + unrecognised + " has an unknown ending");
   if (clusters.empty()) return absl::NotFoundError("the archive holds no WAL segment");
   const int newest = clusters.rbegin()->first;
   const Cluster& cluster = clusters[newest];
   // Barman compresses segments without adding an ending. Their sizes are odd, while a full disk cuts at a block.
-  const bool has_hidden_compression = std::any_of(cluster.found.begin(), cluster.found.end(),
-                                                  [](auto& file) { return file.is_plain && file.bytes % 512 != 0; });
+  const bool has_hidden_compression =
+      std::ranges::any_of(cluster.found, [](auto& file) { return file.is_plain && file.bytes % 512 != 0; });
   WalArchive archive;
   const Header latest = HeaderOf(cluster.latest, deadline);
   archive.segment_bytes = server_bytes_.value_or(

@@ -2,7 +2,6 @@
 #include <deque>
 #include <memory>
 #include <optional>
-#include <string>
 
 #include "common/scrape/scrape.h"
 #include "exporters/backup-status/evidence.h"

@@ -53,12 +53,9 @@ class XzDecoder : public Decoder {
   }
 
  private:
+  // Starts a stream. The library leaves the rest of the input in place.
   void Begin() {
-    const std::uint8_t* in = stream_.next_in;
-    const std::size_t left = stream_.avail_in;
     usable_ = lzma_stream_decoder(&stream_, std::max(kUsualMemory, MemoryToUse()), 0) == LZMA_OK;
-    stream_.next_in = in;
-    stream_.avail_in = left;
     complete_ = false;
     padding_ = 0;
   }

@@ -120,11 +120,9 @@ std::string DownloadNoticeOf(const BackupSnapshot& backup, const Now& now) {
   if (bytes == 0) return "";
   std::string volume = BytesInWords(bytes) + " from S3 for each run";
   if (const Schedule& schedule = backup.options.schedule; schedule.given()) {
+    const double from = now.unix_seconds - kMonthSeconds;
     const double runs = schedule.cron
-                            ? static_cast<double>(schedule.cron
-                                                      ->Between(now.unix_seconds - kMonthSeconds, now.unix_seconds,
-                                                                schedule.zone, kMonthMinutes)
-                                                      .size())
+                            ? schedule.cron->Between(from, now.unix_seconds, schedule.zone, kMonthMinutes).size()
                             : kMonthSeconds / schedule.every_seconds;
     volume += ", or " + BytesInWords(runs * bytes) + " in 30 days";
   }

@@ -8,24 +8,16 @@
 
 namespace {
 
-// Logs each caveat of a backup when it appears.
-class CaveatLog {
- public:
-  void Update(const BackupSnapshot& backup);
-
- private:
-  std::set<std::string> logged_;
-};
-
-void CaveatLog::Update(const BackupSnapshot& backup) {
+// Logs each caveat of a backup when it appears. `logged` holds those of the previous call.
+void LogNewCaveats(const BackupSnapshot& backup, std::set<std::string>& logged) {
   std::set<std::string> current;
   for (const Caveat& caveat : CaveatsOf(backup)) {
     if (caveat.log_message.empty()) continue;
-    if (!logged_.contains(caveat.log_message))
+    if (!logged.contains(caveat.log_message))
       Log(Level::kWarn, caveat.log_message, {{"backup", backup.options.name}, {"detail", caveat.text}});
     current.insert(caveat.log_message);
   }
-  logged_ = std::move(current);
+  logged = std::move(current);
 }
 
 }  // namespace
@@ -40,10 +32,10 @@ void AddMetrics(const BackupSnapshot& backup, const Now& now, Samples& out) {
 
 std::shared_ptr<BackupBoard> MakeBoard(Backup evaluator) {
   // The board's lock guards the log.
-  auto metrics = [caveats = CaveatLog()](const Backup& backup, const Now& now, Samples& out) mutable {
+  auto metrics = [logged = std::set<std::string>()](const Backup& backup, const Now& now, Samples& out) mutable {
     const BackupSnapshot snapshot = backup.Snapshot(now);
     AddMetrics(snapshot, now, out);
-    caveats.Update(snapshot);
+    LogNewCaveats(snapshot, logged);
   };
   Renderer<Backup> renderer{metrics, [](const Backup&, const Now&) { return std::vector<Report>(); },
                             [](const Backup& backup, const Now&) { return EventsOf(backup.History()); }};

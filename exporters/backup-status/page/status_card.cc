@@ -61,7 +61,7 @@ std::string WhyNoBackup(const BackupSnapshot& backup) {
   return place.name + " is empty" + (s3 && !s3->prefix.empty() ? " below " + s3->prefix : "") + ".";
 }
 
-Problem NoBackupProblem(const BackupSnapshot& backup, const BackupFault&, const Now& now) {
+Problem NoBackupProblem(const BackupSnapshot& backup, const Now& now) {
   const std::string& name = backup.options.name;
   if (backup.has_earlier_cluster)
     return {"The present cluster of " + name + " has no backup",
@@ -149,15 +149,7 @@ void AddHowToAccept(const BackupSnapshot& backup, Problem& problem) {
       "For good", "Or, " + TransientAdvice(backup.options.files.transient, {names.begin(), names.end()}) + ".");
 }
 
-Problem AcceptanceProblem(const BackupSnapshot& backup, const BackupFault& fault, const Now&) {
-  return {
-      backup.options.name + ": " + std::string(fault.cause->is),
-      "",
-      {{kAdviceHeading,
-        "Remove that key, or SENTINEL_ACCEPT_SIZES_UNTIL. If a backup shrinks, this page prints the time to set."}}};
-}
-
-Problem LostDataProblem(const BackupSnapshot& backup, const BackupFault& fault, const Now&) {
+Problem LostDataProblem(const BackupSnapshot& backup, const BackupFault& fault) {
   const bool has_shrunk = fault.cause == &cause::kShrunk;
   Problem problem{has_shrunk ? "The backup of " + backup.options.name + " has shrunk"
                              : "In the backup of " + backup.options.name + ", " + MissingInWords(backup)};
@@ -170,7 +162,7 @@ Problem LostDataProblem(const BackupSnapshot& backup, const BackupFault& fault, 
   return problem;
 }
 
-Problem DamageProblem(const BackupSnapshot& backup, const BackupFault&, const Now&) {
+Problem DamageProblem(const BackupSnapshot& backup) {
   const FileRecord& file = backup.damaged.value();
   return {"A file beside the dump of " + backup.options.name + " is damaged",
           "",
@@ -178,7 +170,7 @@ Problem DamageProblem(const BackupSnapshot& backup, const BackupFault&, const No
            {kAdviceHeading, "Read the log of the run, and check the free space where the job creates that file."}}};
 }
 
-Problem FailedRunProblem(const BackupSnapshot& backup, const BackupFault&, const Now& now) {
+Problem FailedRunProblem(const BackupSnapshot& backup, const Now& now) {
   const LastRun& run = backup.last_run.value();
   const std::string reason = FailureReasonOf(backup);
   Problem problem{"The backup of " + backup.options.name + " failed",
@@ -200,7 +192,7 @@ Problem FailedRunProblem(const BackupSnapshot& backup, const BackupFault&, const
   return problem;
 }
 
-Problem OverdueProblem(const BackupSnapshot& backup, const BackupFault&, const Now& now) {
+Problem OverdueProblem(const BackupSnapshot& backup, const Now& now) {
   const std::string& name = backup.options.name;
   if (const auto& old = backup.old_data; old && old->judgement == OldData::kTooOld && old->is_of_standby)
     return {"The data in the backup of " + name + " is old",
@@ -232,7 +224,7 @@ std::string StrayTimelineAdvice(const std::string& timeline) {
          ". Find that server, as the runbook describes. Meanwhile, recover with recovery_target_timeline = 'current'.";
 }
 
-Problem WalGapProblem(const BackupSnapshot& backup, const BackupFault&, const Now& now) {
+Problem WalGapProblem(const BackupSnapshot& backup, const Now& now) {
   const std::string& name = backup.options.name;
   const WalChain& chain = backup.wal.value();
   if (const auto& base = chain.stranded; base && !base->is_foreign && base->timeline < chain.timeline) {
@@ -267,7 +259,7 @@ Problem WalGapProblem(const BackupSnapshot& backup, const BackupFault&, const No
   return problem;
 }
 
-Problem OldWalProblem(const BackupSnapshot& backup, const BackupFault&, const Now& now) {
+Problem OldWalProblem(const BackupSnapshot& backup, const Now& now) {
   const WalChain& chain = backup.wal.value();
   Problem problem{"The newest archived WAL of " + backup.options.name + " is too old",
                   "The newest segment was archived " + AgoAt(chain.newest, now) + ".",
@@ -298,7 +290,7 @@ Problem SourceProblem(const BackupSnapshot& backup, const BackupFault& fault, co
   return problem;
 }
 
-Problem UnreadableProblem(const BackupSnapshot& backup, const BackupFault&, const Now&) {
+Problem UnreadableProblem(const BackupSnapshot& backup) {
   const FileRecord& file = backup.unreadable.value();
   Problem problem{"It is unknown whether " + backup.options.name + " could be restored",
                   "The exporter could not verify " + file.file.name + ", and will try again.",
@@ -314,7 +306,7 @@ Problem UnreadableProblem(const BackupSnapshot& backup, const BackupFault&, cons
   return problem;
 }
 
-Problem CopiesProblem(const BackupSnapshot& backup, const BackupFault& fault, const Now&) {
+Problem CopiesProblem(const BackupSnapshot& backup, const BackupFault& fault) {
   if (fault.is_of_place)
     return {"The copies of " + backup.options.name + " in " + fault.source + " are incomplete",
             "",
@@ -327,14 +319,14 @@ Problem CopiesProblem(const BackupSnapshot& backup, const BackupFault& fault, co
           {{kAdviceHeading, "Check the job that backs up to that repository."}}};
 }
 
-Problem RetentionProblem(const BackupSnapshot& backup, const BackupFault&, const Now&) {
+Problem RetentionProblem(const BackupSnapshot& backup) {
   const BackupOptions& options = backup.options;
   return {"The backups of " + options.name + " reach back only " + RoundedInWords(backup.retained_seconds.value()),
           "The configured retention is " + RoundedInWords(Seconds(options.retention)) + ".",
           {{kAdviceHeading, "Check whether a clean-up job deletes them too early."}}};
 }
 
-Problem SpaceProblem(const BackupSnapshot& backup, const BackupFault& fault, const Now&) {
+Problem SpaceProblem(const BackupSnapshot& backup, const BackupFault& fault) {
   return {"The next backup of " + backup.options.name + " will not fit into " + fault.source,
           "It may need " + BytesInWords(backup.next_run_bytes.value()) + ", and " + BytesInWords(fault.free_bytes) +
               " are free.",
@@ -342,7 +334,7 @@ Problem SpaceProblem(const BackupSnapshot& backup, const BackupFault& fault, con
             "Enlarge the file system, or free space. Keep the newest valid backup, and all that it needs."}}};
 }
 
-Problem UncheckedProblem(const BackupSnapshot& backup, const BackupFault& fault, const Now&) {
+Problem UncheckedProblem(const BackupSnapshot& backup, const BackupFault& fault) {
   if (!fault.hides_backups)
     return {"No backup of " + backup.options.name + " has been verified for a day",
             "The newest file is still being written, or is waiting to be read."};
@@ -351,7 +343,7 @@ Problem UncheckedProblem(const BackupSnapshot& backup, const BackupFault& fault,
   return problem;
 }
 
-Problem EmptyPlaceProblem(const BackupSnapshot& backup, const BackupFault&, const Now&) {
+Problem EmptyPlaceProblem(const BackupSnapshot& backup) {
   return {"No backup of " + backup.options.name + " is in " + backup.options.places.at(0).name,
           "The exporter verifies backups only there. Copies may be left in other places.",
           {{"Why", WhyNoBackup(backup)},
@@ -359,51 +351,40 @@ Problem EmptyPlaceProblem(const BackupSnapshot& backup, const BackupFault&, cons
            {"If the job moves them", "Name the place that keeps them first under `places`."}}};
 }
 
-Problem NothingToCheckProblem(const BackupSnapshot& backup, const BackupFault&, const Now&) {
-  return {"No run of " + backup.options.name + " has reported yet",
-          "",
-          {{kAdviceHeading, "Run the backup through sentinel-backup-run, and configure its schedule."}}};
-}
-
-Problem OlderBackupProblem(const BackupSnapshot& backup, const BackupFault&, const Now&) {
-  return {"An older backup of " + backup.options.name + " would not restore",
-          "",
-          {{kAdviceHeading,
-            "Find what damaged it, and make a full backup. Do not expire it before that, because the "
-            "backups that build on it would be removed too."}}};
-}
-
-struct CauseText {
-  const Cause* cause;
-  Problem (*describe)(const BackupSnapshot&, const BackupFault&, const Now&);
-};
-constexpr CauseText kCauseTexts[] = {
-    {&cause::kRunFailed, FailedRunProblem},
-    {&cause::kTooSmall, FailedRunProblem},
-    {&cause::kShrunk, LostDataProblem},
-    {&cause::kNotDumped, LostDataProblem},
-    {&cause::kAcceptanceAhead, AcceptanceProblem},
-    {&cause::kDamagedFile, DamageProblem},
-    {&cause::kNoValidBackup, NoBackupProblem},
-    {&cause::kRunOverdue, OverdueProblem},
-    {&cause::kFirstRunOverdue, OverdueProblem},
-    {&cause::kWalGap, WalGapProblem},
-    {&cause::kWalOld, OldWalProblem},
-    {&cause::kSourceUnreadable, SourceProblem},
-    {&cause::kBackupUnreadable, UnreadableProblem},
-    {&cause::kBackupUnchecked, UncheckedProblem},
-    {&cause::kFirstPlaceEmpty, EmptyPlaceProblem},
-    {&cause::kNothingToCheck, NothingToCheckProblem},
-    {&cause::kCopiesLate, CopiesProblem},
-    {&cause::kShortRetention, RetentionProblem},
-    {&cause::kNoSpace, SpaceProblem},
-    {&cause::kOlderBackupBroken, OlderBackupProblem},
-};
+Problem Advised(const std::string& title, const std::string& advice) { return {title, "", {{kAdviceHeading, advice}}}; }
 
 Problem ProblemOf(const BackupSnapshot& backup, const BackupFault& fault, const Now& now) {
-  const auto* text = std::ranges::find(kCauseTexts, fault.cause, &CauseText::cause);
-  if (text == std::end(kCauseTexts)) return {backup.options.name + ": " + std::string(fault.cause->is)};
-  return text->describe(backup, fault, now);
+  using namespace cause;
+  const Cause* found = fault.cause;
+  if (found == &kRunFailed || found == &kTooSmall) return FailedRunProblem(backup, now);
+  if (found == &kShrunk || found == &kNotDumped) return LostDataProblem(backup, fault);
+  if (found == &kDamagedFile) return DamageProblem(backup);
+  if (found == &kNoValidBackup) return NoBackupProblem(backup, now);
+  if (found == &kRunOverdue || found == &kFirstRunOverdue) return OverdueProblem(backup, now);
+  if (found == &kWalGap) return WalGapProblem(backup, now);
+  if (found == &kWalOld) return OldWalProblem(backup, now);
+  if (found == &kSourceUnreadable) return SourceProblem(backup, fault, now);
+  if (found == &kBackupUnreadable) return UnreadableProblem(backup);
+  if (found == &kBackupUnchecked) return UncheckedProblem(backup, fault);
+  if (found == &kFirstPlaceEmpty) return EmptyPlaceProblem(backup);
+  if (found == &kCopiesLate) return CopiesProblem(backup, fault);
+  if (found == &kShortRetention) return RetentionProblem(backup);
+  if (found == &kNoSpace) return SpaceProblem(backup, fault);
+
+  // The remaining causes have no details, and their advice is always the same.
+  const std::string& name = backup.options.name;
+  if (found == &kAcceptanceAhead)
+    return Advised(
+        name + ": " + std::string(found->is),
+        "Remove that key, or SENTINEL_ACCEPT_SIZES_UNTIL. If a backup shrinks, this page prints the time to set.");
+  if (found == &kNothingToCheck)
+    return Advised("No run of " + name + " has reported yet",
+                   "Run the backup through sentinel-backup-run, and configure its schedule.");
+  if (found == &kOlderBackupBroken)
+    return Advised("An older backup of " + name + " would not restore",
+                   "Find what damaged it, and make a full backup. Do not expire it before that, because the "
+                   "backups that build on it would be removed too.");
+  return {name + ": " + std::string(found->is)};
 }
 
 ReportCard CardOfFaults(const BackupSnapshot& backup, const std::vector<BackupFault>& faults, const Now& now) {
@@ -417,36 +398,31 @@ ReportCard CardOfFaults(const BackupSnapshot& backup, const std::vector<BackupFa
   return card;
 }
 
+ReportCard UncheckedCard(const std::string& title, const std::string& what) {
+  return {Grade::kGood, title, "", {{"Not checked", what}}, ""};
+}
+
 ReportCard CardWithoutAlert(const BackupSnapshot& backup, const Now& now) {
   const std::string& name = backup.options.name;
   const bool has_only_wal = backup.options.HasOnlyReports() && !backup.options.schedule.given() && backup.wal;
   if (!backup.last_run && has_only_wal)
-    return {Grade::kGood,
-            "The WAL archive of " + name + " is good",
-            "",
-            {{"Not checked", "The base backups are neither configured nor reported."}},
-            ""};
+    return UncheckedCard("The WAL archive of " + name + " is good",
+                         "The base backups are neither configured nor reported.");
   // A first poll or a first run is still to come, and each has its deadline.
   if (!backup.last_run) return {Grade::kUnknown, "There is no verified backup of " + name + " yet", "", {}, ""};
   const FileRecord& file = backup.last_run->file;
+  const std::string was_made = "The backup of " + name + " was made";
   // An opaque format is intended, so there is nothing to attend to. Whether it would restore remains unknown.
   if (backup.last_run->outcome == LastRun::kUnverified)
-    return {Grade::kGood,
-            "The backup of " + name + " was made",
-            "",
-            {{"Not checked", file.file.name + " is " + (file.note.empty() ? "in an unknown format" : NoteOf(file)) +
-                                 ". Only a restore can show that its contents are intact."}},
-            ""};
+    return UncheckedCard(was_made, file.file.name + " is " +
+                                       (file.note.empty() ? "in an unknown format" : NoteOf(file)) +
+                                       ". Only a restore can show that its contents are intact.");
   const std::optional<OldData>& old_data = backup.old_data;
   if (old_data && old_data->judgement == OldData::kUndecided)
-    return {
-        Grade::kGood,
-        "The backup of " + name + " was made",
-        "",
-        {{"Not checked", "It is unknown whether the data is current. " + StandbyLead(*old_data, now) +
+    return UncheckedCard(was_made,
+                         "It is unknown whether the data is current. " + StandbyLead(*old_data, now) +
                              " Either the primary has been quiet, or the standby has stopped replaying. To tell them "
-                             "apart, configure the archive as `wal`, or else set files.max_data_age for an alert."}},
-        ""};
+                             "apart, configure the archive as `wal`, or else set files.max_data_age for an alert.");
   ReportCard card{Grade::kGood, "The backup of " + name + " is good", "", {}, ""};
   if (old_data && old_data->is_of_standby) card.rows.emplace_back("Note", StandbyLead(*old_data, now));
   if (auto& old = backup.not_renewed; !old.empty())

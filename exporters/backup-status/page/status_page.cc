@@ -1,7 +1,6 @@
 #include "exporters/backup-status/page/page.h"
 
 #include <algorithm>
-#include <map>
 #include <tuple>
 
 #include "common/forecast/next_failure.h"
@@ -34,8 +33,7 @@ struct Summary {
   bool MayLackData() const { return is_in_danger || !snapshot.shrunk.empty() || snapshot.damaged; }
   bool HasOffsitePlace() const {
     const auto& places = snapshot.options.places;
-    return std::any_of(places.begin(), places.end(),
-                       [&](auto& p) { return p.target_site != places.at(0).target_site; });
+    return std::ranges::any_of(places, [&](auto& p) { return p.target_site != places.at(0).target_site; });
   }
 };
 using Ordered = std::vector<const Summary*>;
@@ -124,12 +122,14 @@ std::string RecoveryTextOfOthers(const Ordered& others, const Now& now) {
 SurvivalCard NextCardOf(const std::vector<Summary>& backups, const std::vector<DrillSnapshot>& drills, const Now& now) {
   std::vector<std::string> lost;
   std::vector<std::string> unknown;
-  for (auto& backup : backups)
-    if (!backup.point()) (backup.IsUnverified() ? unknown : lost).push_back(backup.name());
-  SurvivalCard card = CardTitled(Survival::kYes, "All data could be restored");
   std::vector<std::string> lacking;
-  for (auto& backup : backups)
+  std::vector<std::string> cut_short;
+  for (auto& backup : backups) {
+    if (!backup.point()) (backup.IsUnverified() ? unknown : lost).push_back(backup.name());
     if (backup.MayLackData()) lacking.push_back(backup.name());
+    if (backup.snapshot.wal && backup.snapshot.wal->missing > 0) cut_short.push_back(backup.name());
+  }
+  SurvivalCard card = CardTitled(Survival::kYes, "All data could be restored");
   if (!lacking.empty()) card = CardTitled(Survival::kUnknown, "A restore of these may lack data: " + Joined(lacking));
   // A drill tests more than the exporter can, and its report does not say which backup it has used.
   const auto failed = std::ranges::find_if(drills, HasFailed);
@@ -139,9 +139,6 @@ SurvivalCard NextCardOf(const std::vector<Summary>& backups, const std::vector<D
   if (!unknown.empty())
     card = {{Grade::kUnknown, "It is unknown whether these could be restored: " + Joined(unknown), "", {}, ""},
             Survival::kUnknown};
-  std::vector<std::string> cut_short;
-  for (auto& backup : backups)
-    if (backup.snapshot.wal && backup.snapshot.wal->missing > 0) cut_short.push_back(backup.name());
   if (!cut_short.empty())
     card = CardTitled(Survival::kNo, "The newest data of these could not be restored: " + Joined(cut_short));
   if (!lost.empty()) card = CardTitled(Survival::kNo, "These could not be restored: " + Joined(lost));

@@ -2,12 +2,6 @@
 
 #include <algorithm>
 
-namespace {
-
-constexpr Duration kReportLifetime = std::chrono::minutes(15);
-
-}  // namespace
-
 void Drills::Configure(std::vector<DrillOptions> options) {
   options_ = std::move(options);
   auto is_removed = [&](auto& entry) { return !IsConfigured(entry.first); };
@@ -17,7 +11,7 @@ void Drills::Configure(std::vector<DrillOptions> options) {
 }
 
 bool Drills::IsConfigured(const std::string& name) const {
-  return std::any_of(options_.begin(), options_.end(), [&](const DrillOptions& drill) { return drill.name == name; });
+  return std::ranges::count(options_, name, &DrillOptions::name) > 0;
 }
 
 // A running drill has no result yet, but its report still has the time of the last success.
@@ -33,6 +27,7 @@ void Drills::Step(const DrillEvidence& e, const Now&) {
 }
 
 std::vector<DrillSnapshot> Drills::Snapshot(const Now& now) const {
+  constexpr Duration kReportLifetime = std::chrono::minutes(15);
   std::vector<DrillSnapshot> drills;
   for (const DrillOptions& options : options_) {
     const auto read_at = read_at_.find(options.name);

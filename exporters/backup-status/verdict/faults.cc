@@ -25,24 +25,18 @@ std::optional<BackupFault> RunFault(const BackupSnapshot& backup, const Now& now
   return BackupFault{has_had_backup ? &cause::kRunOverdue : &cause::kFirstRunOverdue};
 }
 
-std::optional<BackupFault> WalGapFault(const BackupSnapshot& backup, const Now&) {
-  if (!backup.wal) return std::nullopt;
-  const WalChain& chain = *backup.wal;
+bool HasGap(const WalChain& chain) {
   const bool is_stranded = chain.stranded && (chain.stranded->is_foreign || chain.stranded->timeline < chain.timeline);
-  if (is_stranded || chain.dead_end || chain.missing > 0) return BackupFault{&cause::kWalGap};
-  return std::nullopt;
+  return is_stranded || chain.dead_end || chain.missing > 0;
 }
 
-std::optional<BackupFault> OldWalFault(const BackupSnapshot& backup, const Now& now) {
-  if (!backup.wal || backup.wal->caught_up == true) return std::nullopt;
-  const WalChain& chain = *backup.wal;
+bool IsOld(const WalChain& chain, double max_age, const Now& now) {
   const double age = now.unix_seconds - chain.newest;
   const bool segments_wait = age > kWalWaitSeconds && chain.unarchived > kWalWaitingSegments;
-  if (age <= backup.wal_max_age && !segments_wait) return std::nullopt;
-  return BackupFault{&cause::kWalOld};
+  return chain.caught_up != true && (age > max_age || segments_wait);
 }
 
-std::optional<BackupFault> SourceFault(const BackupSnapshot& backup, const Now&) {
+std::optional<BackupFault> SourceFault(const BackupSnapshot& backup) {
   std::vector<std::pair<std::string_view, const std::optional<SourceHealth>*>> sources;
   for (std::size_t i = 0; i < backup.places.size(); ++i)
     sources.emplace_back(backup.options.places.at(i).name, &backup.places.at(i).health);
@@ -66,11 +60,6 @@ std::optional<BackupFault> SourceFault(const BackupSnapshot& backup, const Now&)
   return std::nullopt;
 }
 
-std::optional<BackupFault> UnreadableFault(const BackupSnapshot& backup, const Now&) {
-  if (!backup.unreadable) return std::nullopt;
-  return BackupFault{.cause = &cause::kBackupUnreadable, .hides_backups = true};
-}
-
 std::optional<BackupFault> UncheckedFault(const BackupSnapshot& backup, const Now& now) {
   const BackupOptions& options = backup.options;
   if (backup.unchecked_since && now.unix_seconds - *backup.unchecked_since > kUncheckedSeconds)
@@ -81,22 +70,7 @@ std::optional<BackupFault> UncheckedFault(const BackupSnapshot& backup, const No
   return BackupFault{.cause = &cause::kNothingToCheck, .hides_backups = true};
 }
 
-std::optional<BackupFault> ShrinkFault(const BackupSnapshot& backup, const Now&) {
-  if (backup.shrunk.empty() || IsTooSmall(backup.last_run)) return std::nullopt;
-  return BackupFault{&cause::kShrunk};
-}
-
-std::optional<BackupFault> MissingDatabaseFault(const BackupSnapshot& backup, const Now&) {
-  if (backup.missing.empty()) return std::nullopt;
-  return BackupFault{&cause::kNotDumped};
-}
-
-std::optional<BackupFault> DamageFault(const BackupSnapshot& backup, const Now&) {
-  if (!backup.damaged) return std::nullopt;
-  return BackupFault{&cause::kDamagedFile};
-}
-
-std::optional<BackupFault> CopiesFault(const BackupSnapshot& backup, const Now&) {
+std::optional<BackupFault> CopiesFault(const BackupSnapshot& backup) {
   for (std::size_t i = 0; i < backup.places.size(); ++i) {
     const auto& copies = backup.places.at(i).copies;
     if (!copies || copies->late + copies->different == 0) continue;
@@ -111,19 +85,13 @@ std::optional<BackupFault> CopiesFault(const BackupSnapshot& backup, const Now&)
   return std::nullopt;
 }
 
-std::optional<BackupFault> RetentionFault(const BackupSnapshot& backup, const Now&) {
-  if (!backup.retained_seconds || *backup.retained_seconds >= Seconds(backup.options.retention)) return std::nullopt;
-  return BackupFault{&cause::kShortRetention};
-}
-
-std::optional<BackupFault> SpaceFault(const BackupSnapshot& backup, const Now&) {
+std::optional<BackupFault> SpaceFault(const BackupSnapshot& backup) {
   const double needed_bytes = backup.next_run_bytes.value_or(0);
   for (std::size_t i = 0; i < backup.places.size(); ++i) {
     const auto& listing = backup.places.at(i).listing;
     if (!listing || !listing->space || listing->space->free_bytes >= needed_bytes) continue;
     return BackupFault{.cause = &cause::kNoSpace,
                        .source = backup.options.places.at(i).name,
-                       .is_of_place = true,
                        .free_bytes = listing->space->free_bytes};
   }
   const auto& space = backup.repository_space;
@@ -157,10 +125,23 @@ std::optional<DrillFault> ObjectiveFault(const DrillOptions& drill, const RunRep
 
 std::vector<BackupFault> FaultsOf(const BackupSnapshot& backup, const Now& now) {
   std::vector<BackupFault> faults;
-  for (auto find : {RunFault, WalGapFault, OldWalFault, SourceFault, UnreadableFault, UncheckedFault, ShrinkFault,
-                    MissingDatabaseFault, DamageFault, CopiesFault, RetentionFault, SpaceFault})
-    if (auto fault = find(backup, now)) faults.push_back(*std::move(fault));
-  if (auto fault = NoResultFault(backup); fault && faults.empty()) faults.push_back(*std::move(fault));
+  auto add = [&](std::optional<BackupFault> fault) {
+    if (fault) faults.push_back(*std::move(fault));
+  };
+  add(RunFault(backup, now));
+  if (backup.wal && HasGap(*backup.wal)) faults.push_back({&cause::kWalGap});
+  if (backup.wal && IsOld(*backup.wal, backup.wal_max_age, now)) faults.push_back({&cause::kWalOld});
+  add(SourceFault(backup));
+  if (backup.unreadable) faults.push_back({.cause = &cause::kBackupUnreadable, .hides_backups = true});
+  add(UncheckedFault(backup, now));
+  if (!backup.shrunk.empty() && !IsTooSmall(backup.last_run)) faults.push_back({&cause::kShrunk});
+  if (!backup.missing.empty()) faults.push_back({&cause::kNotDumped});
+  if (backup.damaged) faults.push_back({&cause::kDamagedFile});
+  add(CopiesFault(backup));
+  if (backup.retained_seconds && *backup.retained_seconds < Seconds(backup.options.retention))
+    faults.push_back({&cause::kShortRetention});
+  add(SpaceFault(backup));
+  if (faults.empty()) add(NoResultFault(backup));
   // Any other fault may be due to the same damage. A caveat names the backups.
   if (faults.empty() && backup.pgbackrest &&
       std::ranges::any_of(backup.pgbackrest->backups, &PgbackrestBackup::LacksFiles))

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <map>
-#include <unordered_set>
 
 #include "common/endpoint/host_port.h"
 #include "common/endpoint/machines.h"

@@ -1,7 +1,6 @@
 #include "exporters/backup-status/verdict/steps.h"
 
 #include <algorithm>
-#include <unordered_map>
 
 #include "exporters/backup-status/listed_file.h"
 

@@ -25,9 +25,7 @@ std::size_t Count(std::string_view text, std::size_t at, Is is) {
 
 // Parses the given number of digits.
 int DigitsOf(std::string_view text, std::size_t at, std::size_t digits) {
-  int number = 0;
-  for (char c : text.substr(at, digits)) number = 10 * number + (c - '0');
-  return number;
+  return ParseExact<int>(text.substr(at, digits)).value_or(0);
 }
 
 // Whether the digits are a date with an optional time, as in 20261223 or 20261223023000, or Unix seconds.
@@ -67,8 +65,8 @@ bool HasDate(std::string_view text) {
   return false;
 }
 
-bool IsNameOfDay(std::string word) {
-  word = AsciiLower(word);
+bool IsNameOfDay(std::string_view text) {
+  const std::string word = AsciiLower(text);
   for (std::string_view day :
        {"monday", "tuesday", "wednesday", "thursday", "friday", "saturday", "sunday", "january", "february", "march",
         "april", "june", "july", "august", "september", "october", "november", "december"})

@@ -7,7 +7,7 @@
 
 #include "common/json.h"
 #include "common/text/json_writer.h"
-#include "exporters/backup-status/shrink.h"
+#include "exporters/backup-status/file_state.h"
 
 // Compares the size of each backup with the usual size of its database. A backup that has shrunk never changes the
 // usual size, unless the user accepts it. Times are Unix seconds, and are the starts of backups.

@@ -6,11 +6,26 @@
 
 namespace {
 
+constexpr std::size_t kNamesCompared = 8;
+constexpr double kSoon = 900;  // A run begins within this many seconds of its scheduled time.
+
+bool Fits(double start, const Schedule& schedule) {
+  return !schedule.cron->Between(start - kSoon, start + 60, schedule.zone, 1).empty();
+}
+
+// Returns the true start of a file whose name may have the previous day's date, as with `date -d yesterday`. That is
+// the last scheduled time before the file was written. A run that merely ended after midnight keeps its start.
+double StartOfDatedBack(const BackupFile& file, const Schedule& schedule) {
+  if (!file.is_dated_back) return file.start;
+  if (!schedule.cron) return file.modified;
+  const auto times = schedule.cron->Between(file.start, file.modified, schedule.zone, 1);
+  return times.empty() ? file.start : times[0];
+}
+
 // Corrects the start times if the names use another clock than the schedule.
 std::shared_ptr<const Listing> WithTrueStarts(const std::shared_ptr<const Listing>& listing, const Schedule& schedule) {
   const bool in_utc = AreNamedInUtc(listing->files, schedule);
-  const bool dated_back =
-      std::any_of(listing->files.begin(), listing->files.end(), [](auto& file) { return file.is_dated_back; });
+  const bool dated_back = std::ranges::any_of(listing->files, &BackupFile::is_dated_back);
   if (!in_utc && !dated_back) return listing;
   auto corrected = std::make_shared<Listing>(*listing);
   for (BackupFile& file : corrected->files) {
@@ -22,6 +37,21 @@ std::shared_ptr<const Listing> WithTrueStarts(const std::shared_ptr<const Listin
 }
 
 }  // namespace
+
+bool AreNamedInUtc(const std::vector<BackupFile>& files, const Schedule& schedule) {
+  const std::size_t compared = std::min(files.size(), kNamesCompared);
+  std::size_t local = 0, utc = 0, quick = 0;
+  for (auto file = files.rbegin(); file != files.rbegin() + static_cast<long>(compared); ++file) {
+    if (!file->utc_start) return false;  // In UTC it would have started after its own end.
+    quick += file->modified - *file->utc_start < kSoon;
+    if (!schedule.cron) continue;
+    local += Fits(file->start, schedule);
+    utc += Fits(*file->utc_start, schedule);
+  }
+  // If the schedule fits both, the durations decide: in local time, every run would have taken whole hours and a
+  // moment.
+  return compared > 0 && (local != utc ? utc > local : quick == compared);
+}
 
 void Sources::Configure(const BackupOptions& before, const BackupOptions& after) {
   std::vector<Polled<Listing>> kept(after.places.size());

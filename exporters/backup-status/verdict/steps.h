@@ -19,10 +19,6 @@ inline constexpr double kSameRunSeconds = 1800;
 // If so, the true starts are BackupFile::utc_start. `files` must be ordered by start.
 bool AreNamedInUtc(const std::vector<BackupFile>& files, const Schedule& schedule);
 
-// Returns the true start of a file whose name may have the previous day's date, as with `date -d yesterday`. That is
-// the last scheduled time before the file was written. A run that merely ended after midnight keeps its start.
-double StartOfDatedBack(const BackupFile& file, const Schedule& schedule);
-
 // A new name is a new database. In these cases it is not, and the files get the same series, database and size group:
 //
 // - The names differ only in a version such as 2.7.4, and the old one was not written alongside the new one.

@@ -67,10 +67,10 @@ void Backup::Step(const BackupEvidence& evidence, const Now& now) {
     read_queue_.clear();
     files_.ForgetOldAttempts(now);
     sources_.Observe(*place, options_, end);
-    const bool lists_backups =
-        !options_.pgbackrest && !options_.places.empty() && place->place == options_.places[0].name;
-    if (lists_backups && (place->listing || absl::IsNotFound(place->status))) ReleaseHeldWal(evidence.begin);
-    if (place->listing && !options_.places.empty() && place->place == options_.places[0].name) RememberUsualSizes(now);
+    const bool is_primary = !options_.places.empty() && place->place == options_.places[0].name;
+    const bool has_list = place->listing || absl::IsNotFound(place->status);
+    if (is_primary && has_list && !options_.pgbackrest) ReleaseHeldWal(evidence.begin);
+    if (is_primary && place->listing) RememberUsualSizes(now);
   } else if (auto* contents = std::get_if<ContentsLook>(&evidence.seen)) {
     ObserveContents(*contents, end);
   } else if (auto* run = std::get_if<RunReport>(&evidence.seen)) {

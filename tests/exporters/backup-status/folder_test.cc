@@ -10,7 +10,6 @@
 #include "common/gzip.h"
 #include "common/text/strings.h"
 #include "exporters/backup-status/eyes/digest.h"
-#include "exporters/backup-status/eyes/etags.h"
 #include "exporters/backup-status/eyes/place_eye.h"
 #include "exporters/backup-status/eyes/read_whole.h"
 #include "exporters/backup-status/page/page.h"
