@@ -36,13 +36,13 @@ bool IsDenial(int http_status);
 // The result of one attempt of a check.
 struct CheckResult {
   Reason reason = Reason::kLocalError;
-  std::string detail;  // The error message, which names the target. Empty if the check passed.
+  std::string detail = {};  // The error message, which names the target. Empty if the check passed.
   // The phases add up to the duration of the attempt. The phase in which it failed gets the remaining time.
   std::array<Duration, kCheckPhases.size()> phases{};
-  int status = 0;                                          // The HTTP status, or 0 if none was received.
-  std::optional<PeerCertificate> certificate{};            // Also set if the certificate was rejected.
-  std::vector<std::pair<std::string, bool>> dependencies;  // Those that the response reports, by name.
-  bool by_ca_file = false;                                 // The certificate was verified against a configured ca_file.
+  int status = 0;                                            // The HTTP status, or 0 if none was received.
+  std::optional<PeerCertificate> certificate{};              // Also set if the certificate was rejected.
+  std::vector<std::pair<std::string, bool>> dependencies{};  // Those that the response reports, by name.
+  bool by_ca_file = false;  // The certificate was verified against a configured ca_file.
   WireDetails wire = {};
   std::vector<std::string> failing_addresses = {};  // Other addresses of the checked name. See OtherAddresses.
   // The request failed at a private address of no site, which may be another host for the resolver's clients.

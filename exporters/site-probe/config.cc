@@ -3,10 +3,11 @@
 #include <algorithm>
 #include <set>
 
+#include "absl/strings/str_replace.h"
 #include "common/config/server.h"
 #include "common/dns/message.h"
-#include "common/endpoint/host_port.h"
 #include "common/net/net.h"
+#include "common/text/strings.h"
 #include "exporters/site-probe/config_checks.h"
 
 using namespace std::chrono_literals;
@@ -44,13 +45,11 @@ CheckOptions ReadPublic(Fields fields, const CheckDefaults& defaults) {
 }
 
 ProviderPolicy ReadPolicy(Fields fields) {
-  ProviderPolicy policy;
-  policy.interval = fields.Time("interval", 30s, 1s, 1h);
-  policy.failures = fields.Integer("failures", 3, 1, 100);
-  policy.successes = fields.Integer("successes", 3, 1, 100);
-  policy.timeout = fields.Time("timeout", 6s, 100ms, 30s);
-  policy.ttl = fields.Time("ttl", 60s, 0s, 24h);
-  return policy;
+  return {.interval = fields.Time("interval", 30s, 1s, 1h),
+          .failures = fields.Integer("failures", 3, 1, 100),
+          .successes = fields.Integer("successes", 3, 1, 100),
+          .timeout = fields.Time("timeout", 6s, 100ms, 30s),
+          .ttl = fields.Time("ttl", 60s, 0s, 24h)};
 }
 
 // DNS providers ignore the certificate and accept a redirect. One that checks the public URL must also accept its
@@ -58,16 +57,14 @@ ProviderPolicy ReadPolicy(Fields fields) {
 CheckOptions ProviderCheck(Fields& fields, const SitesOptions& all, const SiteOptions& site) {
   HttpCheck check;
   const HttpCheck& clients = std::get<HttpCheck>(all.path.what);
-  check.url = clients.url;
-  check.addresses = site.addresses;
-  check.headers = clients.headers;
-  check.statuses = clients.statuses;
   check.user_agent = clients.user_agent;  // A filter that admits the provider then admits the exporter, too.
   if (fields.Has("provider_url")) {
     check.url = ReadCheckedUrl(fields, "provider_url", fields.String("provider_url"), "https://example.org/health");
-    check.addresses.clear();
-    check.headers.clear();
-    check.statuses.clear();
+  } else {
+    check.url = clients.url;
+    check.addresses = site.addresses;
+    check.headers = clients.headers;
+    check.statuses = clients.statuses;
   }
   check.tls.verify = TlsOptions::Verify::kNone;
   check.as_provider = true;
@@ -114,7 +111,9 @@ SiteOptions ReadSite(Fields& fields, const SitesOptions& all, const CheckDefault
   std::get<HttpCheck>(ready.what).addresses = site.addresses;
   site.checks = {std::move(ready), ProviderCheck(fields, all, site)};
   ReadCheckList(fields, defaults, site.checks);
-  KeepChecksAtSite(site.checks);
+  // A site's check tests a server of that site. Another host, such as the public name, may be served by another site.
+  for (CheckOptions& check : site.checks)
+    if (auto* http = std::get_if<HttpCheck>(&check.what)) http->is_home_page = false;
   return site;
 }
 
@@ -129,14 +128,11 @@ void ReadSiteList(Fields& fields, SitesOptions& all, const CheckDefaults& defaul
     fields.Error("sites", "nothing to monitor: list the sites and their addresses, or give only a list of checks");
   if (all.sites.size() > kMaxSites) fields.Error("sites", "more than 16");
   if (all.observer_site.empty() || names.count(all.observer_site)) return;
+  const std::string known = Join({names.begin(), names.end()}, "', '");
+  const std::string text =
+      "no site is called '" + all.observer_site + "' (but" + (names.empty() ? "" : " '" + known + "'") + ")";
   // Two names may look alike and differ only in the kind of space.
-  constexpr std::string_view kBlank = "\u00a0";
-  std::string text = "no site is called '" + all.observer_site + "' (but";
-  for (auto& name : names) text += (name == *names.begin() ? " '" : ", '") + name + "'";
-  text += ")";
-  for (auto at = text.find(kBlank); at != text.npos; at = text.find(kBlank))
-    text.replace(at, kBlank.size(), "<no-break space>");
-  fields.Error("observer_site", text);
+  fields.Error("observer_site", absl::StrReplaceAll(text, {{"\u00a0", "<no-break space>"}}));
 }
 
 void ReadResolvers(Fields& fields, SitesOptions& all) {
@@ -239,15 +235,11 @@ std::vector<Cidr> ReadNetworks(Fields& fields, std::string_view key) {
   return networks;
 }
 
-NetworkPolicy ReadNetwork(Fields fields) { return {ReadNetworks(fields, "allow"), ReadNetworks(fields, "deny")}; }
-
 SiteObjectives ReadObjectives(Fields fields) {
-  SiteObjectives o;
-  o.rto_seconds = Seconds(fields.Time("rto", 300s, 1ms, 24h));
-  o.down_seconds = Seconds(fields.Time("down", 15s, 0s, 24h));
-  o.certificate_seconds = Seconds(fields.Time("certificate", 24h * 21, 0s, 24h * 3650));
-  o.failover_overdue_seconds = Seconds(fields.Time("failover_overdue", 30s, 0s, 24h));
-  return o;
+  return {.rto_seconds = Seconds(fields.Time("rto", 300s, 1ms, 24h)),
+          .down_seconds = Seconds(fields.Time("down", 15s, 0s, 24h)),
+          .certificate_seconds = Seconds(fields.Time("certificate", 24h * 21, 0s, 24h * 3650)),
+          .failover_overdue_seconds = Seconds(fields.Time("failover_overdue", 30s, 0s, 24h))};
 }
 
 }  // namespace
@@ -301,7 +293,8 @@ absl::StatusOr<SitesOptions> ReadSites(Fields& fields, const TargetFileState& be
   defaults.ip_version = ReadIpVersion(times, 0);
   defaults.proxy = ReadProxy(fields);
   all.observer_site = fields.String("observer_site");
-  all.network = ReadNetwork(fields.Map("network"));
+  Fields network = fields.Map("network");
+  all.network = {ReadNetworks(network, "allow"), ReadNetworks(network, "deny")};
   all.policy = ReadPolicy(fields.Map("provider"));
   ReadCheckList(fields, defaults, all.checks);
   const bool has_sites = fields.Has("public") || fields.Has("sites") || fields.Has("resolvers");

@@ -1,7 +1,6 @@
 #include "exporters/site-probe/config_checks.h"
 
 #include <algorithm>
-#include <cctype>
 #include <set>
 
 #include "common/config/server.h"
@@ -215,11 +214,6 @@ bool HasPath(std::string_view url) {
   return slash != url.npos && slash + 1 < url.size();
 }
 
-void KeepChecksAtSite(std::vector<CheckOptions>& checks) {
-  for (CheckOptions& check : checks)
-    if (auto* http = std::get_if<HttpCheck>(&check.what)) http->is_home_page = false;
-}
-
 HttpCheck ReadHttpCheck(Fields& fields, std::string url, const CheckDefaults& defaults) {
   HttpCheck http;
   http.url = std::move(url);
@@ -246,9 +240,8 @@ HttpCheck ReadHttpCheck(Fields& fields, std::string url, const CheckDefaults& de
   for (auto& text : fields.Strings("json"))
     if (!IsPath(text))
       fields.Error("json", "not the path of a value: '" + RedactedValue(text) + "' (like /status=healthy)");
-  if (const Preset* preset = FindPreset(fields.String("preset"))) {
+  if (const Preset* preset = FindPreset(fields.String("preset")))
     json.insert(json.begin(), preset->json.begin(), preset->json.end());
-  }
   for (auto& text : json) http.json.push_back(ParseJson(text));
   http.dependencies = ReadJsonPaths(fields, "dependencies");
   return http;

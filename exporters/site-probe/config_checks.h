@@ -21,8 +21,6 @@ int ReadIpVersion(Fields& fields, int or_else);
 std::string ReadCheckedUrl(Fields& fields, std::string_view key, const std::string& url, const std::string& example);
 // Whether the URL names more than the root of its host. A query is no path.
 bool HasPath(std::string_view url);
-// A site's check tests a server of that site. Another host, such as the public name, may be served by another site.
-void KeepChecksAtSite(std::vector<CheckOptions>& checks);
 std::vector<std::string> ReadJsonPaths(Fields& fields, std::string_view key);
 // Reads all keys of an HTTP check except its URL.
 HttpCheck ReadHttpCheck(Fields& fields, std::string url, const CheckDefaults& defaults);

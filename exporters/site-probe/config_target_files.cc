@@ -3,9 +3,9 @@
 #include <fnmatch.h>
 
 #include <filesystem>
-#include <map>
 #include <set>
 
+#include "absl/strings/str_replace.h"
 #include "common/config/server.h"
 #include "common/config/watched_files.h"
 #include "common/net/net.h"
@@ -18,11 +18,7 @@ namespace {
 constexpr std::size_t kMaxTargetFileBytes = 1 << 20;
 
 // Prometheus replaces no variables in a target file, and JSON may be indented with tabs.
-std::string AsPlainYaml(const std::string& file) {
-  std::string text;
-  for (const char c : file) text += c == '$' ? "$$" : std::string(1, c == '\t' ? ' ' : c);
-  return text;
-}
+std::string AsPlainYaml(const std::string& file) { return absl::StrReplaceAll(file, {{"$", "$$"}, {"\t", " "}}); }
 
 // Returns whether the target is usable.
 bool SetCheckTarget(Fields& group, const std::string& target, CheckOptions& check) {

@@ -21,10 +21,10 @@ struct CheckLook {
 // A DNS server's response to a query for the addresses of a name.
 struct DnsResult {
   Reason reason = Reason::kLocalError;  // kPassed means that there are addresses.
-  std::string detail;
+  std::string detail = {};
   bool responded = false;  // A DNS message arrived, whatever its content.
-  std::vector<std::string> addresses;
-  std::optional<uint32_t> ttl_seconds;
+  std::vector<std::string> addresses = {};
+  std::optional<uint32_t> ttl_seconds = {};
   Duration lookup{};  // The time spent resolving the server's own name.
   Duration took{};
   std::string server_address = {};
@@ -71,6 +71,7 @@ struct WireguardState {
   double written_unix_seconds = 0;
 };
 
+inline constexpr Duration kWireguardInterval = std::chrono::seconds(10);
 struct WireguardLook {
   absl::StatusOr<WireguardState> state = absl::UnavailableError("not read yet");
 };

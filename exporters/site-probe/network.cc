@@ -7,16 +7,8 @@
 
 namespace {
 
-const std::vector<Cidr>& NeverNeeded() {
-  static const auto* all = [] {
-    auto* networks = new std::vector<Cidr>();
-    for (auto* text : {"0.0.0.0/8", "169.254.0.0/16", "224.0.0.0/4", "240.0.0.0/4", "::/128", "fe80::/10", "ff00::/8",
-                       "fd00:ec2::254/128"})
-      networks->push_back(*ParseCidr(text));
-    return networks;
-  }();
-  return *all;
-}
+constexpr std::string_view kNeverNeeded[] = {"0.0.0.0/8", "169.254.0.0/16", "224.0.0.0/4", "240.0.0.0/4",
+                                             "::/128",    "fe80::/10",      "ff00::/8",    "fd00:ec2::254/128"};
 
 bool Has(const std::vector<Cidr>& networks, const IpAddress& address) {
   return std::any_of(networks.begin(), networks.end(), [&](auto& n) { return n.Contains(address); });
@@ -35,7 +27,8 @@ absl::StatusOr<std::vector<std::string>> Permitted(absl::StatusOr<std::vector<st
 
 bool NetworkPolicy::Allows(const std::string& address, const std::string& host) const {
   auto bytes = ParseIpAddress(address);
-  if (!bytes || ::Has(NeverNeeded(), *bytes) || ::Has(deny, *bytes)) return false;
+  const auto has_address = [&](std::string_view network) { return ParseCidr(network)->Contains(*bytes); };
+  if (!bytes || std::ranges::any_of(kNeverNeeded, has_address) || ::Has(deny, *bytes)) return false;
   if (!allow.empty()) return ::Has(allow, *bytes);
   return !IsLoopbackIp(address) || IsNumeric(host) || host == "localhost";
 }

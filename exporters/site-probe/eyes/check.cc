@@ -16,11 +16,7 @@ Reason ReasonOfLookup(const absl::Status& status) {
 }
 
 CheckResult FailedLookup(const absl::Status& status, Duration took) {
-  CheckResult result;
-  result.reason = ReasonOfLookup(status);
-  result.detail = std::string(status.message());
-  result.phases[0] = took;
-  return result;
+  return {.reason = ReasonOfLookup(status), .detail = std::string(status.message()), .phases = {took}};
 }
 
 Reason ReasonOfCertificate(const std::optional<PeerCertificate>& certificate) {

@@ -6,12 +6,6 @@
 
 using namespace std::chrono_literals;
 
-namespace {
-
-constexpr int kPollsAfterLoss = 120;
-
-}  // namespace
-
 Next PublicEye::Look(const Deadline& due) {
   const std::string eye = "site " + site_ + " " + address_;
   const auto [begin, deadline] = BeginPoll(*board_, eye, due);
@@ -29,6 +23,7 @@ Next PublicEye::Look(const Deadline& due) {
 
 // One echo is enough for a healthy host. After a loss, more of them make its share precise.
 CheckResult CheckEye::TryCheck(const Deadline& deadline) {
+  constexpr int kPollsAfterLoss = 120;  // Half an hour at the default interval.
   if (!std::holds_alternative<PingCheck>(check_.what)) return Try(check_, network_, deadline, &connection_, allowance_);
   CheckOptions ping = check_;
   if (lossy_polls_ > 0)
@@ -45,7 +40,7 @@ void CheckEye::TryOtherAddress(const std::string& served, const Deadline& deadli
   const auto addresses = AddressesOf(HostOf(check_), network_, deadline);
   if (!addresses.ok()) return;
   const auto address = other_addresses_.Choose(*addresses, served, Clock::now());
-  const auto only = address ? ParseCidr(*address + (IpVersionOf(*address) == 4 ? "/32" : "/128")) : std::nullopt;
+  const auto only = address ? ParseCidr(*address) : std::nullopt;
   if (only) other_addresses_.Record(*address, Try(check_, {.allow = {*only}, .deny = {}}, deadline));
 }
 

@@ -15,8 +15,7 @@ Reason ReasonOfFailure(const absl::Status& status) {
 }
 
 bool Has(DnsType type, const DnsMessage& message) {
-  return std::any_of(message.authority.begin(), message.authority.end(),
-                     [&](auto& record) { return record.type == type; });
+  return std::ranges::any_of(message.authority, [&](auto& record) { return record.type == type; });
 }
 
 // A server that is not authoritative and does not recurse refuses the exporter, even with an empty response or a
@@ -66,11 +65,10 @@ bool RefusesEdns(const DnsOutcome& outcome) {
 
 DnsResult QueryAddresses(const DnsServer& server, const std::string& name, const NetworkPolicy& network,
                          const Deadline& deadline, bool* edns) {
-  DnsResult dns;
   const Instant called = Clock::now();
   auto addresses = AddressesOf(server.host, network, deadline);
   const Instant begin = Clock::now();
-  dns.lookup = begin - called;
+  DnsResult dns{.lookup = begin - called};
   if (!addresses.ok()) {
     dns.reason = ReasonOfLookup(addresses.status());
     dns.detail = std::string(addresses.status().message());
@@ -122,13 +120,10 @@ DnsResult QueryAddresses(const DnsServer& server, const std::string& name, const
 }
 
 CheckResult TryDns(const DnsCheck& check, const NetworkPolicy& network, const Deadline& deadline) {
-  CheckResult result;
-  DnsResult dns = QueryAddresses(check.server, check.query, network, deadline);
+  const DnsResult dns = QueryAddresses(check.server, check.query, network, deadline);
+  CheckResult result{
+      .reason = dns.reason, .detail = dns.detail, .wire = {.address = dns.server_address, .records = dns.records}};
   result.phases[0] = dns.lookup;
-  result.reason = dns.reason;
-  result.detail = std::move(dns.detail);
   result.phases[static_cast<std::size_t>(HttpPhase::kWait)] = dns.took;
-  result.wire.address = std::move(dns.server_address);
-  result.wire.records = dns.records;
   return result;
 }

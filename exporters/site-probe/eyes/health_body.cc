@@ -1,7 +1,6 @@
 #include "exporters/site-probe/eyes/http_parts.h"
 
 #include <algorithm>
-#include <cctype>
 #include <charconv>
 #include <set>
 
@@ -70,19 +69,16 @@ std::optional<bool> AreHealthy(const std::vector<JsonView>& values) {
 
 // Turns "Out of service" into "out_of_service", and "OK - 1 ms" into "ok", because that suffix is only a duration.
 std::string FirstWord(std::string_view text) {
+  const std::size_t digits = std::min(text.find_first_of("0123456789"), text.size());
+  if (text.find_first_not_of("0123456789.,: msun)", digits) != text.npos) return "";
   std::string word;
-  for (char c : text.substr(0, text.find_first_of("0123456789"))) {
-    const bool letter = std::isalpha(static_cast<unsigned char>(c)) != 0;
-    if (letter)
-      word += static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+  for (const char c : AsciiLower(text.substr(0, digits))) {
+    if (c >= 'a' && c <= 'z')
+      word += c;
     else if (!word.empty() && word.back() != '_')
       word += '_';
   }
-  while (word.ends_with('_')) word.pop_back();
-  const std::size_t digits = text.find_first_of("0123456789");
-  const std::string_view rest = digits == text.npos ? "" : text.substr(digits);
-  const bool only_time = rest.find_first_not_of("0123456789.,: msun)") == rest.npos;
-  return only_time ? word : "";
+  return std::string(Trim(word, "_"));
 }
 
 // A dependency is named by the last segment of its path, unless another path ends in the same one.
@@ -95,12 +91,8 @@ std::string DependencyName(const std::vector<std::string>& paths, const std::str
 }  // namespace
 
 JsonView JsonAt(JsonView view, std::string_view path) {
-  while (path.starts_with('/')) {
-    path.remove_prefix(1);
-    const std::size_t end = std::min(path.find('/'), path.size());
-    view = Child(view, path.substr(0, end));
-    path.remove_prefix(end);
-  }
+  if (path.starts_with('/'))
+    for (const std::string_view part : Split(path.substr(1), '/')) view = Child(view, part);
   return view;
 }
 

@@ -12,7 +12,6 @@ using namespace std::chrono_literals;
 
 namespace {
 
-constexpr Duration kWireguardInterval = 10s;
 constexpr Duration kClockInterval = 10min;
 constexpr Duration kClockRetryInterval = 1min;
 

@@ -35,11 +35,6 @@ HttpOptions ClientOptionsOf(const HttpCheck& check) {
   return options;
 }
 
-bool HasHeader(const HttpCheck& check, std::string_view name) {
-  return std::any_of(check.headers.begin(), check.headers.end(),
-                     [&](auto& line) { return EqualsIgnoringCase(line.substr(0, line.find(':')), name); });
-}
-
 // One attempt of a check. It consists of several requests if it follows redirects.
 class HttpAttempt {
  public:
@@ -120,7 +115,10 @@ class HttpAttempt {
 
   // Caches keep a separate copy for browsers. Of their encodings, only gzip needs little memory whatever the server
   // does.
-  bool AsksForGzip(bool decodes) const { return decodes && !HasHeader(check_, "Accept-Encoding"); }
+  bool AsksForGzip(bool decodes) const {
+    const auto sets_encoding = [](auto& line) { return AsciiLower(line).starts_with("accept-encoding:"); };
+    return decodes && std::ranges::none_of(check_.headers, sets_encoding);
+  }
 
   absl::StatusOr<HttpCall> MakeCall(const std::string& url, bool redirected, bool decodes) const {
     HttpCall call{.url = url, .headers = check_.headers, .addresses = route_.addresses};

@@ -4,7 +4,6 @@
 
 #include "common/net/net.h"
 #include "exporters/site-probe/eyes/check.h"
-#include "exporters/site-probe/eyes/shared_endpoint.h"
 
 using namespace std::chrono_literals;
 
@@ -44,13 +43,6 @@ bool HasPublicAddress(const SiteAddresses& sites) {
   return false;
 }
 
-CheckResult ResultWithoutRequest(Reason reason, std::string detail) {
-  CheckResult result;
-  result.reason = reason;
-  result.detail = std::move(detail);
-  return result;
-}
-
 }  // namespace
 
 // For a site that is configured by name, replaces the name's current or last known addresses by that name. Returns
@@ -69,8 +61,8 @@ bool PathEye::ReplaceBySiteNames(std::vector<std::string>& addresses, const Dead
       all_resolved = all_resolved && !known.empty();
     }
   }
-  return all_resolved || std::none_of(addresses.begin(), addresses.end(),
-                                      [&](auto& address) { return SiteAt(address, sites_).empty(); });
+  return all_resolved ||
+         std::ranges::none_of(addresses, [&](auto& address) { return SiteAt(address, sites_).empty(); });
 }
 
 DnsResult PathEye::Resolve(const Deadline& deadline) {
@@ -79,9 +71,7 @@ DnsResult PathEye::Resolve(const Deadline& deadline) {
   DnsResult dns = QueryAddresses(server_, name, network_, deadline.AtMost(timeout), &edns_);
   maybe_slow_ = dns.responded ? dns.took > check_.timeout : !maybe_slow_;
   if (ReplaceBySiteNames(dns.addresses, deadline.AtMost(check_.timeout / 4))) return dns;
-  DnsResult unknown;
-  unknown.detail = resolver_ + " may lead to a site whose name has no address here";
-  return unknown;
+  return {.detail = resolver_ + " may lead to a site whose name has no address here"};
 }
 
 bool PathEye::HasTimeForRequest(const Deadline& deadline) const {
@@ -94,12 +84,10 @@ CheckResult PathEye::ClassifyForeign(const std::string& address, CheckResult res
   if (IsPrivate(address) && HasPublicAddress(sites_)) {
     if (result.passed() && proven_private_addresses_.size() >= kMaxProvenAddresses) proven_private_addresses_.clear();
     if (result.passed()) proven_private_addresses_.insert(address);
-    if (!proven_private_addresses_.contains(address)) {
-      CheckResult doubt = ResultWithoutRequest(
-          Reason::kLocalError, leads_there + ", a private address, which may be another host for its clients");
-      doubt.at_doubtful_address = result.outcome() != PollOutcome::kRejectsExporter;
-      return doubt;
-    }
+    if (!proven_private_addresses_.contains(address))
+      return {.reason = Reason::kLocalError,
+              .detail = leads_there + ", a private address, which may be another host for its clients",
+              .at_doubtful_address = result.outcome() != PollOutcome::kRejectsExporter};
   }
   // These reasons are kept, because the verdict may trace them to the exporter's own URL, clock or CA certificates.
   const bool maybe_local_cause = result.reason == Reason::kRedirect || result.reason == Reason::kCertificateExpired ||
@@ -121,7 +109,7 @@ std::optional<SharedEndpoint::Response> PathEye::RequestAt(const std::string& ad
     // If only the configuration forbids the address, clients may be served there. No server has one like 0.0.0.0.
     const Reason reason = NetworkPolicy().Allows(address, HostOf(check)) ? Reason::kAddressDenied : Reason::kDnsForeign;
     const std::string detail = resolver_ + " leads to " + address + ": " + std::string(ReasonWords(reason));
-    return SharedEndpoint::Response{ResultWithoutRequest(reason, detail), Clock::now(), Clock::now()};
+    return SharedEndpoint::Response{{reason, detail}, Clock::now(), Clock::now()};
   }
   endpoint_ = SharedEndpointFor(check, network_);
   auto response = endpoint_->Poll("path " + resolver_, deadline, regular);
@@ -154,7 +142,7 @@ std::optional<CheckResult> PathEye::RequestSite(const std::string& site, const D
 std::optional<CheckResult> PathEye::RequestAsClient(const PathLook& look, ::Look& times, const Deadline& deadline) {
   // No other eye may hold the endpoint of a foreign address, which knows its distance and its pending request.
   const auto previous = std::exchange(endpoint_, nullptr);
-  if (look.dns.addresses.empty()) return ResultWithoutRequest(look.dns.reason, look.dns.detail);
+  if (look.dns.addresses.empty()) return CheckResult{look.dns.reason, look.dns.detail};
   std::set<std::string> requested;
   std::optional<CheckResult> worst;
   for (auto& address : look.dns.addresses) {

@@ -17,7 +17,7 @@
 namespace {
 
 constexpr unsigned short kTries = 3;
-constexpr int kBytesThatAlwaysFit = 500;
+constexpr int kBytesThatAlwaysFit = 500;  // If a larger ping fails, a small one tells a small MTU from a dead link.
 constexpr Duration kShortestWaitForEcho = std::chrono::milliseconds(600);
 
 struct PingReplies {

@@ -1,8 +1,6 @@
 #include "common/net/stream.h"
 #include "exporters/site-probe/eyes/check.h"
 
-using namespace std::chrono_literals;
-
 namespace {
 
 // The bytes to send, and how the response of a working server begins.
@@ -35,9 +33,7 @@ Reason ReasonOfSilence(const absl::Status& status) {
 
 // Returns the code of a Redis error: "LOADING" for "-LOADING Redis is loading the dataset in memory".
 std::string FirstWord(const std::string& response) {
-  std::size_t end = 1;
-  while (end < response.size() && response[end] >= 'A' && response[end] <= 'Z') ++end;
-  return response.substr(1, end - 1);
+  return response.substr(1, response.find_first_not_of("ABCDEFGHIJKLMNOPQRSTUVWXYZ", 1) - 1);
 }
 
 // `word` receives the code of an error.

@@ -2,7 +2,6 @@
 
 #include <sys/stat.h>
 
-#include <optional>
 #include <vector>
 
 #include "absl/strings/str_format.h"

@@ -156,10 +156,9 @@ ReportCard ActiveSiteDownCard(const SiteSnapshot& site, const SitesSnapshot& sna
 // Clients are sent to a standby that awaits its promotion. The cause of their path has the advice.
 ReportCard StandbyCard(const Found& why, const SitesSnapshot& snapshot) {
   const std::vector<std::string> down = snapshot.SitesWith(false);
-  const bool some_served = std::ranges::any_of(snapshot.paths, [](auto& path) { return path.up.IsYes(); });
   const double since = snapshot.all_clients.Summary(snapshot.now).down_unix_seconds;
   ReportCard card{Grade::kDown,
-                  std::string(some_served ? "Some clients" : "Clients") + " of " + snapshot.record +
+                  std::string(snapshot.AnyPathUp() ? "Some clients" : "Clients") + " of " + snapshot.record +
                       " are sent to a standby that is not promoted",
                   "They have not been served " + ForSince(since, snapshot.now) + ".",
                   {},
@@ -177,8 +176,7 @@ ReportCard StandbyCard(const Found& why, const SitesSnapshot& snapshot) {
 
 // Clients are not served although the active site is not down.
 ReportCard ClientsNotServedCard(const SitesSnapshot& snapshot) {
-  const bool some_served = snapshot.several_sites_in_dns || std::any_of(snapshot.paths.begin(), snapshot.paths.end(),
-                                                                        [](auto& path) { return path.up.IsYes(); });
+  const bool some_served = snapshot.several_sites_in_dns || snapshot.AnyPathUp();
   const double since = snapshot.all_clients.Summary(snapshot.now).down_unix_seconds;
   ReportCard card{Grade::kDown,
                   (some_served ? "Some clients do not reach " : "No client reaches ") + snapshot.record,

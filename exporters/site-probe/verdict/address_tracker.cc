@@ -8,9 +8,11 @@ constexpr int kFailuresUntilDown = 3;
 
 }  // namespace
 
-void AddressTracker::Configure(const std::vector<std::string>& addresses) {
-  std::erase_if(addresses_,
-                [&](auto& item) { return std::count(addresses.begin(), addresses.end(), item.first) == 0; });
+void AddressTracker::Configure(const std::vector<std::string>& addresses,
+                               const std::vector<ResolverOptions>& resolvers) {
+  std::erase_if(foreign_failures_,
+                [&](auto& item) { return std::ranges::count(resolvers, item.first, &ResolverOptions::name) == 0; });
+  std::erase_if(addresses_, [&](auto& item) { return std::ranges::count(addresses, item.first) == 0; });
   for (auto& address : addresses) addresses_[address];
   any_public_ = !std::all_of(addresses.begin(), addresses.end(), IsPrivate);
   UpdateCandidates();
@@ -26,8 +28,7 @@ void AddressTracker::UpdateCandidates() {
 }
 
 bool AddressTracker::AnyUp(const std::string& except) const {
-  return std::any_of(addresses_.begin(), addresses_.end(),
-                     [&](auto& item) { return item.first != except && item.second.up.IsYes(); });
+  return std::ranges::any_of(addresses_, [&](auto& item) { return item.first != except && item.second.up.IsYes(); });
 }
 
 std::optional<Attempt> AddressTracker::Observe(const std::string& address, Attempt attempt, const CheckResult& result) {
@@ -69,11 +70,6 @@ void AddressTracker::ObserveForeign(const std::string& resolver,
     const bool fails = result->reason == Reason::kDnsForeign && result->responded();
     failures[address] = fails ? failures[address] + 1 : 0;
   }
-}
-
-void AddressTracker::KeepResolvers(const std::vector<ResolverOptions>& resolvers) {
-  std::erase_if(foreign_failures_,
-                [&](auto& item) { return std::ranges::count(resolvers, item.first, &ResolverOptions::name) == 0; });
 }
 
 std::set<std::string> AddressTracker::Broken() const {

@@ -89,7 +89,6 @@ std::vector<const Service*> ClientAvailability::PathServices() const {
 std::vector<PathSnapshot> ClientAvailability::Snapshot(const Now& now) const {
   std::vector<PathSnapshot> snapshots;
   for (auto& path : paths_)
-    snapshots.push_back({path.service.options().scope, path.service, Tri(path.service.Summary(now).up), path.why.cause,
-                         path.why.wording, path.why.who});
+    snapshots.push_back({path.service.options().scope, path.service, Tri(path.service.Summary(now).up), path.why});
   return snapshots;
 }

@@ -1,9 +1,8 @@
-#include "exporters/site-probe/verdict/levels.h"
 
 #include <algorithm>
 
 #include "exporters/site-probe/causes.h"
-#include "exporters/site-probe/verdict/repeated_outages.h"
+#include "exporters/site-probe/verdict/snapshot.h"
 
 namespace {
 
@@ -53,7 +52,7 @@ bool IsReturnAwaited(const PathSnapshot& path, const SitesSnapshot& snapshot) {
     return snapshot.now.unix_seconds <= since + Seconds(time);
   };
   for (const SiteSnapshot& site : snapshot.sites) {
-    if (site.name == path.standby) break;  // The provider prefers this standby to the remaining sites.
+    if (site.name == path.why.who) break;  // The provider prefers this standby to the remaining sites.
     if (!site.up.IsYes() || site.awaits_promotion) continue;
     if (destination == site.name) return true;  // The next polls end the outage.
     if (change && change->to == site.name && is_within(snapshot.provider.ttl, change->dns_flip)) return true;
@@ -127,11 +126,11 @@ void AssignLevels(const SitesOptions& options, SitesSnapshot& snapshot) {
     if (site.up.IsYes()) continue;
     for (Found& found : site.causes) found.judged_as = &FaultOfSite(site, snapshot);
   }
-  const bool any_serves = snapshot.all_clients_up.IsYes() ||
-                          std::ranges::any_of(snapshot.paths, [](auto& path) { return path.up.IsYes(); });
+  const bool any_serves = snapshot.all_clients_up.IsYes() || snapshot.AnyPathUp();
   for (auto& path : snapshot.paths) {
-    if (path.cause == &kSentToStandby && IsReturnAwaited(path, snapshot)) path.cause = &kDnsReturnAwaited;
-    if (path.cause != nullptr) path.judged_as = path.up.IsNo() ? &FaultOfPath(*path.cause, any_serves) : &kStateUnknown;
+    Found& why = path.why;
+    if (why.cause == &kSentToStandby && IsReturnAwaited(path, snapshot)) why.cause = &kDnsReturnAwaited;
+    if (why.cause != nullptr) why.judged_as = path.up.IsNo() ? &FaultOfPath(*why.cause, any_serves) : &kStateUnknown;
   }
   FindRepeatedOutages(options, snapshot);
   snapshot.other_faults = OtherFaults(options, snapshot);

@@ -14,9 +14,7 @@ bool IsConnectionFailure(PollOutcome outcome) {
 
 template <class Options>
 void KeepConfigured(const std::vector<Options>& configured, std::set<std::string>& names) {
-  std::erase_if(names, [&](auto& name) {
-    return std::none_of(configured.begin(), configured.end(), [&](auto& options) { return options.name == name; });
-  });
+  std::erase_if(names, [&](auto& name) { return std::ranges::count(configured, name, &Options::name) == 0; });
 }
 
 // Reads the names under `key`. Older state files lack that key. In those, every scope of `service` counts as reached,

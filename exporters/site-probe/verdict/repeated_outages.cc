@@ -1,6 +1,6 @@
-#include "exporters/site-probe/verdict/repeated_outages.h"
 
 #include "exporters/site-probe/causes.h"
+#include "exporters/site-probe/verdict/snapshot.h"
 
 namespace {
 

@@ -7,17 +7,15 @@ namespace {
 
 ServiceOptions MakeServiceOptions(const SitesOptions& all, std::string service, std::string scope, std::string essence,
                                   std::string runbook) {
-  ServiceOptions options;
-  options.service = std::move(service);
-  options.scope = std::move(scope);
-  options.essence = std::move(essence);
-  options.outage_runbook = std::move(runbook);
-  options.rto_objective_seconds = all.objectives.rto_seconds;
-  options.rpo_objective_seconds = -1;
-  options.look_interval_seconds = Seconds(all.path.interval);
-  options.patience_seconds = Seconds(HoldsFor(all.path.interval, all.longest_path() + kMaxAnchorWait));
-  options.has_holder = false;
-  return options;
+  return {.service = std::move(service),
+          .scope = std::move(scope),
+          .rto_objective_seconds = all.objectives.rto_seconds,
+          .rpo_objective_seconds = -1,
+          .look_interval_seconds = Seconds(all.path.interval),
+          .patience_seconds = Seconds(HoldsFor(all.path.interval, all.longest_path() + kMaxAnchorWait)),
+          .has_holder = false,
+          .essence = std::move(essence),
+          .outage_runbook = std::move(runbook)};
 }
 
 }  // namespace

@@ -5,12 +5,6 @@
 #include "exporters/site-probe/causes.h"
 #include "exporters/site-probe/verdict/services.h"
 
-namespace {
-
-constexpr double kToleratedFailureRatio = 0.05;  // The alert rules use the same threshold by default.
-
-}  // namespace
-
 void SiteTracker::Configure(const SitesOptions& all, const SiteOptions& site) {
   service_.Configure(SiteServiceOptions(all, site.name));
   timeout_ = all.path.timeout;
@@ -19,8 +13,7 @@ void SiteTracker::Configure(const SitesOptions& all, const SiteOptions& site) {
   dns_return_time_ = all.policy.return_time() + FromSeconds(all.objectives.failover_overdue_seconds);
   if (site.name == all.sites.at(0).name) needs_.Forget();  // A reload may have made a standby the preferred site.
   ConfigureChecks(site.name, site.checks, all, checks_);
-  addresses_.Configure(site.addresses);
-  addresses_.KeepResolvers(all.resolvers);
+  addresses_.Configure(site.addresses, all.resolvers);
   const auto is_removed = [&](auto& item) { return std::ranges::count(site.addresses, item.first) == 0; };
   std::erase_if(streaks_, is_removed);
   std::erase_if(address_failures_, is_removed);
@@ -99,6 +92,7 @@ SiteSnapshot SiteTracker::Snapshot(const SiteOptions& options, const Now& now) c
     const Found why = own != address_failures_.end() ? own->second : CauseOf(Reason::kDnsForeign);
     site.causes.push_back({why.cause, address, &kAddressFails, why.wording});
   }
+  constexpr double kToleratedFailureRatio = 0.05;  // The alert rules use the same threshold by default.
   if (site.public_check().failure_ratio > kToleratedFailureRatio) {
     const Downtime& downtime = site.public_check().downtime;
     const std::string share = ShareInWords(downtime);

@@ -4,6 +4,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "common/deadline.h"
@@ -15,10 +16,8 @@
 #include "exporters/site-probe/config.h"
 #include "exporters/site-probe/evidence.h"
 #include "exporters/site-probe/verdict/downtimes.h"
-#include "exporters/site-probe/verdict/failure_streak.h"
 #include "exporters/site-probe/verdict/named_list.h"
 #include "exporters/site-probe/verdict/snapshot.h"
-#include "exporters/site-probe/verdict/standby_needs.h"
 
 // The certificates that one check has seen lately. Several addresses, or several servers behind one address, may
 // present different ones, so a later handshake must not hide a certificate that is about to expire.
@@ -116,12 +115,11 @@ JsonValue SaveChecks(const std::vector<const CheckTracker*>& checks, std::size_t
 // fail that this host can test. A single failing address is reported, because the users sent there are not served.
 class AddressTracker {
  public:
-  void Configure(const std::vector<std::string>& addresses);
+  void Configure(const std::vector<std::string>& addresses, const std::vector<ResolverOptions>& resolvers);
   // Takes an attempt at one address. Returns the attempt that follows for the site, if one does.
   std::optional<Attempt> Observe(const std::string& address, Attempt attempt, const CheckResult& result);
   // Replaces the foreign addresses that a resolver returns together with this site's.
   void ObserveForeign(const std::string& resolver, const std::map<std::string, std::optional<CheckResult>>& results);
-  void KeepResolvers(const std::vector<ResolverOptions>& resolvers);
 
   // The foreign addresses that fail, and the site's own that fail while another one is up.
   std::set<std::string> Broken() const;
@@ -142,6 +140,61 @@ class AddressTracker {
   bool any_public_ = false;
   Sweep sweep_;
   std::map<std::string, std::map<std::string, int>> foreign_failures_;  // Consecutive ones, by resolver and address.
+};
+
+// Tells a standby that awaits its promotion from a site that has lost a dependency. A standby may go on lacking the
+// `needs` that it lacked before DNS led users there, until it has had them.
+class StandbyNeeds {
+ public:
+  // Takes what a successful response of a standby lacks, and whether DNS leads users there. Returns the first need
+  // whose lack makes the site down, if any.
+  std::optional<std::string> Observe(const std::vector<std::string>& lacks, Tri has_users);
+  // For the preferred site, which may lack nothing.
+  void Forget() { Observe({}, false); }
+
+  // Whether the standby has lacked all of these since before DNS led users there.
+  bool Excuses(const std::vector<std::string>& lacks) const { return !FirstUnexcused(lacks); }
+  // The first need that the last response lacked, unless that response made the site down.
+  const std::optional<std::string>& awaited() const { return awaited_; }
+  // Whether DNS leads users to the standby while it awaits its promotion.
+  bool fails_users() const { return awaited_ && has_users_; }
+
+  int saved_revision() const { return saved_revision_; }
+  JsonValue Save() const { return JsonArray(excused_.begin(), excused_.end()); }
+  void Restore(JsonView saved);
+
+ private:
+  std::optional<std::string> FirstUnexcused(const std::vector<std::string>& lacks) const;
+
+  std::vector<std::string> excused_;
+  std::optional<std::string> awaited_;
+  bool has_users_ = false;
+  int saved_revision_ = 0;
+};
+
+// Ensures that only consecutive failures lead to an outage. A response that rejects the exporter proves nothing about
+// the service, but it shows that the server is there, so it ends a streak. Otherwise, occasional packet loss between
+// such responses would add up to an outage over days.
+class FailureStreak {
+ public:
+  // Returns the attempts that count. After a rejection, failures are withheld until they form a streak.
+  std::vector<Attempt> Filter(const Attempt& attempt, bool server_responded) {
+    const bool rejected = attempt.result == Result::kVoid && server_responded;
+    if (rejected || attempt.result == Result::kOk) {
+      rejected_ = rejected;
+      withheld_.clear();
+    }
+    if (attempt.result != Result::kFail || !rejected_) return {attempt};
+    withheld_.push_back(attempt);
+    if (withheld_.size() < kLength) return {{Result::kVoid, attempt.begin, attempt.end}};
+    rejected_ = false;
+    return std::exchange(withheld_, {});
+  }
+
+ private:
+  static constexpr std::size_t kLength = 3;
+  bool rejected_ = false;  // The last response rejected the exporter.
+  std::vector<Attempt> withheld_;
 };
 
 // The availability of one site: whether it serves the public name at its own addresses. Only the public check decides

@@ -1,7 +1,5 @@
 #include "exporters/site-probe/verdict/snapshot.h"
 
-#include <algorithm>
-
 bool SiteSnapshot::ProviderAwaitsPromotion() const {
   const CheckSnapshot& check = provider_check();
   return awaits_promotion && check.up.IsNo() && check.last.value().is_server_error();
@@ -43,8 +41,7 @@ std::vector<std::string> SitesSnapshot::SitesWith(Tri up) const {
 std::vector<Found> SitesSnapshot::PathCauses(Tri up) const {
   std::vector<Found> causes;
   for (auto& path : paths)
-    if (path.up == up && path.cause != nullptr)
-      causes.push_back({path.cause, path.resolver, path.judged_as, path.wording});
+    if (path.up == up && path.why.cause != nullptr) causes.emplace_back(path.why).who = path.resolver;
   return causes;
 }
 

@@ -1,4 +1,5 @@
 #pragma once
+#include <algorithm>
 #include <map>
 #include <optional>
 #include <string>
@@ -96,10 +97,8 @@ struct PathSnapshot {
   std::string resolver;
   Service service;
   Tri up;
-  const Cause* cause = nullptr;      // The cause of the last request that did not pass.
-  std::string wording = {};          // As in Found.
-  std::string standby = {};          // The standby to which that request was sent, if it awaited its promotion.
-  const Cause* judged_as = nullptr;  // As in Found.
+  // Of the last request that did not pass. `who` is the standby to which it was sent, if that awaited its promotion.
+  Found why = {nullptr};
   std::optional<Found> repeated_outages = {};
 };
 
@@ -179,6 +178,7 @@ struct SitesSnapshot {
   // Without a known active site, clients are assumed to use the preferred one.
   bool ReceivesClients(const SiteSnapshot& site) const;
   bool IsStandby(const SiteSnapshot& site) const { return !active_site().empty() && site.name != active_site(); }
+  bool AnyPathUp() const { return std::ranges::any_of(paths, &Tri::IsYes, &PathSnapshot::up); }
   // The names of the sites that are up, down or unknown.
   std::vector<std::string> SitesWith(Tri up) const;
   // The causes of the client paths that are down or unknown.
@@ -186,3 +186,9 @@ struct SitesSnapshot {
   // The repeated outages of everything, each with its name for the status page.
   std::vector<Found> RepeatedOutages() const;
 };
+
+// Gives the causes of the sites and paths the level that follows from their role, and fills in `other_faults`.
+void AssignLevels(const SitesOptions& options, SitesSnapshot& snapshot);
+// A step of that: finds the sites, resolvers, checks and tunnels whose outages keep recurring. One incident is reported
+// once, by the outermost of them that it affects.
+void FindRepeatedOutages(const SitesOptions& options, SitesSnapshot& snapshot);

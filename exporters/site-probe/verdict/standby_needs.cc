@@ -1,4 +1,4 @@
-#include "exporters/site-probe/verdict/standby_needs.h"
+#include "exporters/site-probe/verdict/site_tracker.h"
 
 #include <algorithm>
 

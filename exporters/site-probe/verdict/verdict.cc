@@ -4,7 +4,6 @@
 
 #include "common/system/state_files.h"
 #include "exporters/site-probe/causes.h"
-#include "exporters/site-probe/verdict/levels.h"
 #include "exporters/site-probe/verdict/services.h"
 
 namespace {
@@ -13,7 +12,6 @@ constexpr Duration kDowntimeSaveInterval = std::chrono::seconds(15);  // Hundred
 // Up to that interval, so that the outages of a few checks are logged and saved at once.
 constexpr Duration kOutageSavePausePerCheck = std::chrono::milliseconds(50);
 constexpr std::size_t kMaxBytesOfChecks = kMaxStateBytes * 7 / 8;  // The rest is for the sites and resolvers.
-constexpr Duration kTunnelPollInterval = std::chrono::seconds(10);
 constexpr char kTunnelsScope[] = "tunnels";
 
 // Only a missing response can be the fault of the exporter's network. A server that refuses has received the request.
@@ -77,7 +75,7 @@ void Sites::Configure(SitesOptions options) {
   ConfigureChecks(kNoSite, options_.checks, options_, standalone_checks_);
   outage_save_pause_ = std::min(kDowntimeSaveInterval, kOutageSavePausePerCheck * std::ssize(AllChecks()));
   clients_.Configure(options_);
-  tunnel_downtimes_.Configure(kTunnelPollInterval, 3 * kTunnelPollInterval);
+  tunnel_downtimes_.Configure(kWireguardInterval, HoldsFor(kWireguardInterval));
   routing_.Configure(options_);
   name_servers_.Configure(options_);
   failovers_.KeepResolvers(options_.resolvers);

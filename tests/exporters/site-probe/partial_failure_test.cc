@@ -5,7 +5,6 @@
 #include <functional>
 #include <random>
 
-#include "exporters/site-probe/verdict/failure_streak.h"
 #include "exporters/site-probe/verdict/site_tracker.h"
 #include "tests/exporters/site-probe/replay.h"
 
@@ -73,7 +72,7 @@ TEST(FailureStreak, EndsWhenTheServerRejectsTheExporter) {
 TEST(AddressTracker, APrivateAddressThatNeverRespondedIsUnknown) {
   for (bool served : {false, true}) {
     AddressTracker tracker;
-    tracker.Configure({"203.0.113.1", "10.0.0.5"});
+    tracker.Configure({"203.0.113.1", "10.0.0.5"}, {});
     auto ask = [&](double at, const std::string& address, bool works) {
       CheckResult result;
       result.reason = works ? Reason::kPassed : Reason::kConnectTimeout;
@@ -99,7 +98,7 @@ TEST(AddressTracker, APrivateAddressThatNeverRespondedIsUnknown) {
 // If one address rejects a request that another one serves, it rejects users and not just the exporter.
 TEST(AddressTracker, AnAddressThatRejectsAllRequestsIsBroken) {
   AddressTracker tracker;
-  tracker.Configure({"a", "b"});
+  tracker.Configure({"a", "b"}, {});
   double at = 0;
   auto ask = [&](const std::string& address, int status) {
     CheckResult result;
@@ -120,7 +119,7 @@ TEST(AddressTracker, AnAddressThatRejectsAllRequestsIsBroken) {
 
 TEST(AddressTracker, ASiteIsDownOnlyIfAllItsAddressesFail) {
   AddressTracker tracker;
-  tracker.Configure({"10.0.0.1", "10.0.0.2", "2001:db8::1"});
+  tracker.Configure({"10.0.0.1", "10.0.0.2", "2001:db8::1"}, {});
   double at = 0;
   // This host has no IPv6 route.
   auto ask = [&](bool first, bool second) {

@@ -134,7 +134,7 @@ TEST(PathEye, ChecksAForeignAddressThatIsReturnedWithASite) {
   EXPECT_EQ(foreign.results.begin()->first, "127.0.0.1");
   EXPECT_EQ(foreign.results.begin()->second->reason, Reason::kDnsForeign);
   AddressTracker tracker;
-  tracker.Configure({"127.0.0.2"});
+  tracker.Configure({"127.0.0.2"}, {});
   for (int i = 0; i < 3; ++i) {
     EXPECT_TRUE(tracker.Broken().empty());
     tracker.ObserveForeign("office", foreign.results);
