@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "absl/strings/str_format.h"
+#include "common/endpoint/machines.h"
 #include "common/text/strings.h"
 
 namespace {
@@ -16,13 +17,6 @@ std::string Canonical(const std::string& host) {
   auto address = ParseIpAddress(host);
   return address ? std::string(address->begin(), address->end()) : AsciiLower(host);
 }
-
-struct Scheme {
-  std::string_view name;
-  bool tls;
-};
-constexpr Scheme kSchemes[] = {
-    {"redis", false}, {"rediss", true}, {"valkey", false}, {"valkeys", true}};
 
 constexpr std::string_view kSocketScheme = "unix://";
 
@@ -44,19 +38,18 @@ absl::StatusOr<RedisAddress> ParseRedisAddress(std::string_view text, int defaul
   if (NamesSocket(text)) {
     const auto socket = ParseSocket(text);
     if (!socket.ok()) return socket.status();
-    return RedisAddress{socket->host};
+    return RedisAddress{*socket};
   }
-  RedisAddress address;
+  bool tls = false;
   std::string_view rest = text;
   if (text.find('@') != text.npos)
     return absl::InvalidArgumentError(
         "an address must not contain a user or password: use the keys user and password_file");
   if (std::size_t end = text.find("://"); end != text.npos) {
-    auto known = std::find_if(std::begin(kSchemes), std::end(kSchemes),
-                              [&](auto& s) { return s.name == text.substr(0, end); });
-    if (known == std::end(kSchemes))
+    const std::string_view scheme = text.substr(0, end);
+    tls = scheme == "rediss" || scheme == "valkeys";
+    if (!tls && scheme != "redis" && scheme != "valkey")
       return Bad(text, "the scheme must be redis, rediss, valkey, valkeys or unix");
-    address.tls = known->tls;
     rest = text.substr(end + 3);
     std::size_t path = std::min(rest.find_first_of("/?#"), rest.size());
     std::string_view database = rest.substr(path);
@@ -66,9 +59,7 @@ absl::StatusOr<RedisAddress> ParseRedisAddress(std::string_view text, int defaul
   }
   auto parsed = ParseHostPort(rest, default_port);
   if (!parsed.ok()) return parsed.status();
-  address.host = parsed->host;
-  address.port = parsed->port;
-  return address;
+  return RedisAddress{*parsed, tls};
 }
 
 absl::StatusOr<Cidr> ParseRedisNetwork(std::string_view text) {
@@ -129,4 +120,26 @@ std::optional<HostPort> AddressMap::DialledByName(const std::string& server) con
   if (IsUnixSocket(server)) return HostPort{server, 0};
   const auto announced = ParseHostPort(server);
   return announced.ok() ? std::optional(Dialled(*announced)) : std::nullopt;
+}
+
+std::string_view SiteOf(const std::vector<Site>& sites, const std::string& address) {
+  auto parsed = ParseHostPort(address);
+  auto ip = parsed.ok() ? ParseIpAddress(parsed->host) : std::nullopt;
+  if (!ip) return "";
+  std::string_view found;
+  int longest = -1;
+  for (auto& site : sites)
+    for (auto& network : site.networks) {
+      if (network.prefix_bits <= longest || !network.Contains(*ip)) continue;
+      found = site.name;
+      longest = network.prefix_bits;
+    }
+  return found;
+}
+
+std::string SiteOfServer(const std::vector<Site>& sites, const std::string& address) {
+  if (const std::string_view site = SiteOf(sites, address); !site.empty()) return std::string(site);
+  const std::string host = IsUnixSocket(address) ? "localhost" : ParseHostPort(address).value_or(HostPort()).host;
+  const auto machine = FindMachine(host);
+  return machine ? machine->site : "";
 }

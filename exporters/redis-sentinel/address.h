@@ -12,10 +12,8 @@
 
 constexpr int kSentinelPort = 26379, kRedisPort = 6379;
 
-struct RedisAddress {
-  std::string host;  // name or numeric, IPv6 without brackets; or the path of a Unix socket
-  int port = 0;
-  bool tls = false;  // rediss://, valkeys://
+struct RedisAddress : HostPort {  // The host may also be the path of a Unix socket.
+  bool tls = false;               // rediss://, valkeys://
 };
 
 // "host", "host:port", "[v6]:port", "[v6]", a numeric IPv6 address, each optionally after redis://,
@@ -61,3 +59,17 @@ class AddressMap {
   };
   std::vector<Rule> rules_;  // the most specific first
 };
+
+// Where nodes and Sentinels stand: a site is some networks, of the addresses that they announce.
+struct Site {
+  std::string name;
+  std::vector<Cidr> networks;
+};
+
+// The site with the longest prefix that holds `address`, "10.0.0.1:6379"; "": none does, or it is
+// a name.
+std::string_view SiteOf(const std::vector<Site>& sites, const std::string& address);
+
+// The same, or else the site of the server's entry in `machines`. No name is resolved, so a server keeps its site when
+// its container is gone.
+std::string SiteOfServer(const std::vector<Site>& sites, const std::string& address);

@@ -1,7 +1,6 @@
 #include "exporters/redis-sentinel/answer_text.h"
 
 #include <algorithm>
-#include <cstdint>
 
 #include "common/text/strings.h"
 
@@ -26,7 +25,6 @@ std::string_view Subfield(std::string_view text, std::string_view name) {
 
 std::optional<int> NumberAfter(std::string_view prefix, std::string_view name) {
   if (!name.starts_with(prefix)) return {};
-  auto number = ParseExact<long long>(name.substr(prefix.size()));
-  if (!number || *number < 0 || *number > INT32_MAX) return {};
-  return static_cast<int>(*number);
+  const auto number = ParseExact<int>(name.substr(prefix.size()));
+  return number >= 0 ? number : std::nullopt;
 }

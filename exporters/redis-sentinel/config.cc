@@ -1,7 +1,5 @@
 #include "exporters/redis-sentinel/config.h"
 
-#include <unistd.h>
-
 #include <algorithm>
 
 #include "common/config/moment.h"
@@ -14,14 +12,6 @@
 using namespace std::chrono_literals;
 
 namespace {
-
-// What holds for all deployments.
-struct Common {
-  Duration look_interval{}, forget_after{}, forget_last_replica_after{};
-  double rto_seconds = 0, rpo_seconds = 0;
-  bool has_rto = false;
-  RedisObjectives objectives;
-};
 
 std::string MessageOf(const absl::Status& status) { return std::string(status.message()); }
 
@@ -54,7 +44,7 @@ std::vector<RedisAddress> ReadAddresses(Fields& fields, std::string_view key, in
     auto address = ParseRedisAddress(text, default_port);
     if (IsSeveral(text)) fields.Error(key, "write several addresses as a list: [HOST:PORT, HOST:PORT]");
     else if (!address.ok()) fields.Error(key, MessageOf(address.status()));
-    else if (fields.Once(given, key, ToText({address->host, address->port})))
+    else if (fields.Once(given, key, ToText(*address)))
       addresses.push_back(*address);
   }
   if (fields.Has(key) && texts.empty()) fields.Error(key, "the list of deployment '" + deployment + "' is empty");
@@ -64,7 +54,7 @@ std::vector<RedisAddress> ReadAddresses(Fields& fields, std::string_view key, in
 // The one master of a deployment without Sentinel has the deployment's name.
 void ReadServers(Fields& fields, DeploymentConfig& o) {
   for (auto& server : ReadAddresses(fields, "servers", kRedisPort, o.name)) {
-    o.servers.push_back({server.host, server.port});
+    o.servers.push_back(server);
     if (server.tls && !o.node.stream.tls) o.node.stream.tls = TlsOptions();
   }
   if (!fields.Has("servers")) return;
@@ -165,7 +155,7 @@ void ReadRoutes(Fields& fields, DeploymentConfig& o) {
 
 std::optional<ApplicationOptions> ReadApplication(Fields& fields) {
   // None of these writes, waits or scans. Redis itself keeps the scripts from writing.
-  static const std::vector<std::string_view> kReadOnlyCommands = {
+  static const std::vector<std::string> kReadOnlyCommands = {
       "ping", "dbsize", "exists", "type", "ttl", "pttl", "get", "mget", "strlen", "hget", "hmget", "hexists", "hlen",
       "llen", "scard", "sismember", "zcard", "zscore", "xlen", "json.type", "ft.info", "eval_ro", "evalsha_ro", "fcall_ro"};
   fields.WarnIfEmpty("application", "is empty, so it is not checked; write {} for the default user without a password");
@@ -181,11 +171,8 @@ std::optional<ApplicationOptions> ReadApplication(Fields& fields) {
     command = std::vector<std::string>(words.begin(), words.end());
   }
   if (command.empty()) command = {"PING"};
-  if (std::ranges::count(kReadOnlyCommands, AsciiLower(command.front())) == 0) {
-    std::string allowed;
-    for (auto name : kReadOnlyCommands) allowed += (allowed.empty() ? "" : ", ") + std::string(name);
-    item.Error("command", "must begin with one of these read-only commands: " + allowed);
-  }
+  if (std::ranges::count(kReadOnlyCommands, AsciiLower(command.front())) == 0)
+    item.Error("command", "must begin with one of these read-only commands: " + Join(kReadOnlyCommands, ", "));
   return application;
 }
 
@@ -208,10 +195,9 @@ std::set<WatchedKey> ReadKeys(Fields& fields) {
 // "" when nothing confuses the two.
 std::string Confusion(const DeploymentConfig& a, const DeploymentConfig& b) {
   for (auto& seed : b.sentinels)
-    for (auto& other : a.sentinels)
-      if (seed.host == other.host && seed.port == other.port)
-        return "polls Sentinel '" + ToText({seed.host, seed.port}) + "' as deployment '" + a.name +
-               "' does; use one deployment for all masters of a Sentinel";
+    if (std::count(a.sentinels.begin(), a.sentinels.end(), static_cast<const HostPort&>(seed)))
+      return "polls Sentinel '" + ToText(seed) + "' as deployment '" + a.name +
+             "' does; use one deployment for all masters of a Sentinel";
   for (auto& server : b.servers)
     if (std::count(a.servers.begin(), a.servers.end(), server))
       return "watches server '" + ToText(server) + "' as deployment '" + a.name + "' does";
@@ -314,18 +300,24 @@ RedisObjectives ReadObjectives(Fields& fields) {
   return o;
 }
 
-Common ReadCommon(Fields& fields) {
-  Common c;
+// What holds for all deployments.
+void ReadCommon(Fields& fields, std::vector<DeploymentConfig>& all) {
   Fields watch = fields.Map("watch"), objectives = fields.Map("objectives");
-  c.look_interval = watch.Time("interval", 1s, 50ms, 1h);
-  c.rto_seconds = Seconds(objectives.Time("rto", 10s, 1ms, 24h));
-  c.has_rto = objectives.Has("rto");
-  c.rpo_seconds = Seconds(objectives.Time("rpo", 300s, 0s, 24h));
-  c.objectives = ReadObjectives(objectives);
-  c.forget_after = fields.Time("forget_after", 10min, 1s, 24h * 365);
-  // The alert on a pair's lost replica ends when that is forgotten, and must last until an operator has seen it.
-  c.forget_last_replica_after = fields.Has("forget_after") ? c.forget_after : 24h;
-  return c;
+  const Duration interval = watch.Time("interval", 1s, 50ms, 1h);
+  const Duration rto = objectives.Time("rto", 10s, 1ms, 24h);
+  const Duration rpo = objectives.Time("rpo", 300s, 0s, 24h);
+  const RedisObjectives thresholds = ReadObjectives(objectives);
+  const Duration forget_after = fields.Time("forget_after", 10min, 1s, 24h * 365);
+  for (auto& o : all) {
+    o.look_interval = interval;
+    o.forget_after = forget_after;
+    // The alert on a pair's lost replica ends when that is forgotten, and must last until an operator has seen it.
+    o.forget_last_replica_after = fields.Has("forget_after") ? forget_after : 24h;
+    o.rto_objective_seconds = Seconds(rto);
+    o.rto_follows_sentinels = !objectives.Has("rto");
+    o.rpo_objective_seconds = Seconds(rpo);
+    o.objectives = thresholds;
+  }
 }
 
 }  // namespace
@@ -345,16 +337,7 @@ absl::StatusOr<std::vector<DeploymentConfig>> ReadDeployments(Fields& fields) {
   }
   RefuseConfusion(items, all);
   if (fields.LeftOut("deployments")) all.push_back(LocalDefault());
-  const Common common = ReadCommon(fields);
-  for (auto& o : all) {
-    o.look_interval = common.look_interval;
-    o.forget_after = common.forget_after;
-    o.forget_last_replica_after = common.forget_last_replica_after;
-    o.rto_objective_seconds = common.rto_seconds;
-    o.rto_follows_sentinels = !common.has_rto;
-    o.rpo_objective_seconds = common.rpo_seconds;
-    o.objectives = common.objectives;
-  }
+  ReadCommon(fields, all);
   if (all.empty()) fields.Error("deployments", "nothing to watch");
   auto read = fields.Finish();
   if (!read.ok()) return read;

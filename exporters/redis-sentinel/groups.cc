@@ -9,7 +9,7 @@
 #include "exporters/redis-sentinel/eyes/node_eye.h"
 #include "exporters/redis-sentinel/eyes/sentinel_eye.h"
 #include "exporters/redis-sentinel/probe/prober.h"
-#include "exporters/redis-sentinel/eyes/write_canary_eye.h"
+#include "exporters/redis-sentinel/eyes/write_canary.h"
 #include "exporters/redis-sentinel/page/page.h"
 
 namespace {
@@ -73,10 +73,10 @@ absl::StatusOr<RedisConnectionOptions> ToSentinel(const DeploymentConfig& o, con
                                                   const std::string& name) {
   auto announced = ParseHostPort(name);
   for (auto& seed : o.sentinels) {
-    const std::string configured = ToText({seed.host, seed.port});
+    const std::string configured = ToText(seed);
     const bool resolves_to_it = announced.ok() && d.SeedOf(name) == configured;
     if (configured != name && !resolves_to_it) continue;
-    auto connection = At(o.sentinel, resolves_to_it ? *announced : HostPort{seed.host, seed.port});
+    auto connection = At(o.sentinel, resolves_to_it ? *announced : HostPort(seed));
     if (seed.tls && !connection.stream.tls) connection.stream.tls = TlsOptions();
     return resolves_to_it ? Behind(connection, seed.host) : connection;
   }
@@ -120,7 +120,7 @@ void AddNode(const BoardPointer& board, const DeploymentConfig& o, const Deploym
 
 void AddRoute(const BoardPointer& board, const DeploymentConfig& o, const std::string& master,
               const RedisAddress& address, std::vector<Target>& targets) {
-  RedisConnectionOptions connection = At(NodeLogin(o, master), {address.host, address.port});
+  RedisConnectionOptions connection = At(NodeLogin(o, master), address);
   if (address.tls && !connection.stream.tls) connection.stream.tls = TlsOptions();
   AddClient(targets, o, kRouteTarget, master)
       .Make<RouteEye>(board, master, ForNewClient(o, connection), o.application, o.look_interval);
@@ -134,8 +134,8 @@ void AddCanary(const BoardPointer& board, const DeploymentConfig& o, const std::
 
 void AddNames(const BoardPointer& board, const DeploymentConfig& o, const Deployment& d, std::vector<Target>& targets) {
   for (auto& seed : o.sentinels)
-    if (const auto login = ToSentinel(o, d, ToText({seed.host, seed.port})); login.ok())
-      AddNameTarget(targets, "sentinel_name", o.name, o.query_timeout.LongestPoll(), board, {seed.host, seed.port},
+    if (const auto login = ToSentinel(o, d, ToText(seed)); login.ok())
+      AddNameTarget(targets, "sentinel_name", o.name, o.query_timeout.LongestPoll(), board, seed,
                     ForNewClient(o, *login), IdentifyRedis);
   for (auto& server : o.servers)
     if (o.address_map.Dialled(server) == server)
@@ -190,7 +190,7 @@ std::vector<ProbeTarget> ProbesOf(const BoardPointer& board, const DeploymentCon
     std::set<std::string> sentinels;
     std::map<std::string, std::string> master_of_node;
     for (auto& seed : o.sentinels)
-      if (const std::string name = ToText({seed.host, seed.port}); d.sentinels().contains(name)) sentinels.insert(name);
+      if (const std::string name = ToText(seed); d.sentinels().contains(name)) sentinels.insert(name);
     for (auto& server : o.servers)
       if (const std::string name = ToText(server); d.nodes().contains(name)) master_of_node.emplace(name, d.MasterOf(name));
     for (auto& server : d.discovered().all())
@@ -207,7 +207,7 @@ std::vector<ProbeTarget> ProbesOf(const BoardPointer& board, const DeploymentCon
 }
 
 std::string SummaryOf(const DeploymentConfig& options) {
-  const auto address_of = [](const auto& server) { return ToText(HostPort{server.host, server.port}); };
+  const auto address_of = [](const HostPort& server) { return ToText(server); };
   const auto route_of = [&](const auto& route) { return route.first + " at " + address_of(route.second); };
   return SummaryLine("deployment " + options.name, {{"Sentinels", TextsOf(options.sentinels, address_of)},
                                                     {"servers", TextsOf(options.servers, address_of)},

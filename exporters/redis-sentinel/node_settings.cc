@@ -11,8 +11,8 @@
 namespace {
 
 std::optional<int> ToCount(const std::optional<std::string>& text) {
-  const auto number = text ? ParseExact<long long>(*text) : std::nullopt;
-  return number && *number >= 0 && *number <= INT32_MAX ? std::optional(static_cast<int>(*number)) : std::nullopt;
+  const auto number = text ? ParseExact<int>(*text) : std::nullopt;
+  return number >= 0 ? number : std::nullopt;
 }
 
 // Passwords are only compared, so they need not be kept. ACL LIST shows the same digests.

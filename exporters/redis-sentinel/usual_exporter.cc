@@ -125,7 +125,7 @@ absl::StatusOr<std::string> DropInEntry() {
 absl::StatusOr<UsualConfiguration> RedisExporterConfiguration() {
   const auto url = GivenServer();
   if (!url.ok()) return url.status();
-  const HostPort server{url->address.host, url->address.port};
+  const HostPort& server = url->address;
   const std::string name = DeploymentName(server);
   UsualConfiguration configuration{.yaml = "", .targets = {ProbeName(name, ToText(server))}};
   std::vector<std::string> entries = {"name: " + Quoted(name), "servers: " + QuotedList({ToText(server)}),

@@ -4,7 +4,6 @@
 
 #include "common/log.h"
 #include "common/metric_table.h"
-#include "exporters/redis-sentinel/eyes/node_eye.h"
 
 using namespace std::chrono_literals;
 

@@ -13,10 +13,8 @@ void ShowRedisObjectives(const DeploymentOptions& options, const std::string& ma
 void ExportFailovers(const SetSnapshot& set, Samples& out);
 void ExportChange(const ChangeFigures& figures, const std::string& master_name, Samples& out);
 
-// Adds the link state and the lag of each replica.
-void ShowReplicas(const WatchedNodes& nodes, Samples& out);
-// Adds the link state of the replicas that only the master can report on.
-void ShowVouchedReplicas(const SetSnapshot& set, Samples& out);
+// Adds the link state and the lag of each replica. Of some replicas, only the master reports the link state.
+void ShowReplicas(const SetSnapshot& set, Samples& out);
 // Adds what the master reports about its replicas, and how long its backlog lasts.
 void ShowMaster(const WatchedNodes& nodes, Samples& out);
 

@@ -1,10 +1,7 @@
 #include "exporters/redis-sentinel/page/show_parts.h"
 
-#include <algorithm>
-
 #include "common/metric_table.h"
 #include "exporters/redis-sentinel/verdict/diagnosis.h"
-#include "exporters/redis-sentinel/verdict/replication_lag.h"
 
 namespace {
 
@@ -45,7 +42,8 @@ const Metric kHeadroom("redis_sentinel_replication_backlog_headroom_seconds", Ty
 
 }  // namespace
 
-void ShowReplicas(const WatchedNodes& nodes, Samples& out) {
+void ShowReplicas(const SetSnapshot& set, Samples& out) {
+  const WatchedNodes& nodes = set.nodes;
   for (auto& [name, replica] : nodes.all) {
     const Info* info = nodes.Answer(name);
     if (info == nullptr || info->role != Role::kReplica) continue;
@@ -60,11 +58,8 @@ void ShowReplicas(const WatchedNodes& nodes, Samples& out) {
     since(kLinkDown, info->link_down);
     if (auto lag = LagOf(replica, nodes)) kLag.Add(out, labels, *lag);
   }
-}
-
-void ShowVouchedReplicas(const SetSnapshot& set, Samples& out) {
   for (auto& name : set.node_names)
-    if (IsVouchedFor(set, name)) out.Add(kLink, {set.nodes.master_name, name}, 1);
+    if (IsVouchedFor(set, name)) out.Add(kLink, {nodes.master_name, name}, 1);
 }
 
 void ShowMaster(const WatchedNodes& nodes, Samples& out) {

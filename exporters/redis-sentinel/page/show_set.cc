@@ -98,8 +98,7 @@ void ShowSet(const SetSnapshot& set, Samples& out) {
   ShowRefusal(nodes, out);
   auto is_unchecked = [&](auto& trouble) { return trouble.found.cause == &kNewClientUnchecked && trouble.found.who == nodes.announced; };
   if (nodes.Answer(nodes.announced) != nullptr) out.Add(kClientsChecked, {name}, std::ranges::none_of(set.client_troubles, is_unchecked));
-  ShowReplicas(nodes, out);
-  ShowVouchedReplicas(set, out);
+  ShowReplicas(set, out);
   ShowMaster(nodes, out);
   ShowLists(set, out);
   ShowLoop(nodes, out);

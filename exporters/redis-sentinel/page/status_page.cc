@@ -8,7 +8,6 @@
 #include "exporters/redis-sentinel/forecast/forecast.h"
 #include "exporters/redis-sentinel/verdict/diagnosis.h"
 #include "exporters/redis-sentinel/verdict/eligibility.h"
-#include "exporters/redis-sentinel/verdict/replication_lag.h"
 
 namespace {
 

@@ -5,11 +5,7 @@
 namespace {
 
 // Each single figure: its name in the file, its place.
-struct Figure {
-  const char* key;
-  std::optional<double> ChangeFigures::*field;
-};
-const Figure kFigures[] = {
+const std::pair<const char*, std::optional<double> ChangeFigures::*> kFigures[] = {
     {"lost_writes", &ChangeFigures::lost_writes},
     {"lost_low_writes", &ChangeFigures::lost_low_writes},
     {"lost_high_writes", &ChangeFigures::lost_high_writes},

@@ -2,7 +2,6 @@
 #include <algorithm>
 
 #include "exporters/redis-sentinel/verdict/diagnosis.h"
-#include "exporters/redis-sentinel/verdict/replication_lag.h"
 
 namespace {
 

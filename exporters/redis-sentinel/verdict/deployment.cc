@@ -9,8 +9,6 @@ namespace {
 
 constexpr std::size_t kMaxSets = 200, kMaxSentinels = 200;
 
-std::string SeedName(const RedisAddress& seed) { return ToText(HostPort{seed.host, seed.port}); }
-
 // Who moves a master removes it first, and lets it be monitored again.
 constexpr Duration kRetiredAfter = std::chrono::minutes(1);
 
@@ -67,7 +65,7 @@ void Deployment::FollowKindOfServer(const std::string& server, bool is_sentinel)
 
 void Deployment::KeepConfiguredNames() {
   std::vector<HostPort> configured = options_.servers;
-  for (auto& seed : options_.sentinels) configured.push_back({seed.host, seed.port});
+  configured.insert(configured.end(), options_.sentinels.begin(), options_.sentinels.end());
   names_.KeepOnly(configured);
   for (auto& [name, set] : sets_) set.FollowNames(names_, answered_);
 }
@@ -261,7 +259,7 @@ void Deployment::Recognise(const SentinelLook& look) {
   same_as_.erase(look.sentinel);
   if (look.info->run_id.empty()) return;
   std::set<std::string> listed, seeds, names;
-  for (auto& seed : options_.sentinels) seeds.insert(SeedName(seed));
+  for (auto& seed : options_.sentinels) seeds.insert(ToText(seed));
   for (auto& [name, seen] : looks_) {
     if (RunId(*seen.Last()) == RunId(look)) names.insert(name);
     for (auto& view : seen.Last()->views)
@@ -283,9 +281,9 @@ void Deployment::Recognise(const SentinelLook& look) {
 // As of the last answer of a Sentinel: while none answers none says that something is gone.
 void Deployment::Refresh() {
   std::set<std::string> nodes, sentinels;
-  for (auto& seed : options_.sentinels) sentinels.insert(SeedName(seed));
+  for (auto& seed : options_.sentinels) sentinels.insert(ToText(seed));
   for (auto& seed : options_.sentinels)
-    for (auto& address : names_.Expand({seed.host, seed.port}))
+    for (auto& address : names_.Expand(seed))
       if (sentinels.size() < kMaxSentinels) sentinels.insert(ToText(address));
   // A remembered address may belong to another deployment by now, so it is the last resort.
   auto is_down = [&](auto& seed) {
@@ -326,8 +324,8 @@ DeploymentSnapshot Deployment::Snapshot(const Now& now) const {
 
 std::string Deployment::SeedOf(const std::string& sentinel) const {
   for (auto& seed : options_.sentinels)
-    for (auto& address : names_.Expand({seed.host, seed.port}))
-      if (ToText(address) == sentinel && address.host != seed.host) return SeedName(seed);
+    for (auto& address : names_.Expand(seed))
+      if (ToText(address) == sentinel && address.host != seed.host) return ToText(seed);
   return "";
 }
 
@@ -351,10 +349,8 @@ std::string Deployment::AnnouncedMaster(const std::string& name) const {
 std::string Deployment::ServerOf(const std::string& name) const {
   auto set = sets_.find(name);
   if (set == sets_.end()) return "";
-  const std::string& master = set->second.announced();
-  const std::optional<NodeLook>& poll = set->second.members().nodes.Of(master).last;
-  if (!poll || !poll->info) return "";
-  return poll->info->run_id + "/" + poll->info->replication_id;
+  const Info* master = set->second.members().nodes.Of(set->second.announced()).info();
+  return master == nullptr ? "" : master->run_id + "/" + master->replication_id;
 }
 
 std::string Deployment::MasterOf(const std::string& node) const {

@@ -5,7 +5,6 @@
 #include "common/system/network_fault.h"
 #include "exporters/redis-sentinel/answer_error.h"
 #include "exporters/redis-sentinel/verdict/eligibility.h"
-#include "exporters/redis-sentinel/verdict/replication_lag.h"
 
 namespace {
 

@@ -48,6 +48,17 @@ std::optional<Found> UnfitSuccessor(const WatchedNodes& nodes, const MasterView&
 // Whether a node that is not replicating has lost most of the keys that another one still has. Promoting it would erase
 // the remaining copies.
 bool IsEmptied(const WatchedNodes& nodes, const std::string& name);
+
+// A lower bound of how far a replica is behind the announced master.
+struct ReplicaLag {
+  double bytes, seconds;
+};
+// Absent if the lag is unknown.
+std::optional<ReplicaLag> LagOf(const WatchedNode& replica, const WatchedNodes& nodes);
+
+// Whether the replica needs or is loading a full copy of the data. Sentinel would promote it all the same.
+bool IsCopying(const WatchedNodes& nodes, const std::string& name);
+
 // Whether the exporter has never reached a replica that only the master reports, and reports as connected. A hosting
 // provider's replicas are like that.
 bool IsVouchedFor(const SetSnapshot& set, const std::string& name);

@@ -1,4 +1,4 @@
-#include "exporters/redis-sentinel/verdict/disagreement.h"
+#include "exporters/redis-sentinel/verdict/set_parts.h"
 
 #include <algorithm>
 #include <set>

@@ -1,4 +1,4 @@
-#include "exporters/redis-sentinel/verdict/hidden_replicas.h"
+#include "exporters/redis-sentinel/verdict/membership.h"
 
 #include <algorithm>
 
@@ -9,8 +9,8 @@ void HiddenReplicas::Observe(const NodeLook& look, const std::string& master, co
                              Instant at) {
   constexpr std::size_t kMaxHiddenReplicas = 16;
   if (!look.info) return;
-  if (const auto hidden = is_never_promoted_.find(look.node); hidden != is_never_promoted_.end())
-    hidden->second = IsNeverPromoted(*look.info);
+  never_promoted_.erase(look.node);
+  if (names_.contains(look.node) && IsNeverPromoted(*look.info)) never_promoted_.insert(look.node);
   if (look.node != master) return;
   const SentinelViews views = sentinels.Fresh(at);
   if (views.empty()) return;
@@ -20,25 +20,11 @@ void HiddenReplicas::Observe(const NodeLook& look, const std::string& master, co
   const bool all_are_hidden = std::ranges::any_of(views, [&](auto* view) {
     return view->reported.master.replicas - std::ssize(view->reported.replicas) >= std::ssize(unlisted);
   });
-  std::map<std::string, bool> attached;
+  names_.clear();
   for (const std::string& name : unlisted) {
     // Another host's loopback address would lead the exporter to its own host.
     const bool is_reachable = !IsLoopback(name) || IsLoopback(master);
-    if (all_are_hidden && is_reachable && attached.size() < kMaxHiddenReplicas)
-      attached[name] = is_never_promoted_[name];
+    if (all_are_hidden && is_reachable && names_.size() < kMaxHiddenReplicas) names_.insert(name);
   }
-  is_never_promoted_ = std::move(attached);
-}
-
-std::set<std::string> HiddenReplicas::Names() const {
-  std::set<std::string> names;
-  for (auto& [name, is_never_promoted] : is_never_promoted_) names.insert(name);
-  return names;
-}
-
-std::set<std::string> HiddenReplicas::NeverPromoted() const {
-  std::set<std::string> names;
-  for (auto& [name, is_never_promoted] : is_never_promoted_)
-    if (is_never_promoted) names.insert(name);
-  return names;
+  std::erase_if(never_promoted_, [&](const std::string& name) { return !names_.contains(name); });
 }

@@ -7,7 +7,6 @@
 
 #include "exporters/redis-sentinel/options.h"
 #include "exporters/redis-sentinel/verdict/announcement.h"
-#include "exporters/redis-sentinel/verdict/hidden_replicas.h"
 #include "exporters/redis-sentinel/verdict/sentinel_registry.h"
 #include "exporters/redis-sentinel/verdict/watched.h"
 
@@ -64,6 +63,20 @@ class NodeRegistry {
   std::optional<long long> master_keys_;            // At the latest poll of the master.
   std::map<std::string, Instant> replication_ids_;  // Of the data that clients wrote, and when each was last in use.
   bool renames_work_ = false;                       // The Sentinels have promoted a node whose commands are renamed.
+};
+
+// The Sentinels count a replica with replica-announced no, and may promote it, but do not list it. Only its own INFO
+// shows whether its priority rules that out. It is polled for that purpose alone, and is no member of the set.
+class HiddenReplicas {
+ public:
+  // Takes a poll of any node, also of one that the node registry does not know.
+  void Observe(const NodeLook& look, const std::string& master, const SentinelRegistry& sentinels, Instant at);
+
+  std::set<std::string> Names() const { return names_; }
+  std::set<std::string> NeverPromoted() const { return never_promoted_; }
+
+ private:
+  std::set<std::string> names_, never_promoted_;
 };
 
 // The servers of a replication set, and which of them is the master.

@@ -4,7 +4,6 @@
 
 #include "exporters/redis-sentinel/causes.h"
 #include "exporters/redis-sentinel/verdict/eligibility.h"
-#include "exporters/redis-sentinel/verdict/replication_lag.h"
 
 namespace {
 

@@ -1,4 +1,4 @@
-#include "exporters/redis-sentinel/verdict/replication_lag.h"
+#include "exporters/redis-sentinel/verdict/diagnosis.h"
 
 #include <algorithm>
 

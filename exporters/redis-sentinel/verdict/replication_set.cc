@@ -26,7 +26,7 @@ NodeRegistry::Standing StandingOf(const Membership& members, const std::string& 
 
 std::set<std::string> SeedsOf(const DeploymentOptions& options) {
   std::set<std::string> names;
-  for (auto& sentinel : options.sentinels) names.insert(ToText(HostPort{sentinel.host, sentinel.port}));
+  for (auto& sentinel : options.sentinels) names.insert(ToText(sentinel));
   for (auto& server : options.servers) names.insert(ToText(server));
   return names;
 }

@@ -3,7 +3,6 @@
 #include <string>
 
 #include "exporters/redis-sentinel/verdict/availability.h"
-#include "exporters/redis-sentinel/verdict/disagreement.h"
 #include "exporters/redis-sentinel/verdict/set_parts.h"
 #include "exporters/redis-sentinel/verdict/snapshot.h"
 

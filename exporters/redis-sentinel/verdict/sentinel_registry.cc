@@ -150,12 +150,11 @@ bool SentinelRegistry::IsMajority(std::size_t sentinels) const {
   return 2 * sentinels > known;
 }
 
-bool SentinelRegistry::MasterRemoved(Instant now) const { return Fresh(now).empty() && AnyFresh(not_monitoring_, now); }
+bool SentinelRegistry::MasterRemoved(Instant now) const {
+  const auto is_recent = [&](auto& sentinel) { return now - sentinel.second < stale_after_; };
+  return Fresh(now).empty() && std::ranges::any_of(not_monitoring_, is_recent);
+}
 
 bool SentinelRegistry::MasterStaysRemoved(Instant now) const {
   return removed_since_ && now - *removed_since_ >= kRemovalGrace && MasterRemoved(now);
-}
-
-bool SentinelRegistry::AnyFresh(const LastSeen& sentinels, Instant now) const {
-  return std::ranges::any_of(sentinels, [&](auto& sentinel) { return now - sentinel.second < stale_after_; });
 }

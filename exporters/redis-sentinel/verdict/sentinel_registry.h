@@ -70,17 +70,14 @@ class SentinelRegistry {
   std::vector<std::pair<const MonitoredMaster*, Duration>> ForeignMasters(Instant now) const;
 
  private:
-  using LastSeen = std::map<std::string, Instant>;  // By Sentinel.
-
   bool Admit(const std::string& sentinel, const MonitoredMaster& master, const std::set<std::string>& identifiers,
              Instant at);
   bool MakeRoom(Instant at);
-  bool AnyFresh(const LastSeen& sentinels, Instant now) const;
 
   std::size_t configured_ = 0;
   Duration stale_after_{}, forget_after_{};
   std::map<std::string, SentinelView> views_;
   std::map<std::string, Seen<MonitoredMaster>> foreign_;
-  LastSeen not_monitoring_;
+  std::map<std::string, Instant> not_monitoring_;  // When each Sentinel last lacked this master.
   std::optional<Instant> first_response_, last_absence_, removed_since_;
 };

@@ -1,7 +1,6 @@
 #pragma once
 #include <algorithm>
 #include <deque>
-#include <optional>
 #include <string>
 
 #include "common/deadline.h"

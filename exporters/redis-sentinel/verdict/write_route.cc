@@ -67,7 +67,7 @@ WriteRoute::WriteRoute(const ServiceOptions& master, const DeploymentOptions& op
 
 void WriteRoute::Configure(const ServiceOptions& master, const DeploymentOptions& options,
                            const RedisAddress& address) {
-  if (const std::string text = ToText({address.host, address.port}); std::exchange(address_, text) != text) {
+  if (const std::string text = ToText(address); std::exchange(address_, text) != text) {
     port_ = address.port;
     hosts_.clear();
     has_moved_ = false;

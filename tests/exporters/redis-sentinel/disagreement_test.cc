@@ -1,5 +1,5 @@
 // For how long Sentinels sent clients to different masters.
-#include "exporters/redis-sentinel/verdict/disagreement.h"
+#include "exporters/redis-sentinel/verdict/set_parts.h"
 
 #include <gtest/gtest.h>
 
