@@ -2,7 +2,6 @@
 #include <map>
 #include <memory>
 #include <string>
-#include <utility>
 #include <vector>
 
 #include "common/deadline.h"
@@ -52,7 +51,3 @@ struct ApiTraffic {
   std::map<std::string_view, double> logins;  // by result: ok, refused, no_answer
   std::vector<double> seconds;                // of answered requests
 };
-
-// The names of the parts, label `part` of pihole_api_part_timestamp_seconds, with their times.
-std::vector<std::pair<std::string_view, Instant>> FreshParts(const ApiSnapshot& snapshot,
-                                                             Instant now);

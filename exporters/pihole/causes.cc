@@ -476,38 +476,6 @@ std::vector<Diagnosis> DiagnoseRoute(std::vector<Diagnosis> as_pihole, std::opti
   return {Diagnosis{.cause = &kCauses[kRouteUnfiltered], .judged_as = piholes.unfiltered}};
 }
 
-std::string_view ApiStateWords(ApiState state) {
-  switch (state) {
-    case ApiState::kOk:
-      return "up";
-    case ApiState::kUnreachable:
-    case ApiState::kNoConnection:
-      return "not reachable";
-    case ApiState::kTimeout:
-      return "no response in time";
-    case ApiState::kTlsError:
-      return "its certificate is not trusted, or it does not speak TLS";
-    case ApiState::kRedirect:
-      return "redirects to another address";
-    case ApiState::kAuthFailed:
-      return "wrong password, or access denied";
-    case ApiState::kTotpRequired:
-      return "requires a second factor: use an app password";
-    case ApiState::kSeatsExhausted:
-      return "all its sessions are in use";
-    case ApiState::kRateLimited:
-      return "too many logins";
-    case ApiState::kHttpError:
-    case ApiState::kBadResponse:
-      return "returns no usable response";
-    case ApiState::kSessionRejected:
-      return "does not know its own new sessions, so several Pi-holes may share this address";
-    case ApiState::kDisabled:
-      return "not configured";
-  }
-  return "";
-}
-
 std::string Explain(const Diagnosis& diagnosis) {
   std::string text(diagnosis.cause->is);
   if (diagnosis.api_error) text += ": " + std::string(ApiStateWords(*diagnosis.api_error));

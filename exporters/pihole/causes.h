@@ -108,4 +108,3 @@ std::vector<Diagnosis> DiagnoseRoute(std::vector<Diagnosis> as_pihole, std::opti
 
 // Returns a clause such as "its upstream does not answer (10.0.0.1#53)".
 std::string Explain(const Diagnosis& diagnosis);
-std::string_view ApiStateWords(ApiState state);

@@ -44,9 +44,7 @@ std::optional<std::vector<UpstreamCounters>> TakeUpstreams(const std::vector<std
     if (text.empty() || all.size() == kMaxUpstreams) continue;
     auto upstream = ParseServersBind(text);
     if (!upstream) return {};
-    auto same = std::find_if(all.begin(), all.end(),
-                             [&](auto& u) { return u.upstream == upstream->upstream; });
-    if (same == all.end()) all.push_back(std::move(*upstream));
+    if (std::ranges::count(all, upstream->upstream, &UpstreamCounters::upstream) == 0) all.push_back(*upstream);
   }
   if (texts.empty()) return {};
   return all;

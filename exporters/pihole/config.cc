@@ -1,7 +1,5 @@
 #include "exporters/pihole/config.h"
 
-#include <arpa/inet.h>
-
 #include <algorithm>
 #include <set>
 
@@ -10,7 +8,6 @@
 #include "common/log.h"
 #include "common/endpoint/host_port.h"
 #include "common/text/strings.h"
-#include "exporters/pihole/config_probes.h"
 #include "exporters/pihole/verdict/drift.h"
 
 using namespace std::chrono_literals;
@@ -24,9 +21,8 @@ constexpr Duration kDropInPollInterval = 30s, kDropInProbeInterval = 6min;
 
 // Four numbers that are no address are no name either.
 bool IsBadIpv4(const std::string& host) {
-  in_addr ignored{};
   return host.find_first_not_of("0123456789.") == host.npos && std::count(host.begin(), host.end(), '.') == 3 &&
-         inet_pton(AF_INET, host.c_str(), &ignored) != 1;
+         !ParseIpAddress(host);
 }
 
 DnsServer ReadServer(Fields& fields, std::string_view key = "dns") {
@@ -148,9 +144,7 @@ PiholeObjectives ReadObjectives(Fields fields) {
 std::vector<std::string> ReadComponents(Fields& fields, bool comments) {
   if (!fields.Has("components")) return {};
   const std::vector<std::string> components = fields.Strings("components");
-  std::string known;
-  for (auto component : kDriftComponents)
-    known += (known.empty() ? "" : ", ") + std::string(component);
+  const std::string known = Join({kDriftComponents.begin(), kDriftComponents.end()}, ", ");
   for (auto& component : components) {
     if (component == "server_settings")
       fields.Warn("components", "server_settings has no effect: the settings that a failover needs are always compared");

@@ -1,5 +1,4 @@
 #pragma once
-#include <optional>
 #include <string>
 #include <vector>
 
@@ -91,3 +90,9 @@ struct PiholesOptions {
 // at 127.0.0.1:53, API at http://127.0.0.1 without a password. Errors as Fields::Finish() says
 // them. A Pi-hole may not be called "all": that is the scope of all of them together.
 absl::StatusOr<PiholesOptions> ReadPiholes(Fields& fields);
+
+// Reads `probes`: those of the list and no others, or without it the default ones. What is
+// mandatory has no interval of its own: it is asked at every look, so that each look tells whether
+// a Pi-hole works. A list needs a mandatory one for an address and one for an ad: "up" means that a
+// Pi-hole resolves and blocks, which nobody can tell without asking both.
+std::vector<ProbeOptions> ReadProbes(Fields& fields, Duration interval);

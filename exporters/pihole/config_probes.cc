@@ -1,4 +1,4 @@
-#include "exporters/pihole/config_probes.h"
+#include "exporters/pihole/config.h"
 
 #include <arpa/inet.h>
 

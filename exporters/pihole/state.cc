@@ -4,23 +4,31 @@
 
 namespace {
 
-constexpr std::pair<ApiState, std::string_view> kApiNames[] = {
-    {ApiState::kOk, "ok"},
-    {ApiState::kUnreachable, "unreachable"},
-    {ApiState::kNoConnection, "no_connection"},
-    {ApiState::kTimeout, "timeout"},
-    {ApiState::kTlsError, "tls_error"},
-    {ApiState::kRedirect, "redirect"},
-    {ApiState::kAuthFailed, "auth_failed"},
-    {ApiState::kTotpRequired, "totp_required"},
-    {ApiState::kSeatsExhausted, "seats_exhausted"},
-    {ApiState::kRateLimited, "rate_limited"},
-    {ApiState::kHttpError, "http_error"},
-    {ApiState::kBadResponse, "bad_response"},
-    {ApiState::kSessionRejected, "session_rejected"},
-    {ApiState::kDisabled, "disabled"},
+template <class State>
+struct NamedState {
+  State state;
+  std::string_view name;
+  std::string_view words = {};  // For the status page.
 };
-constexpr std::pair<PiholeState, std::string_view> kStateNames[] = {
+
+constexpr NamedState<ApiState> kApiNames[] = {
+    {ApiState::kOk, "ok", "up"},
+    {ApiState::kUnreachable, "unreachable", "not reachable"},
+    {ApiState::kNoConnection, "no_connection", "not reachable"},
+    {ApiState::kTimeout, "timeout", "no response in time"},
+    {ApiState::kTlsError, "tls_error", "its certificate is not trusted, or it does not speak TLS"},
+    {ApiState::kRedirect, "redirect", "redirects to another address"},
+    {ApiState::kAuthFailed, "auth_failed", "wrong password, or access denied"},
+    {ApiState::kTotpRequired, "totp_required", "requires a second factor: use an app password"},
+    {ApiState::kSeatsExhausted, "seats_exhausted", "all its sessions are in use"},
+    {ApiState::kRateLimited, "rate_limited", "too many logins"},
+    {ApiState::kHttpError, "http_error", "returns no usable response"},
+    {ApiState::kBadResponse, "bad_response", "returns no usable response"},
+    {ApiState::kSessionRejected, "session_rejected",
+     "does not know its own new sessions, so several Pi-holes may share this address"},
+    {ApiState::kDisabled, "disabled", "not configured"},
+};
+constexpr NamedState<PiholeState> kStateNames[] = {
     {PiholeState::kOk, "ok"},
     {PiholeState::kApiDeadDnsAlive, "api_dead_dns_alive"},
     {PiholeState::kApiDenied, "api_denied"},
@@ -36,16 +44,15 @@ constexpr std::pair<PiholeState, std::string_view> kStateNames[] = {
 };
 
 template <class Table, class State>
-std::string_view NameIn(const Table& table, State state) {
-  for (auto& [s, name] : table)
-    if (s == state) return name;
-  return "";
+NamedState<State> EntryOf(const Table& table, State state) {
+  const auto entry = std::ranges::find(table, state, &NamedState<State>::state);
+  return entry != std::end(table) ? *entry : NamedState<State>{state, ""};
 }
 
 template <class Table>
 std::vector<std::string_view> Names(const Table& table) {
   std::vector<std::string_view> names;
-  for (auto& [state, name] : table) names.push_back(name);
+  for (auto& entry : table) names.push_back(entry.name);
   return names;
 }
 
@@ -93,8 +100,9 @@ PiholeState WorkingState(const StateFacts& f) {
 
 const std::vector<std::string_view> kApiStates = Names(kApiNames);
 const std::vector<std::string_view> kPiholeStates = Names(kStateNames);
-std::string_view ApiStateName(ApiState state) { return NameIn(kApiNames, state); }
-std::string_view PiholeStateName(PiholeState state) { return NameIn(kStateNames, state); }
+std::string_view ApiStateName(ApiState state) { return EntryOf(kApiNames, state).name; }
+std::string_view ApiStateWords(ApiState state) { return EntryOf(kApiNames, state).words; }
+std::string_view PiholeStateName(PiholeState state) { return EntryOf(kStateNames, state).name; }
 
 std::optional<PiholeState> StateOf(const StateFacts& f) {
   const bool failed = f.blocking == Blocking::kFailure;

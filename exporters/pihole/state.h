@@ -1,6 +1,5 @@
 #pragma once
 #include <optional>
-#include <string>
 #include <string_view>
 #include <vector>
 
@@ -14,6 +13,7 @@ enum class ApiState {
   kSeatsExhausted, kRateLimited, kHttpError, kBadResponse, kSessionRejected, kDisabled,
 };
 std::string_view ApiStateName(ApiState state);
+std::string_view ApiStateWords(ApiState state);
 extern const std::vector<std::string_view> kApiStates;
 
 // Label `state` of pihole_state: one is 1. By DNS first; the API only tells why.

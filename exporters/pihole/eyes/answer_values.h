@@ -10,6 +10,7 @@
 // Single values of a Pi-hole's answers, taken with care: they become labels and samples.
 
 inline constexpr std::size_t kMaxKinds = 64;   // of one question: types, upstreams, ...
+inline constexpr std::size_t kMaxSlots = 1024;  // of the history: FTL has 145
 inline constexpr std::size_t kMaxLabel = 64;   // bytes of a name that comes from outside
 
 // A number that counts something: absent when it is missing, negative or of another type.

@@ -6,8 +6,6 @@
 
 namespace {
 
-constexpr std::size_t kMaxSlots = 1024;  // of the history: FTL has 145
-
 // "10.0.0.1#53". Pseudo entries have no port.
 std::string UpstreamName(JsonView entry) {
   auto port = entry["port"].Integer();
@@ -16,27 +14,15 @@ std::string UpstreamName(JsonView entry) {
   return ip + "#" + std::to_string(*port);
 }
 
-void AddUpstream(std::vector<UpstreamAnswer>& upstreams, UpstreamAnswer added) {
-  for (auto& known : upstreams)
-    if (known.upstream == added.upstream) return;
-  if (upstreams.size() < kMaxKinds) upstreams.push_back(std::move(added));
-}
-
-void AddContent(ReplyCounters& counters, JsonView entry) {
-  ReplyCounters::Content content{TextIn(entry["name"]), 0, 0};
+void AddContent(std::vector<ReplyCounters::Content>& contents, JsonView entry) {
+  std::string type = TextIn(entry["name"]);
   auto valid = CountIn(entry["count"]["valid"]), stale = CountIn(entry["count"]["stale"]);
-  if (content.type.empty() || (!valid && !stale)) return;
-  bool full = counters.cache_content.size() >= kMaxKinds;
-  if (full) content.type = "other";
-  for (auto& known : counters.cache_content) {
-    if (known.type != content.type) continue;
-    known.valid += valid.value_or(0);
-    known.stale += stale.value_or(0);
-    return;
-  }
-  content.valid = valid.value_or(0);
-  content.stale = stale.value_or(0);
-  counters.cache_content.push_back(std::move(content));
+  if (type.empty() || (!valid && !stale)) return;
+  if (contents.size() >= kMaxKinds) type = "other";
+  auto content = std::ranges::find(contents, type, &ReplyCounters::Content::type);
+  if (content == contents.end()) content = contents.insert(content, ReplyCounters::Content{type});
+  content->valid += valid.value_or(0);
+  content->stale += stale.value_or(0);
 }
 
 Blocking BlockingNamed(std::string_view name) {
@@ -79,7 +65,7 @@ absl::StatusOr<ReplyCounters> ReadReplyCounters(JsonView answer) {
   counters.cache_size = CountIn(cache["size"]);
   counters.cache_inserted = CountIn(cache["inserted"]);
   counters.cache_evicted = CountIn(cache["evicted"]);
-  for (JsonView entry : cache["content"].Items()) AddContent(counters, entry);
+  for (JsonView entry : cache["content"].Items()) AddContent(counters.cache_content, entry);
   return counters;
 }
 
@@ -116,14 +102,15 @@ absl::StatusOr<std::vector<UpstreamAnswer>> ReadUpstreams(JsonView answer) {
   for (JsonView entry : answer["upstreams"].Items()) {
     UpstreamAnswer upstream{UpstreamName(entry), 0, {}};
     auto queries = CountIn(entry["count"]);
-    if (upstream.upstream.empty() || !queries) continue;
+    const bool is_known = std::ranges::count(upstreams, upstream.upstream, &UpstreamAnswer::upstream) > 0;
+    if (upstream.upstream.empty() || !queries || is_known || upstreams.size() >= kMaxKinds) continue;
     upstream.queries = *queries;
     // 0: FTL has measured nothing since it was started.
     auto seconds = CountIn(entry["statistics"]["response"]);
     if (seconds && *seconds > 0) upstream.response_seconds = seconds;
     upstream.response_variance = CountIn(entry["statistics"]["variance"]);
     upstream.name = TextIn(entry["name"]);
-    AddUpstream(upstreams, std::move(upstream));
+    upstreams.push_back(std::move(upstream));
   }
   return upstreams;
 }

@@ -6,6 +6,12 @@
 #include "exporters/pihole/api_snapshot.h"
 #include "exporters/pihole/config.h"
 
+// A response that has just arrived.
+template <class T>
+Part<T> PartOf(T value, Duration interval) {
+  return {std::make_shared<const T>(std::move(value)), Clock::now(), interval};
+}
+
 // Requests to one Pi-hole's web server, without a session: one connection, one after the other,
 // each with its own timeout. Counts what is asked, and keeps how it went.
 class ApiClient {

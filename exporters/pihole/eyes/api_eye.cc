@@ -1,10 +1,10 @@
 #include "exporters/pihole/eyes/api_eye.h"
 
 #include <algorithm>
-#include <optional>
 
 #include "common/app/self.h"
-#include "exporters/pihole/eyes/drift_log.h"
+#include "common/log.h"
+#include "common/text/strings.h"
 
 using namespace std::chrono_literals;
 
@@ -58,4 +58,22 @@ SessionMeans ApiEye::Means() {
     board->Post({{"seat " + name, Instant::min(), Instant::min()}, name, SeatLook{url, sid}});
   };
   return means;
+}
+
+void LogDrift(const std::string& pihole, const ItemTexts& texts,
+              const std::map<std::string, std::shared_ptr<const ConfigItems>>& others) {
+  constexpr std::size_t kMaxItems = 20;
+  for (auto& [other, theirs] : others) {
+    for (auto& [component, items] : texts) {
+      auto known = theirs->find(component);
+      if (known == theirs->end()) continue;
+      auto only_here = NotIn(known->second, items);
+      if (only_here.empty()) continue;
+      const std::size_t number = only_here.size();
+      only_here.resize(std::min(number, kMaxItems));
+      Log(Level::kDebug, "settings that another Pi-hole lacks",
+          {{"pihole", pihole}, {"other", other}, {"component", component},
+           {"number", std::to_string(number)}, {"items", Join(only_here, " ")}});
+    }
+  }
 }

@@ -1,5 +1,7 @@
 #pragma once
+#include <map>
 #include <memory>
+#include <optional>
 #include <string>
 
 #include "common/scrape/scrape.h"
@@ -36,3 +38,10 @@ class ApiEye : public Collector {
   absl::Status status_;
   Instant due_ = Instant::min(), not_before_ = Instant::min();
 };
+
+// Names in the log, at level debug, what `pihole` has and those that it is compared with have not:
+// a line for each component that differs, with 20 items at most. What it lacks is said when the
+// other one is read. Names of clients and of domains are in it: that is why it is no label, and not
+// in the log as it is usually configured.
+void LogDrift(const std::string& pihole, const ItemTexts& texts,
+              const std::map<std::string, std::shared_ptr<const ConfigItems>>& others);

@@ -74,9 +74,8 @@ absl::Status ApiPoll::AskIfAlive(const absl::Status& denied, const Deadline& dea
   auto dns = json.ok() ? json->view()["dns"].Bool() : std::nullopt;
   auto& known = snapshot_.blocking;
   const bool was_failure = known.value && known.value->blocking == Blocking::kFailure;
-  const BlockingAnswer failure{Blocking::kFailure, {}};
   if (dns == false)
-    known = {std::make_shared<const BlockingAnswer>(failure), Clock::now(), fast_};
+    known = PartOf(BlockingAnswer{Blocking::kFailure, {}}, fast_);
   else if (dns == true && was_failure)
     known = {};
   return denied;

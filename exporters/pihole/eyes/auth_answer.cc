@@ -1,17 +1,14 @@
 #include "exporters/pihole/eyes/auth_answer.h"
 
 #include "common/json.h"
+#include "common/text/strings.h"
 #include "common/utf8.h"
 
 namespace {
 
 constexpr std::size_t kMaxSidLetters = 128;  // it is 24 of base64
 
-bool FitsAHeader(std::string_view sid) {
-  for (char c : sid)
-    if (c <= ' ' || c > '~') return false;
-  return sid.size() <= kMaxSidLetters;
-}
+bool FitsAHeader(std::string_view sid) { return sid.size() <= kMaxSidLetters && IsVisibleAscii(sid); }
 
 absl::StatusOr<AuthAnswer> AuthIn(JsonView answer) {
   JsonView session = answer["session"];

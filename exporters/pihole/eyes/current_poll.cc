@@ -12,10 +12,6 @@ namespace {
 constexpr std::size_t kMaxBytes = 1 << 20;
 constexpr std::size_t kMaxDriftBytes = 32 << 20;  // a rule is 221 bytes, and there may be many
 
-void Note(ApiSnapshot& snapshot, const std::string& path, Duration interval, bool well) {
-  snapshot.paths[path] = {std::make_shared<const bool>(well), Clock::now(), interval};
-}
-
 }  // namespace
 
 // Where what `path` answers goes, and how it is read.
@@ -26,10 +22,8 @@ void CurrentPoll::Add(const char* path, Duration interval, Part<T> ApiSnapshot::
     if (ended_) return answer.status();
     absl::StatusOr<T> value = answer.ok() ? read(answer->view()) : answer.status();
     if (answer.ok() && !value.ok()) client_.set_state(ApiState::kBadResponse);
-    (snapshot.*part).value = value.ok() ? std::make_shared<const T>(*std::move(value)) : nullptr;
-    (snapshot.*part).at = Clock::now();
-    (snapshot.*part).interval = interval;
-    if (notes_path) Note(snapshot, path, interval, value.ok());
+    snapshot.*part = value.ok() ? PartOf(*std::move(value), interval) : Part<T>{nullptr, Clock::now(), interval};
+    if (notes_path) snapshot.paths[path] = PartOf(value.ok(), interval);
     return value.status();
   };
   requests_.push_back({interval, ask});
@@ -39,7 +33,7 @@ void CurrentPoll::AddSensors(Duration interval) {
   auto ask = [=, this](const Deadline& end, ApiSnapshot& snapshot) {
     auto answer = Get("/api/info/sensors", end, kMaxBytes);
     if (ended_) return answer.status();
-    Note(snapshot, "/api/info/sensors", interval, answer.ok());
+    snapshot.paths["/api/info/sensors"] = PartOf(answer.ok(), interval);
     absl::Status status = answer.status();
     sensors_ = answer.ok() ? std::optional(*std::move(answer)) : std::nullopt;
     return status;
@@ -52,7 +46,7 @@ void CurrentPoll::AddLimitedClients() {
     const auto get = [&](const std::string& path) { return Get(path, end, kMaxBytes); };
     auto clients = limited_.Poll(*snapshot.messages.value, get, Clock::now());
     if (!clients.ok()) return clients.status();
-    snapshot.limited = {std::make_shared<const std::vector<LimitedClient>>(*std::move(clients)), Clock::now(), fast_};
+    snapshot.limited = PartOf(*std::move(clients), fast_);
     return absl::OkStatus();
   };
   auto needed = [this](const ApiSnapshot& snapshot) { return snapshot.messages.value && limited_.Due(*snapshot.messages.value); };
@@ -155,12 +149,12 @@ absl::Status CurrentPoll::AskDrift(const Deadline& end, ApiSnapshot& snapshot) {
       answer = NotSuch(path, answer->view());
     }
     if (!answer.ok()) last = answer.status();
-    if (!ended_) Note(snapshot, path, drift_interval_, answer.ok());
+    if (!ended_) snapshot.paths[path] = PartOf(answer.ok(), drift_interval_);
     return answer.ok() ? std::optional(*std::move(answer)) : std::nullopt;
   };
   auto groups = get("groups"), lists = get("lists"), clients = get("clients"),
        config = get("config");
-  if (groups) snapshot.default_group = {std::make_shared<const bool>(IsDefaultGroupOn(groups->view())), Clock::now(), drift_interval_};
+  if (groups) snapshot.default_group = PartOf(IsDefaultGroupOn(groups->view()), drift_interval_);
   std::optional<Json> domains;
   const bool wanted = drift_.Compares("domains") ||
                       (drift_.include_comments && drift_.Compares("comments"));

@@ -22,10 +22,6 @@ constexpr std::size_t kOnOnePage = 3;
 // The thresholds for a server that blocks without returning an address. Some of the dozen ads are on no list.
 constexpr std::size_t kAbsentAtLeast = 3, kAbsentForOneFound = 3;
 
-bool IsAnswered(const DnsLook& look) {
-  return std::any_of(look.probes.begin(), look.probes.end(), [](auto& seen) { return seen.answered; });
-}
-
 // Whether the probe only needs some existing or some unused name, so that another name would do as well.
 bool TakesAnyName(const ProbeOptions& probe) {
   return probe.expect != ProbeExpectation::kBlocked && probe.transport == DnsTransport::kUdp && probe.address.empty() &&
@@ -137,7 +133,7 @@ void DnsEye::AskForOthers(const Probes& probes, const Deadline& deadline, Instan
     return asked.seen->outcome == ProbeOutcome::kPassed || asked.seen->outcome == ProbeOutcome::kLocalError;
   });
   if (failed.empty()) ask_others_ = Instant();
-  if (failed.empty() || !IsAnswered(look) || now < ask_others_) return;
+  if (failed.empty() || std::ranges::none_of(look.probes, &ProbeSeen::answered) || now < ask_others_) return;
   ask_others_ = now + kNotAgainFor;
   std::vector<std::string> names;
   std::vector<DnsQuery> queries;

@@ -6,7 +6,6 @@
 
 namespace {
 
-constexpr std::size_t kMaxLegacySlots = 1024;
 constexpr std::string_view kPath = "/admin/api.php";
 
 QuerySummary SummaryIn(JsonView answer) {
@@ -40,13 +39,10 @@ ReplyCounters CacheIn(JsonView cache) {
 std::vector<HistorySlot> HistoryIn(JsonView total, JsonView blocked) {
   std::vector<HistorySlot> history;
   for (auto& [key, value] : total.Members()) {
-    HistorySlot slot;
-    slot.unix_seconds = ParseExact<long long>(key).value_or(0);
+    const long long time = ParseExact<long long>(key).value_or(0);
     auto all = CountIn(value), stopped = CountIn(blocked[key]);
-    if (slot.unix_seconds <= 0 || !all || !stopped || history.size() >= kMaxLegacySlots) continue;
-    slot.total = *all;
-    slot.blocked = *stopped;
-    history.push_back(slot);
+    if (time <= 0 || !all || !stopped || history.size() >= kMaxSlots) continue;
+    history.push_back({time, *all, *stopped, std::nullopt, std::nullopt});
   }
   return history;
 }

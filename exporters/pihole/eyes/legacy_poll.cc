@@ -22,11 +22,6 @@ void Forget(ApiSnapshot& snapshot) {
   snapshot.version.value = nullptr;
 }
 
-template <class T>
-Part<T> PartOf(T value, Duration interval) {
-  return {std::make_shared<const T>(std::move(value)), Clock::now(), interval};
-}
-
 }  // namespace
 
 LegacyPoll::LegacyPoll(ApiClient& client, const ApiOptions& options, Duration interval)

@@ -10,7 +10,7 @@ namespace {
 constexpr Duration kForgotten = 25h;  // Every hour, FTL drops the names that were not queried for a day.
 constexpr Duration kFirstRetry = 2s, kFirstRetryUnreadable = 1min, kFirstOthersPause = 30s;
 constexpr std::size_t kOthers = 11, kOthersFound = 2, kCounted = 5;
-constexpr int kSeveral = 3;
+constexpr int kSeveralBlocked = 3;
 
 }  // namespace
 
@@ -120,7 +120,7 @@ void ListedNames::JudgedByTheirAbsence(std::vector<std::string> names, Instant n
 bool ListedNames::ShouldBeBlocked(Instant now) const {
   if (found_ && !found_->names.empty()) return true;
   const auto lately = [&](auto& blocked) { return now - blocked.second < kForgotten; };
-  return std::count_if(blocked_.begin(), blocked_.end(), lately) >= kSeveral;
+  return std::count_if(blocked_.begin(), blocked_.end(), lately) >= kSeveralBlocked;
 }
 
 std::vector<std::string> ListedNames::ToBeCounted(Instant now) {

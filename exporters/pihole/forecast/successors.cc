@@ -3,6 +3,7 @@
 #include <set>
 
 #include "common/endpoint/cidr.h"
+#include "common/text/quantity.h"
 #include "exporters/pihole/differences.h"
 #include "exporters/pihole/forecast/forecast.h"
 
@@ -46,8 +47,7 @@ Replacement ReplacementOf(const PiholeSnapshot& lost, const PiholeSnapshot& succ
     if (!count)
       uncompared.push_back(component);
     else if (count->shared < count->own)
-      pair.Add(component, std::to_string(count->own) + (count->own == 1 ? " entry" : " entries"),
-               std::to_string(count->shared) + " of them");
+      pair.Add(component, Quantity(count->own, "entry", "entries"), std::to_string(count->shared) + " of them");
   }
   const auto names_of = [&](const ApiSnapshot& api) -> std::string {
     const QuerySummary* summary = api.summary.Fresh(now);

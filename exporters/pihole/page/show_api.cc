@@ -46,12 +46,32 @@ void ExportDurations(std::string_view pihole, const ApiTotals& totals, Samples& 
   out.AddHistogram(kRequestDuration, std::array{pihole}, std::move(histogram));
 }
 
+void ExportPartTimes(const std::string& pihole, const ApiSnapshot& api, const Now& now, Samples& out) {
+  const auto add = [&](std::string_view name, const auto& part) {
+    if (part.Fresh(now.at)) out.Add(kPart, {pihole, name}, now.Unix(part.at));
+  };
+  add("replies", api.replies);
+  add("summary", api.summary);
+  add("blocking", api.blocking);
+  add("upstreams", api.upstreams);
+  add("history", api.history);
+  add("ftl", api.ftl);
+  add("seats", api.seats);
+  add("seats_max", api.seats_max);
+  add("messages", api.messages);
+  add("lists", api.lists);
+  add("version", api.version);
+  add("database", api.database);
+  add("system", api.system);
+  add("config", api.config);
+}
+
 void ExportRequests(const std::string& pihole, const ApiFacts& api, const Now& now, Samples& out) {
   const ApiTotals& totals = api.totals();
   for (auto& [code, n] : totals.requests) out.Add(kRequests, {pihole, code}, n);
   for (auto& [error, n] : totals.errors) out.Add(kErrorsTotal, {pihole, ApiStateName(error)}, n);
   for (auto& [result, n] : totals.logins) out.Add(kLoginsTotal, {pihole, result}, n);
-  for (auto& [part, at] : FreshParts(api.snapshot(), now.at)) out.Add(kPart, {pihole, part}, now.Unix(at));
+  ExportPartTimes(pihole, api.snapshot(), now, out);
   for (auto& [path, part] : api.snapshot().paths)
     if (auto* succeeded = part.Fresh(now.at)) out.Add(kEndpoint, {pihole, path}, *succeeded);
   ExportDurations(pihole, totals, out);

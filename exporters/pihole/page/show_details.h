@@ -1,4 +1,5 @@
 #pragma once
+#include <optional>
 #include <string>
 
 #include "common/metric.h"
@@ -17,3 +18,7 @@ void ShowGravity(const std::string& pihole, const ApiSnapshot& api, const Now& n
 // pihole_messages, pihole_api_sessions*, pihole_component_info, pihole_update_available,
 // pihole_database_*, pihole_host_*, pihole_privacy_level, pihole_groups
 void ShowSystem(const std::string& pihole, const ApiSnapshot& api, const Now& now, Samples& out);
+
+// Whether version `a` is newer than `b`, by their numbers: "v6.4.1", "2025.03.0", "v6.4.1-dirty".
+// What follows the numbers does not count. None if one of both has no numbers ("vDev-1a2b3c4").
+std::optional<bool> IsNewer(std::string_view a, std::string_view b);

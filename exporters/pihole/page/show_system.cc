@@ -1,7 +1,8 @@
 // FTL itself, and the machine it runs on.
+#include <charconv>
+
 #include "common/metric_table.h"
 #include "exporters/pihole/page/show_details.h"
-#include "exporters/pihole/page/version_order.h"
 
 namespace {
 
@@ -36,22 +37,25 @@ const MetricTable<SystemAnswer, 1> kHost({"pihole"}, {
      &SystemAnswer::temperature_celsius},
 });
 
-// A series each that is there or not.
-struct Adder {
-  const std::string& pihole;
-  Samples& out;
-  void operator()(const Metric<1>& metric, const std::optional<double>& value) const {
-    if (value) out.Add(metric, {pihole}, *value);
+std::vector<int> NumbersIn(std::string_view version) {
+  if (version.starts_with('v')) version.remove_prefix(1);
+  std::vector<int> numbers;
+  while (numbers.size() < 8) {
+    int n = 0;
+    auto [end, error] = std::from_chars(version.data(), version.data() + version.size(), n);
+    if (error != std::errc() || n < 0) break;
+    numbers.push_back(n);
+    version.remove_prefix(static_cast<std::size_t>(end - version.data()));
+    if (!version.starts_with('.')) break;
+    version.remove_prefix(1);
   }
-  void operator()(const Metric<2>& metric, std::string_view label,
-                  const std::optional<double>& value) const {
-    if (value) out.Add(metric, {pihole, label}, *value);
-  }
-};
+  // 6.4 and 6.4.0 are the same.
+  while (numbers.size() > 1 && numbers.back() == 0) numbers.pop_back();
+  return numbers;
+}
 
 void ShowVersions(const std::string& pihole, const VersionAnswer& answer, Samples& out) {
   for (auto& c : answer.components) {
-    if (c.version.empty()) continue;
     out.Add(kComponent, {pihole, c.component, c.version, c.branch, c.latest}, 1);
     if (auto newer = IsNewer(c.latest, c.version)) out.Add(kUpdateAvailable, {pihole, c.component}, *newer);
   }
@@ -60,18 +64,20 @@ void ShowVersions(const std::string& pihole, const VersionAnswer& answer, Sample
 }  // namespace
 
 void ShowSystem(const std::string& pihole, const ApiSnapshot& api, const Now& now, Samples& out) {
-  const Adder add{pihole, out};
+  const auto add = [&](const Metric<2>& metric, std::string_view label, std::optional<double> value) {
+    if (value) out.Add(metric, {pihole, label}, *value);
+  };
   if (auto* messages = api.messages.Fresh(now.at))
     for (auto& [type, n] : messages->types) add(kMessages, type, n);
   if (auto* seats = api.seats.Fresh(now.at)) {
     add(kSeats, "valid", seats->valid);
     add(kSeats, "expired", seats->expired);
   }
-  if (auto* max = api.seats_max.Fresh(now.at)) add(kSeatsMax, *max);
+  if (auto* max = api.seats_max.Fresh(now.at)) out.Add(kSeatsMax, {pihole}, *max);
   if (auto* version = api.version.Fresh(now.at)) ShowVersions(pihole, *version, out);
   if (auto* ftl = api.ftl.Fresh(now.at)) kFtl.Add(out, {pihole}, *ftl);
   if (auto* database = api.database.Fresh(now.at)) {
-    add(kSize, database->bytes);
+    if (database->bytes) out.Add(kSize, {pihole}, *database->bytes);
     add(kStored, "memory", database->queries_memory);
     add(kStored, "disk", database->queries_disk);
   }
@@ -80,4 +86,10 @@ void ShowSystem(const std::string& pihole, const ApiSnapshot& api, const Now& no
   add(kMemory, "total", system->memory_total_bytes);
   add(kMemory, "available", system->memory_available_bytes);
   kHost.Add(out, {pihole}, *system);
+}
+
+std::optional<bool> IsNewer(std::string_view a, std::string_view b) {
+  auto first = NumbersIn(a), second = NumbersIn(b);
+  if (first.empty() || second.empty()) return std::nullopt;
+  return first > second;
 }

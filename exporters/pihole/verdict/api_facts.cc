@@ -122,32 +122,3 @@ bool ApiFacts::DefaultGroupIsOff(Instant now) const {
 bool ApiFacts::BlocksNothing(Instant now) const {
   return blocking(now) == Blocking::kDisabled || ListsAreEmpty(now) || ListsAreUnreadable(now) || DefaultGroupIsOff(now);
 }
-
-namespace {
-
-template <class T>
-void AddPart(const Part<T>& part, std::string_view name, Instant now,
-             std::vector<std::pair<std::string_view, Instant>>& parts) {
-  if (part.Fresh(now)) parts.emplace_back(name, part.at);
-}
-
-}  // namespace
-
-std::vector<std::pair<std::string_view, Instant>> FreshParts(const ApiSnapshot& s, Instant now) {
-  std::vector<std::pair<std::string_view, Instant>> parts;
-  AddPart(s.replies, "replies", now, parts);
-  AddPart(s.summary, "summary", now, parts);
-  AddPart(s.blocking, "blocking", now, parts);
-  AddPart(s.upstreams, "upstreams", now, parts);
-  AddPart(s.history, "history", now, parts);
-  AddPart(s.ftl, "ftl", now, parts);
-  AddPart(s.seats, "seats", now, parts);
-  AddPart(s.seats_max, "seats_max", now, parts);
-  AddPart(s.messages, "messages", now, parts);
-  AddPart(s.lists, "lists", now, parts);
-  AddPart(s.version, "version", now, parts);
-  AddPart(s.database, "database", now, parts);
-  AddPart(s.system, "system", now, parts);
-  AddPart(s.config, "config", now, parts);
-  return parts;
-}

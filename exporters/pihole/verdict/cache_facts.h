@@ -1,6 +1,5 @@
 #pragma once
 #include <optional>
-#include <string>
 
 #include "common/verdict/seen.h"
 #include "exporters/pihole/api_snapshot.h"

@@ -34,16 +34,6 @@ void DnsFacts::Configure(const std::vector<ProbeOptions>& options, Duration chao
   chaos_interval_ = chaos_interval;
 }
 
-std::vector<ProbeOptions> DnsFacts::ProbeList() const {
-  std::vector<ProbeOptions> probes;
-  for (auto& probe : probes_) probes.push_back(probe.options);
-  return probes;
-}
-
-std::optional<ProbeOutcome> DnsFacts::ResolveOutcomeOf(const DnsLook& look) const {
-  return ProvenBy(ProbeList(), look.probes).resolve;
-}
-
 void DnsFacts::ForgetUnsent() {
   for (auto& probe : probes_) {
     if (probe.seen.last.Last() == nullptr || !probe.seen.last.Last()->unsent) continue;
@@ -83,11 +73,11 @@ Result DnsFacts::Step(const DnsLook& look, Instant begin, Instant end, const Now
   if (answered_) silent_since_.reset();
   else if (!silent_since_) silent_since_ = begin;
   reached_ = reached_ || answered_;
-  sent_.udp += look.chaos_sent;
-  sent_.counted += look.chaos_sent;
+  CountSent(look.chaos_sent);
   sent_.blocked += look.blocked_beside;
   if (look.chaos) chaos_.See(*look.chaos, end, HoldsFor(chaos_interval_));
-  const std::vector<ProbeOptions> probes = ProbeList();
+  std::vector<ProbeOptions> probes;
+  for (auto& probe : probes_) probes.push_back(probe.options);
   // After a drop-in's poll of one query, the other probes count with their last result.
   std::vector<ProbeSeen> results = look.probes;
   if (alone && look.probes[0].outcome == ProbeOutcome::kPassed)

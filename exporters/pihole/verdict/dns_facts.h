@@ -35,8 +35,6 @@ class DnsFacts {
   // `called_healthy`: by its API, now.
   Result Step(const DnsLook& look, Instant begin, Instant end, const Now& now,
               bool called_healthy = false);
-  // How the look's queries for an address ended. Absent if it had none.
-  std::optional<ProbeOutcome> ResolveOutcomeOf(const DnsLook& look) const;
   // What was unsent was our own fault: then the outcome is not known.
   void ForgetUnsent();
   // Records that the server responded to an earlier process.
@@ -66,8 +64,6 @@ class DnsFacts {
   const ChaosCounters* chaos(Instant now) const { return chaos_.At(now); }  // Null if they are not known.
 
  private:
-  std::vector<ProbeOptions> ProbeList() const;
-
   std::vector<Probe> probes_;
   bool answered_ = false;                   // in the last look: see StateFacts
   bool reached_ = false;                    // it has ever answered

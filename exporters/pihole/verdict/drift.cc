@@ -24,11 +24,7 @@ const std::vector<std::vector<std::string_view>> kDnsSettings = {
     {"specialDomains", "designatedResolver"}, {"specialDomains", "iCloudPrivateRelay"},
     {"specialDomains", "mozillaCanary"}};
 
-std::string Array(const std::vector<std::string>& parts) {
-  std::string out = "[";
-  for (auto& part : parts) out += (out.size() > 1 ? "," : "") + part;
-  return out + "]";
-}
+std::string Array(const std::vector<std::string>& parts) { return "[" + Join(parts, ",") + "]"; }
 
 // Compact JSON that depends on no order, of keys or of items.
 std::string Compact(JsonView value) {
@@ -133,13 +129,8 @@ Items EntriesOf(JsonView array) {
   return ItemsOf(array, [](JsonView entry) -> std::vector<std::optional<std::string>> {
     auto text = entry.String();
     if (!text) return {std::nullopt};
-    std::string words;
-    for (char c : *text) {
-      if (c != ' ' && c != '\t') words += c;
-      else if (!words.empty() && words.back() != ' ') words += ' ';
-    }
-    if (words.ends_with(' ')) words.pop_back();
-    return {JsonQuote(words)};
+    const std::vector<std::string_view> words = SplitWords(*text, " \t");
+    return {JsonQuote(Join({words.begin(), words.end()}, " "))};
   });
 }
 

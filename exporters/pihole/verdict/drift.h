@@ -5,7 +5,6 @@
 #include <string_view>
 #include <vector>
 
-#include "absl/status/statusor.h"
 #include "common/json.h"
 
 // What the Pi-holes should have in common, as fingerprints that do not depend on ids, dates, order

@@ -8,6 +8,10 @@ namespace {
 // Unless strict-order is set, dnsmasq sends a query to all its upstreams every 20 s.
 constexpr Duration kInUseFor = std::chrono::minutes(2);
 
+// The upstreams keep failing if one of so many queries fails, in so many intervals in a row.
+constexpr double kSentPerFailure = 10;
+constexpr int kFailingIntervals = 3;
+
 std::string CounterName(const DnsServer& upstream) { return upstream.host + "#" + std::to_string(upstream.port); }
 
 }  // namespace
@@ -35,7 +39,7 @@ void UpstreamTraffic::Observe(const std::vector<UpstreamCounters>& counters, Ins
       if (100 * (now.sent - now.failed) > most) last_used_[now.upstream] = end;
   }
   std::erase_if(last_used_, [&](auto& entry) { return end - entry.second > kInUseFor; });
-  failing_intervals_ = failed > 0 && 10 * failed >= sent ? failing_intervals_ + 1 : 0;
+  failing_intervals_ = failed > 0 && kSentPerFailure * failed >= sent ? failing_intervals_ + 1 : 0;
   counters_.See(counters, end, HoldsFor(interval));
 }
 
@@ -72,5 +76,5 @@ std::vector<UpstreamUse> UpstreamTraffic::Upstreams(const std::vector<DnsServer>
 }
 
 bool UpstreamTraffic::KeepsFailing(Instant now) const {
-  return counters_.At(now) != nullptr && failing_intervals_ >= 3;
+  return counters_.At(now) != nullptr && failing_intervals_ >= kFailingIntervals;
 }

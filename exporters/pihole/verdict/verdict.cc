@@ -5,9 +5,9 @@
 #include <algorithm>
 #include <utility>
 
-#include "absl/strings/str_format.h"
 #include "common/endpoint/host_port.h"
 #include "exporters/pihole/verdict/dns_pace.h"
+#include "exporters/pihole/verdict/judge_look.h"
 
 namespace {
 
@@ -183,7 +183,7 @@ DnsLook Piholes::Judged(const DnsLook& look, Watched& watched, const Now& now) {
     if (seen.outcome == ProbeOutcome::kUnlisted && watched.api.BlocksNothing(now.at))
       seen.outcome = ProbeOutcome::kNotBlocked;
   // The eye has tried other well-known names. A Pi-hole that has never resolved one may allow only a few on purpose.
-  if (const auto resolve = watched.dns.ResolveOutcomeOf(look)) {
+  if (const auto resolve = ProvenBy(options_.probes, look.probes).resolve) {
     if (!watched.has_resolved && resolve == ProbeOutcome::kPassed) {
       watched.has_resolved = true;
       ++own_saved_revision_;

@@ -1,7 +1,5 @@
 #include <gmock/gmock.h>
 
-#include "exporters/pihole/eyes/drift_log.h"
-
 #include <gtest/gtest.h>
 
 #include "common/config/config.h"

@@ -1,6 +1,6 @@
 #include <gtest/gtest.h>
 
-#include "exporters/pihole/page/version_order.h"
+#include "exporters/pihole/page/show_details.h"
 
 namespace version_order_test {
 
