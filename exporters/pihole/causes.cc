@@ -16,8 +16,8 @@ constexpr char kFromCache[] = "get only the names that are in its cache.";
 constexpr char kMaybeUnaffected[] = "may not be affected.";
 constexpr char kUnaffectedYet[] = "are not affected yet.";
 constexpr char kCompareOutages[] =
-    "Read FTL.log at the times of the outages on this page. If FTL starts anew each time, look for a crash report or a "
-    "lack of memory. Otherwise check the load of its machine and its network.";
+    "Read FTL.log at the times of the outages on the status page. If FTL starts anew each time, look for a crash "
+    "report or a lack of memory. Otherwise check the load of its machine and its network.";
 constexpr char kKillIfHung[] =
     "Check that its machine is up, and run dig pi.hole @127.0.0.1 there. If that fails too, kill pihole-FTL, and start "
     "it again. Otherwise check dns.listeningMode and the firewall.";

@@ -195,10 +195,10 @@ const Cause kUnclearFlush{"flushed", "a client has flushed data that may have be
 const Cause kWritesLost{"writes_lost", "confirmed writes were lost within the last hour",
                         "If a former master is stopped, copy its data directory before it starts.", "RedisWritesLost",
                         FaultLevel::kDanger};
-const Cause kAcceptanceAhead{
-    "acceptance_ahead", "accept_data_loss lies in the future, so it accepts nothing",
-    "Remove accept_data_loss (SENTINEL_ACCEPT_DATA_LOSS). After a loss, this page gives the time that accepts it.",
-    kNeedsAttention, FaultLevel::kDefect};
+const Cause kAcceptanceAhead{"acceptance_ahead", "accept_data_loss lies in the future, so it accepts nothing",
+                             "Remove accept_data_loss (SENTINEL_ACCEPT_DATA_LOSS). After a loss, the status page gives "
+                             "the time that accepts it.",
+                             kNeedsAttention, FaultLevel::kDefect};
 const Cause kEvicted{"evicted", "it evicted keys in the last hour that must last according to the key persistence",
                      "Raise maxmemory if its host has the memory. If it also holds a cache, give that its own server.",
                      "RedisMemoryNearLimit", FaultLevel::kDefect};
@@ -462,7 +462,7 @@ const Cause kDownAfterTooLong{"down_after_too_long", "its down-after-millisecond
                               "RedisDownAfterTooLong", FaultLevel::kDefect};
 
 constexpr char kCompareOutages[] =
-    "Look for what the outages on this page have in common, and read the server's log at those times.";
+    "Look for what the outages on the status page have in common, and read the server's log at those times.";
 const Cause kOftenDown{"often_down", "writes fail again and again", kCompareOutages, "RedisOftenDown",
                        FaultLevel::kOutage};
 const Cause kFailsOften{"fails_often", "writes fail now and then", kCompareOutages, "ServiceFailsOften",
