@@ -72,7 +72,7 @@ const Cause kDnsReturnAwaited{"dns_return_awaited", "sends clients to a standby,
                               "Wait for DNS to return to the site that is up again. Do not promote the standby.",
                               "SiteUnreachable", FaultLevel::kOutage};
 constexpr char kCompareOutages[] =
-    "Look for what the outages on this page have in common, and read the server's log at those times.";
+    "Look for what the outages on the status page have in common, and read the server's log at those times.";
 const Cause kOftenDown{"often_down", "users are without the service again and again", kCompareOutages, "SiteOftenDown",
                        FaultLevel::kOutage};
 const Cause kFailsOften{"fails_often", "users are without the service now and then", kCompareOutages,

@@ -376,7 +376,7 @@ Problem ProblemOf(const BackupSnapshot& backup, const BackupFault& fault, const 
   if (found == &kAcceptanceAhead)
     return Advised(
         name + ": " + std::string(found->is),
-        "Remove that key, or SENTINEL_ACCEPT_SIZES_UNTIL. If a backup shrinks, this page prints the time to set.");
+        "Remove that key, or SENTINEL_ACCEPT_SIZES_UNTIL. If a backup shrinks, the status page prints the time.");
   if (found == &kNothingToCheck)
     return Advised("No run of " + name + " has reported yet",
                    "Run the backup through sentinel-backup-run, and configure its schedule.");
@@ -461,7 +461,7 @@ std::string FailureReasonOf(const BackupSnapshot& backup) {
       return file.file.name + " is " + FileStateWords(file.state) + (NoteOf(file).empty() ? "" : ": " + NoteOf(file)) +
              ".";
     case LastRun::kDamagedPages:
-      return "pgBackRest found pages with wrong checksums.";
+      return "pgBackRest found data pages with wrong checksums.";
     case LastRun::kReportedFailure:
       return backup.finished_report.value().died && backup.finished_report->message.empty()
                  ? "The run was killed."
