@@ -5,6 +5,7 @@
 #include <string_view>
 #include <vector>
 
+#include "exporters/sentinelctl/environment.h"
 #include "exporters/sentinelctl/prometheus.h"
 
 // Reconstructs the alerts that fired, each with a summary.

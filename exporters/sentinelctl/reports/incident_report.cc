@@ -8,6 +8,7 @@
 
 #include "common/text/strings.h"
 #include "common/text/utc_text.h"
+#include "common/verdict/report.h"
 #include "common/verdict/words.h"
 #include "exporters/sentinelctl/reports/incident.h"
 
