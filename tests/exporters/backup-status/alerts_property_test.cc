@@ -13,7 +13,7 @@
 #include "exporters/backup-status/eyes/contents.h"
 #include "tests/exporters/backup-status/archives.h"
 #include "tests/exporters/backup-status/dumps.h"
-#include "tests/exporters/backup-status/floors.h"
+#include "tests/exporters/backup-status/undiagnosed.h"
 
 namespace alerts_property_test {
 

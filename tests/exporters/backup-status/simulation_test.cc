@@ -7,7 +7,7 @@
 #include <random>
 
 #include "exporters/backup-status/listed_file.h"
-#include "tests/exporters/backup-status/floors.h"
+#include "tests/exporters/backup-status/undiagnosed.h"
 
 namespace simulation_test {
 

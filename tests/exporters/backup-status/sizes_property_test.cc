@@ -9,7 +9,7 @@
 #include "absl/strings/str_format.h"
 
 #include "exporters/backup-status/listed_file.h"
-#include "tests/exporters/backup-status/floors.h"
+#include "tests/exporters/backup-status/undiagnosed.h"
 
 namespace sizes_property_test {
 

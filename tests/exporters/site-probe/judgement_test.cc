@@ -6,7 +6,7 @@
 #include <set>
 
 #include "exporters/site-probe/causes.h"
-#include "tests/exporters/site-probe/floors.h"
+#include "tests/exporters/site-probe/undiagnosed.h"
 
 namespace judgement_test {
 

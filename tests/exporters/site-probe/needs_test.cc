@@ -4,7 +4,7 @@
 
 #include <set>
 
-#include "tests/exporters/site-probe/floors.h"
+#include "tests/exporters/site-probe/undiagnosed.h"
 
 namespace needs_test {
 

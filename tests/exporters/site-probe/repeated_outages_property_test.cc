@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "common/system/state_files.h"
-#include "tests/exporters/site-probe/floors.h"
+#include "tests/exporters/site-probe/undiagnosed.h"
 #include "tests/support/downtime.h"
 #include "tests/support/simulation_stride.h"
 

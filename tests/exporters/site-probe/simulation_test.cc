@@ -9,7 +9,7 @@
 
 #include <bit>
 
-#include "tests/exporters/site-probe/floors.h"
+#include "tests/exporters/site-probe/undiagnosed.h"
 #include "tests/support/simulation_stride.h"
 
 namespace simulation_test {

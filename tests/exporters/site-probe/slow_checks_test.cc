@@ -2,7 +2,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "tests/exporters/site-probe/floors.h"
+#include "tests/exporters/site-probe/undiagnosed.h"
 
 namespace slow_checks_test {
 

@@ -103,7 +103,7 @@ class Properties(unittest.TestCase):
                          ["OVERLOOKS: down, but good after a first start"])
 
 
-class Floors(unittest.TestCase):
+class Undiagnosed(unittest.TestCase):
     DEFECT = Status("warn", "defect")
 
     def test_a_cause_needs_its_own_alert(self):

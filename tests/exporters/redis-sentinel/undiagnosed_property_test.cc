@@ -8,9 +8,9 @@
 #include "tests/exporters/redis-sentinel/watcher.h"
 #include "tests/support/downtime.h"
 
-namespace floors_property_test {
+namespace undiagnosed_property_test {
 
-TEST(RedisFloors, VanishedDataIsReportedIfItIsMeantToLast) {
+TEST(RedisUndiagnosed, VanishedDataIsReportedIfItIsMeantToLast) {
   struct SetUp {
     std::string persistence;
     bool aof;
@@ -78,7 +78,7 @@ void ExpectJudged(const OutagePattern& pattern, const std::function<const Servic
   }
 }
 
-TEST(RedisFloors, AServerThatIsOftenDownIsDownHoweverItFails) {
+TEST(RedisUndiagnosed, AServerThatIsOftenDownIsDownHoweverItFails) {
   const absl::Status full = ErrorOf("ERR max number of clients reached");
   const std::vector<absl::Status> errors = {SystemError(k1, ECONNREFUSED),
                                             absl::DeadlineExceededError("timed out"),
@@ -104,7 +104,7 @@ TEST(RedisFloors, AServerThatIsOftenDownIsDownHoweverItFails) {
   }
 }
 
-TEST(RedisFloors, ARouteThatIsOftenDownIsDown) {
+TEST(RedisUndiagnosed, ARouteThatIsOftenDownIsDown) {
   const std::vector<absl::StatusOr<Info>> failures = {SystemError("proxy", ECONNREFUSED),
                                                       absl::DeadlineExceededError("timed out"), ReplicaInfo()};
   for (unsigned seed = 0; seed < 30; ++seed) {
@@ -124,7 +124,7 @@ TEST(RedisFloors, ARouteThatIsOftenDownIsDown) {
   }
 }
 
-TEST(RedisFloors, AMasterThatTheSentinelsDoNotReplaceIsOftenDown) {
+TEST(RedisUndiagnosed, AMasterThatTheSentinelsDoNotReplaceIsOftenDown) {
   for (unsigned seed = 0; seed < 10; ++seed) {
     SCOPED_TRACE("seed " + std::to_string(seed));
     const OutagePattern pattern = PatternOf(seed);
@@ -146,4 +146,4 @@ TEST(RedisFloors, AMasterThatTheSentinelsDoNotReplaceIsOftenDown) {
   }
 }
 
-}  // namespace floors_property_test
+}  // namespace undiagnosed_property_test

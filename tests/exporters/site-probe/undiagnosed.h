@@ -1,5 +1,5 @@
 #pragma once
-// Reads the floors from the metrics and the status page, as the alerts and an operator do.
+// Reads the metrics and the status page, as an operator and the alerts that need no diagnosis do.
 #include <set>
 #include <sstream>
 #include <string>

@@ -1,4 +1,4 @@
-// Checks two floors on seeded courses of events: what is often down is down, and vanished data is reported.
+// Checks on seeded courses of events that what is often down is down, and that vanished data is reported.
 #include <gtest/gtest.h>
 
 #include <random>
@@ -6,7 +6,7 @@
 #include "tests/exporters/postgres-ha/watched_cluster.h"
 #include "tests/support/downtime.h"
 
-namespace floors_property_test {
+namespace undiagnosed_property_test {
 
 enum class Part { kLeader, kWritePort, kReadPort, kApplication };
 
@@ -46,7 +46,7 @@ std::string MisjudgedOutages(const OutagePattern& pattern, Part part, Answer fai
   return "";
 }
 
-TEST(Floors, WhatIsOftenDownIsDown) {
+TEST(Undiagnosed, WhatIsOftenDownIsDown) {
   constexpr Answer kFailures[] = {Answer::kRefused, Answer::kTimeout, Answer::kFull};
   for (const Part part : {Part::kLeader, Part::kWritePort, Part::kReadPort, Part::kApplication})
     for (unsigned seed = 0; seed < 15; ++seed)
@@ -54,7 +54,7 @@ TEST(Floors, WhatIsOftenDownIsDown) {
           << "part " << static_cast<int>(part) << ", seed " << seed;
 }
 
-TEST(Floors, LocksThatKeepBlockingClientsCountFromBeforeTheyAreRecognised) {
+TEST(Undiagnosed, LocksThatKeepBlockingClientsCountFromBeforeTheyAreRecognised) {
   WatchedCluster c;
   for (int transaction = 0; transaction < 8; ++transaction) {
     c.leader().activity = Activity{.lock_queue = LockQueue{.waiting = 30, .pid = transaction + 1}};
@@ -92,7 +92,7 @@ const Change kChanges[] = {
        return look;
      }}};
 
-TEST(Floors, VanishedDataPagesForGoodAndAnUpgradeDoesNot) {
+TEST(Undiagnosed, VanishedDataPagesForGoodAndAnUpgradeDoesNot) {
   for (unsigned seed = 0; seed < 8 * std::size(kChanges); ++seed) {
     std::mt19937 random(seed);
     const Change& change = kChanges[seed % std::size(kChanges)];
@@ -118,4 +118,4 @@ TEST(Floors, VanishedDataPagesForGoodAndAnUpgradeDoesNot) {
   }
 }
 
-}  // namespace floors_property_test
+}  // namespace undiagnosed_property_test
