@@ -97,8 +97,17 @@ std::string EffectText(const Difference& difference) {
 }  // namespace
 
 std::string_view EffectName(DifferenceEffect effect) {
-  constexpr std::string_view kNames[] = {"harmless", "accepted", "unknown", "breaking"};
-  return kNames[static_cast<int>(effect)];
+  switch (effect) {
+    case DifferenceEffect::kHarmless:
+      return "harmless";
+    case DifferenceEffect::kAccepted:
+      return "accepted";
+    case DifferenceEffect::kBreaking:
+      return "breaking";
+    case DifferenceEffect::kUnknown:
+      break;
+  }
+  return "unknown";
 }
 
 void AcceptDifferences(std::vector<std::string> patterns) {

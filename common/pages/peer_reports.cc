@@ -193,10 +193,6 @@ absl::StatusOr<PeerReports> ReadReportJson(std::string_view text) {
   return peer;
 }
 
-int UrgencyOf(Grade grade) {
-  return grade == Grade::kDown ? 3 : grade == Grade::kUnknown ? 2 : grade == Grade::kWarn ? 1 : 0;
-}
-
 Report UnmatchedReport(const std::vector<Unmatched>& unmatched) {
   constexpr std::size_t kMaxRows = 10;
   Report report;

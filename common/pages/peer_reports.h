@@ -29,9 +29,6 @@ struct PeerReports {
 // characters, which a terminal would obey, and reads an unknown grade or impact as kUnknown.
 absl::StatusOr<PeerReports> ReadReportJson(std::string_view text);
 
-// Orders the grades for display: good is 0, and warn, unknown and down follow.
-int UrgencyOf(Grade grade);
-
 // Presents these entries like a service, for the pages and for sentinelctl status.
 Report UnmatchedReport(const std::vector<Unmatched>& unmatched);
 

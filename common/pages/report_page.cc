@@ -103,12 +103,17 @@ bool Good(const Report& report) { return report.now.grade == Grade::kGood && rep
 
 // Returns the indexes of the reports, from those that are down to those that would survive the next failure.
 std::vector<std::size_t> WorstFirst(const std::vector<Report>& reports) {
-  const auto rank = [&](std::size_t i) {
-    return std::pair(UrgencyOf(reports.at(i).now.grade), reports.at(i).next.grade != Grade::kGood);
+  auto rank = [&](std::size_t i) {
+    const Grade now = reports.at(i).now.grade;
+    return std::pair(now == Grade::kDown      ? 0
+                     : now == Grade::kUnknown ? 1
+                     : now == Grade::kWarn    ? 2
+                                              : 3,
+                     reports.at(i).next.grade == Grade::kGood);
   };
   std::vector<std::size_t> order(reports.size());
   std::iota(order.begin(), order.end(), 0);
-  std::ranges::stable_sort(order, std::greater(), rank);
+  std::stable_sort(order.begin(), order.end(), [&](auto a, auto b) { return rank(a) < rank(b); });
   return order;
 }
 

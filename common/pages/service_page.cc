@@ -30,6 +30,22 @@ struct ServiceEntry {
   const Reporter& reporter;
 };
 
+enum class Severity { kHealthy, kNoRedundancy, kWarning, kUnknown, kDown };
+
+Severity SeverityOf(const Report& report) {
+  switch (report.now.grade) {
+    case Grade::kGood:
+      return WouldSurvive(report) ? Severity::kHealthy : Severity::kNoRedundancy;
+    case Grade::kWarn:
+      return Severity::kWarning;
+    case Grade::kUnknown:
+      break;
+    case Grade::kDown:
+      return Severity::kDown;
+  }
+  return Severity::kUnknown;
+}
+
 bool HasProblem(const Report& report) { return report.now.grade != Grade::kGood; }
 
 Report UnknownReport(std::string title, std::string lead = "") {
@@ -97,14 +113,12 @@ std::vector<Reporter> ReportersOf(std::vector<Report> own, const std::vector<Pee
 }
 
 std::vector<ServiceEntry> EntriesBySeverity(const std::vector<Reporter>& reporters) {
-  std::multimap<std::pair<int, bool>, ServiceEntry, std::greater<>> ranked;
-  for (auto& reporter : reporters)
-    for (auto& report : reporter.reports) {
-      const bool lacks_redundancy = !HasProblem(report) && !WouldSurvive(report);
-      ranked.insert({{UrgencyOf(report.now.grade), lacks_redundancy}, {report, reporter}});
-    }
   std::vector<ServiceEntry> entries;
-  for (auto& [rank, entry] : ranked) entries.push_back(entry);
+  for (Severity severity :
+       {Severity::kDown, Severity::kUnknown, Severity::kWarning, Severity::kNoRedundancy, Severity::kHealthy})
+    for (auto& reporter : reporters)
+      for (auto& report : reporter.reports)
+        if (SeverityOf(report) == severity) entries.push_back({report, reporter});
   return entries;
 }
 

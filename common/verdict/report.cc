@@ -30,18 +30,49 @@ double AgeSeconds(double unix_seconds, const Now& now) { return std::max(0.0, no
 }  // namespace
 
 std::string_view GradeName(Grade grade) {
-  constexpr std::string_view kNames[] = {"good", "warn", "down", "unknown"};
-  return kNames[static_cast<int>(grade)];
+  switch (grade) {
+    case Grade::kGood:
+      return "good";
+    case Grade::kWarn:
+      return "warn";
+    case Grade::kDown:
+      return "down";
+    case Grade::kUnknown:
+      break;
+  }
+  return "unknown";
 }
 
 std::string_view SurvivalName(Survival survival) {
-  constexpr std::string_view kNames[] = {"not_judged", "yes", "with_exceptions", "no", "unknown"};
-  return kNames[static_cast<int>(survival)];
+  switch (survival) {
+    case Survival::kNotJudged:
+      return "not_judged";
+    case Survival::kYes:
+      return "yes";
+    case Survival::kWithExceptions:
+      return "with_exceptions";
+    case Survival::kNo:
+      return "no";
+    case Survival::kUnknown:
+      break;
+  }
+  return "unknown";
 }
 
 std::string_view AfterName(After after) {
-  constexpr std::string_view kNames[] = {"works", "takes_over", "by_hand", "unknown", "down"};
-  return kNames[static_cast<int>(after)];
+  switch (after) {
+    case After::kWorks:
+      return "works";
+    case After::kTakesOver:
+      return "takes_over";
+    case After::kByHand:
+      return "by_hand";
+    case After::kDown:
+      return "down";
+    case After::kUnknown:
+      break;
+  }
+  return "unknown";
 }
 
 std::string_view StateName(const Precondition& precondition) {

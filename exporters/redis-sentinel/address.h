@@ -14,6 +14,7 @@ constexpr int kSentinelPort = 26379, kRedisPort = 6379;
 
 struct RedisAddress : HostPort {  // The host may also be the path of a Unix socket.
   bool tls = false;               // rediss://, valkeys://
+  bool operator==(const RedisAddress&) const = default;
 };
 
 // "host", "host:port", "[v6]:port", "[v6]", a numeric IPv6 address, each optionally after redis://,
@@ -59,17 +60,3 @@ class AddressMap {
   };
   std::vector<Rule> rules_;  // the most specific first
 };
-
-// Where nodes and Sentinels stand: a site is some networks, of the addresses that they announce.
-struct Site {
-  std::string name;
-  std::vector<Cidr> networks;
-};
-
-// The site with the longest prefix that holds `address`, "10.0.0.1:6379"; "": none does, or it is
-// a name.
-std::string_view SiteOf(const std::vector<Site>& sites, const std::string& address);
-
-// The same, or else the site of the server's entry in `machines`. No name is resolved, so a server keeps its site when
-// its container is gone.
-std::string SiteOfServer(const std::vector<Site>& sites, const std::string& address);

@@ -26,5 +26,5 @@ std::string_view Subfield(std::string_view text, std::string_view name) {
 std::optional<int> NumberAfter(std::string_view prefix, std::string_view name) {
   if (!name.starts_with(prefix)) return {};
   const auto number = ParseExact<int>(name.substr(prefix.size()));
-  return number >= 0 ? number : std::nullopt;
+  return number && *number >= 0 ? number : std::nullopt;
 }

@@ -9,7 +9,7 @@
 #include "exporters/redis-sentinel/eyes/node_eye.h"
 #include "exporters/redis-sentinel/eyes/sentinel_eye.h"
 #include "exporters/redis-sentinel/probe/prober.h"
-#include "exporters/redis-sentinel/eyes/write_canary.h"
+#include "exporters/redis-sentinel/eyes/write_canary_eye.h"
 #include "exporters/redis-sentinel/page/page.h"
 
 namespace {

@@ -12,7 +12,7 @@ namespace {
 
 std::optional<int> ToCount(const std::optional<std::string>& text) {
   const auto number = text ? ParseExact<int>(*text) : std::nullopt;
-  return number >= 0 ? number : std::nullopt;
+  return number && *number >= 0 ? number : std::nullopt;
 }
 
 // Passwords are only compared, so they need not be kept. ACL LIST shows the same digests.

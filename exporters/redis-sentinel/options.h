@@ -10,6 +10,7 @@
 #include "common/deadline.h"
 #include "common/endpoint/query_timeout.h"
 #include "exporters/redis-sentinel/address.h"
+#include "exporters/redis-sentinel/sites.h"
 
 // The part of the configuration that the verdict uses. It contains no credentials and nothing about connections.
 

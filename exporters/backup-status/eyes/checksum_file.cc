@@ -6,7 +6,9 @@
 #include "common/text/strings.h"
 
 std::string ChecksumIn(std::string_view text, std::string_view name, std::size_t digits) {
-  for (std::string_view line : Split(text, '\n')) {
+  while (!text.empty()) {
+    std::string_view line = text.substr(0, text.find('\n'));
+    text.remove_prefix(std::min(line.size() + 1, text.size()));
     while (!line.empty() && (line.back() == '\r' || line.back() == ' ')) line.remove_suffix(1);
     std::string_view whose;
     // SHA256 (name) = 0123..., as BSD and macOS write it, and OpenSSL without the spaces around the brackets.

@@ -43,6 +43,13 @@ std::string Version(const struct stat& s) {
   return absl::StrFormat("%x-%x.%x", s.st_ino, s.st_mtim.tv_sec, s.st_mtim.tv_nsec);
 }
 
+std::optional<Listing::Space> SpaceOf(int folder) {
+  struct statvfs s {};
+  if (fstatvfs(folder, &s) != 0 || s.f_blocks == 0) return std::nullopt;
+  const auto unit = static_cast<double>(s.f_frsize);
+  return Listing::Space{unit * static_cast<double>(s.f_bavail), unit * static_cast<double>(s.f_blocks)};
+}
+
 // Returns the highest folder above `path` that the exporter may not enter, or "".
 std::string ClosedParentOf(const std::string& path) {
   const std::size_t last = path.find_last_not_of('/');
@@ -77,10 +84,8 @@ std::string FindSubfolderWithBackup(const std::string& path, const FileNames& na
 }  // namespace
 
 std::optional<Listing::Space> SpaceOfFolder(const std::string& path) {
-  struct statvfs s {};
-  if (statvfs(path.c_str(), &s) != 0 || s.f_blocks == 0) return std::nullopt;
-  const auto unit = static_cast<double>(s.f_frsize);
-  return Listing::Space{unit * static_cast<double>(s.f_bavail), unit * static_cast<double>(s.f_blocks)};
+  const Descriptor folder(open(path.c_str(), O_PATH | O_DIRECTORY | O_CLOEXEC));
+  return folder.open() ? SpaceOf(folder.fd()) : std::nullopt;
 }
 
 absl::Status Folder::ForEach(const Visit& visit, const Deadline& deadline) {
@@ -90,6 +95,7 @@ absl::Status Folder::ForEach(const Visit& visit, const Deadline& deadline) {
     const std::string parent = error == EACCES ? ClosedParentOf(path_) : "";
     return Failed(parent.empty() ? path_ : path_ + ": its parent folder " + parent, error);
   }
+  space_ = SpaceOf(top.fd());
   links_ = others_ = folders_ = 0;
   has_named_folder_ = false;
   unlisted_.clear();

@@ -4,7 +4,7 @@
 #include "common/system/descriptor.h"
 #include "exporters/backup-status/eyes/source.h"
 
-// Returns nothing if the folder cannot be reached.
+// Returns nothing if the folder cannot be opened.
 std::optional<Listing::Space> SpaceOfFolder(const std::string& path);
 
 // Backups as files in a folder. Symbolic links below it are not followed, except for those of a base backup.
@@ -12,7 +12,7 @@ class Folder : public Source {
  public:
   Folder(std::string path, FileNames names) : Source(std::move(names)), path_(std::move(path)) {}
   absl::Status ForEach(const Visit& visit, const Deadline& deadline) override;
-  std::optional<Listing::Space> space() const override { return SpaceOfFolder(path_); }
+  std::optional<Listing::Space> space() const override { return space_; }
   int links() const override { return links_; }
   int too_deep() const override { return names_.exceeds_max_depth() ? folders_ : 0; }
   std::string Hint() const override;
@@ -32,6 +32,7 @@ class Folder : public Source {
   absl::Status Open(const BackupFile& file);
 
   const std::string path_;
+  std::optional<Listing::Space> space_;
   std::vector<UnlistedFolder> unlisted_;
   int links_ = 0;
   int others_ = 0;

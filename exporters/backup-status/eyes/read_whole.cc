@@ -1,6 +1,7 @@
 #include "exporters/backup-status/eyes/read_whole.h"
 
 #include <map>
+#include <sstream>
 
 #include "common/text/strings.h"
 #include "exporters/backup-status/eyes/checksum_file.h"
@@ -88,7 +89,8 @@ absl::StatusOr<Finding> ReadFolder(const BackupFile& dump, const Parts& parts, F
     }
     found.contents_bytes += in.contents_bytes;
     *found.data_bytes += in.contents_bytes;
-    for (std::string_view line : SplitWords(text, "\n")) names.emplace_back(line.substr(line.rfind(' ') + 1));
+    std::istringstream lines(text);
+    for (std::string line; std::getline(lines, line);) names.push_back(line.substr(line.rfind(' ') + 1));
   }
   return found;
 }

@@ -67,10 +67,9 @@ std::uint64_t Cluster::SegmentBytes(std::uint64_t configured) const {
     most = std::max<std::uint64_t>(most, file.wal.segment);
   }
   // Where one log ends and the next begins, the last segment number reveals the size.
+  const bool can_end_a_log = std::has_single_bit(most + 1) && IsSegmentSize(kLog / (most + 1));
   for (const auto& [log, segment] : numbers)
-    if (segment == most && numbers.contains({log + 1, 0}) && std::has_single_bit(most + 1) &&
-        IsSegmentSize(kLog / (most + 1)))
-      return kLog / (most + 1);
+    if (can_end_a_log && segment == most && numbers.contains({log + 1, 0})) return kLog / (most + 1);
   // Segments that are smaller than configured have higher numbers.
   while (most >= kLog / configured && configured > kSmallest) configured /= 2;
   return configured;

@@ -95,15 +95,24 @@ void Routes::Configure(const DataSetOptions& options) {
 }
 
 RouteState Routes::StateOf(const std::string& site, const RouteLook& look, const Landing& landed_on) const {
-  const Answer answer = look.landed.answer;
-  const PollOutcome outcome = MetBy(answer);
-  if (IsTimeout(answer)) return RouteState::kTimeout;
-  if (outcome == PollOutcome::kRejectsExporter) return RouteState::kDenied;
-  if (answer == Answer::kStarting) return RouteState::kOther;
-  if (outcome == PollOutcome::kClosed || outcome == PollOutcome::kRefusingWork) return RouteState::kRefused;
-  if (answer != Answer::kAnswered) return RouteState::kOther;
+  switch (look.landed.answer) {
+    case Answer::kAnswered: break;
+    case Answer::kRefused: return RouteState::kRefused;
+    case Answer::kTimeout:
+    case Answer::kNoHandshake: return RouteState::kTimeout;
+    case Answer::kBadCertificate:
+    case Answer::kFull:
+    case Answer::kFailing: return RouteState::kRefused;
+    case Answer::kDenied:
+    case Answer::kDistrusted:
+    case Answer::kLimited:
+    case Answer::kBroken: return RouteState::kDenied;
+    default: return RouteState::kOther;
+  }
   if (landed_on.kind == Landing::Kind::kForeign) return RouteState::kWrongRole;
-  const bool accepts = options_.Site(site)->read_only_accepts_primary;
+  bool accepts = std::any_of(options_.sites.begin(), options_.sites.end(), [&](auto& s) {
+    return s.name == site && s.read_only_accepts_primary;
+  });
   return LandsRight(look.route, accepts, look.landed) ? RouteState::kOk : RouteState::kWrongRole;
 }
 

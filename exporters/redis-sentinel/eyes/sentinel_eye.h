@@ -5,8 +5,9 @@
 #include <vector>
 
 #include "common/scrape/scrape.h"
-#include "exporters/redis-sentinel/eyes/node_eye.h"
+#include "exporters/redis-sentinel/eyes/connection.h"
 #include "exporters/redis-sentinel/eyes/settings_query.h"
+#include "exporters/redis-sentinel/eyes/start_time.h"
 #include "exporters/redis-sentinel/verdict/deployment.h"
 
 // The eye on a Sentinel: INFO, MASTERS, and for each master that is known REPLICAS, SENTINELS,

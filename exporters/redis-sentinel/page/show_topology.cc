@@ -1,7 +1,5 @@
 #include "exporters/redis-sentinel/page/show_parts.h"
 
-#include <algorithm>
-
 #include "exporters/redis-sentinel/verdict/diagnosis.h"
 
 using namespace std::chrono_literals;
@@ -55,7 +53,11 @@ void ShowLists(const SetSnapshot& set, Samples& out) {
     for (auto& attached : *master->replicas) replicas.erase(ToText(attached.address));
   for (auto* view : views) sentinels.erase(view->sentinel);
   std::erase_if(replicas, [&](auto& r) { return nodes.Answer(r.first) != nullptr; });
-  auto count = [](const Gone& all) { return static_cast<double>(std::ranges::count(all, true, &Gone::value_type::second)); };
+  auto count = [](const Gone& all) {
+    double gone = 0;
+    for (auto& [address, is_gone] : all) gone += is_gone;
+    return gone;
+  };
   out.Add(kGhostSentinels, {nodes.master_name}, count(sentinels));
   out.Add(kGhostReplicas, {nodes.master_name}, count(replicas));
   if (master != nullptr && master->replicas)

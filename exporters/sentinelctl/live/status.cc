@@ -13,9 +13,19 @@ namespace {
 
 constexpr char kIndent[] = "           ";
 
-std::string MarkOf(Grade grade) {
-  constexpr const char* kByUrgency[] = {"ok       ", "WARN     ", "UNKNOWN  ", "DOWN     "};
-  return kByUrgency[UrgencyOf(grade)];
+// Returns the urgency of a grade and its label.
+std::pair<int, std::string> MarkOf(Grade grade) {
+  switch (grade) {
+    case Grade::kGood:
+      return {0, "ok       "};
+    case Grade::kWarn:
+      return {1, "WARN     "};
+    case Grade::kDown:
+      return {3, "DOWN     "};
+    case Grade::kUnknown:
+      break;
+  }
+  return {2, "UNKNOWN  "};
 }
 
 const Forecast* FirstUnknownForecast(const Report& service) {
@@ -45,7 +55,7 @@ std::string CardRowsText(const ReportCard& card) {
 }
 
 std::string CardText(const ReportCard& card) {
-  const std::string line = MarkOf(card.grade) + card.title + (card.lead.empty() ? "" : ". " + card.lead) + "\n";
+  const std::string line = MarkOf(card.grade).second + card.title + (card.lead.empty() ? "" : ". " + card.lead) + "\n";
   return card.grade == Grade::kGood ? line : line + CardRowsText(card);
 }
 
@@ -76,8 +86,8 @@ bool RepeatsService(const std::string& gap, const std::vector<Report>& services)
 }  // namespace
 
 std::string StatusText(std::vector<Report> services) {
-  std::ranges::stable_sort(services, std::greater(),
-                           [](const Report& service) { return UrgencyOf(service.now.grade); });
+  std::stable_sort(services.begin(), services.end(),
+                   [](auto& a, auto& b) { return MarkOf(a.now.grade) > MarkOf(b.now.grade); });
   std::vector<std::string> blocks;
   blocks.reserve(services.size());
   for (const Report& service : services) blocks.push_back(CardText(service.now) + SurvivalText(service));
@@ -105,7 +115,7 @@ std::string StatusWithSitesText(Snapshot snapshot) {
 
 std::string GapsText(const std::vector<std::string>& gaps) {
   std::string text;
-  for (const std::string& gap : gaps) text += MarkOf(Grade::kUnknown) + Redacted(OneLine(gap)) + "\n";
+  for (const std::string& gap : gaps) text += MarkOf(Grade::kUnknown).second + Redacted(OneLine(gap)) + "\n";
   return text;
 }
 

@@ -1,4 +1,3 @@
-
 #include <algorithm>
 
 #include "exporters/site-probe/causes.h"

@@ -1,4 +1,3 @@
-
 #include "exporters/site-probe/causes.h"
 #include "exporters/site-probe/verdict/snapshot.h"
 

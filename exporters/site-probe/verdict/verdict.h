@@ -9,6 +9,7 @@
 #include "common/verdict/board.h"
 #include "common/verdict/failure_window.h"
 #include "common/verdict/service_verdict.h"
+#include "exporters/site-probe/verdict/failure_streak.h"
 #include "exporters/site-probe/verdict/named_list.h"
 #include "exporters/site-probe/verdict/own_host.h"
 #include "exporters/site-probe/verdict/routing.h"

@@ -5,6 +5,7 @@
 #include <functional>
 #include <random>
 
+#include "exporters/site-probe/verdict/failure_streak.h"
 #include "exporters/site-probe/verdict/site_tracker.h"
 #include "tests/exporters/site-probe/replay.h"
 
