@@ -1187,7 +1187,7 @@ groups:
         annotations:
           summary: "{{ $labels.pihole }}: {{ $value }} API sessions are in use"
           description: >-
-            When all sessions are in use, every login fails, including that of the admin page. Usually a client logs in
+            When all sessions are in use, every login fails, including that of the web interface. Usually a client logs in
             repeatedly instead of keeping its session.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PiholeSeatsLow.md{{ end }}

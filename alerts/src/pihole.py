@@ -256,7 +256,7 @@ RULES: list[Rule] = [
               * on () group_left () max(pihole_seats_objective_ratio)""",
         summary="{{ $labels.pihole }}: {{ $value }} API sessions are in use",
         description="""
-            When all sessions are in use, every login fails, including that of the admin page. Usually a client logs in
+            When all sessions are in use, every login fails, including that of the web interface. Usually a client logs in
             repeatedly instead of keeping its session.""",
         dashboard=HEALTH),
 

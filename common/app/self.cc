@@ -36,7 +36,7 @@ const Metric kTime("sentinel_exporter_time_seconds", Type::kGauge,
                    "The exporter's wall clock at the scrape. All exported timestamps share its error.");
 const Metric kExporterStart("sentinel_exporter_start_time_seconds", Type::kGauge, "When the exporter started.");
 const Metric kInternalErrors("sentinel_exporter_internal_errors_total", Type::kCounter,
-                             "Polls, forecasts and pages that failed because of a bug in the exporter. Their result "
+                             "Polls, forecasts and responses that failed because of a bug in the exporter. Their result "
                              "is unknown.");
 const MetricTable<CertificateExpiry, 1> kCertificates(
     {"tls_server"},

@@ -7,7 +7,7 @@
 namespace {
 
 const Metric kMessages("pihole_messages", Type::kGauge,
-                       "Warnings on the admin page, by type.", "pihole", "type");
+                       "Warnings in the web interface, by type.", "pihole", "type");
 const Metric kSeats("pihole_api_sessions", Type::kGauge,
                     "API sessions in use. Expired ones are counted until a new login replaces them.",
                     "pihole", "state");

@@ -58,7 +58,7 @@ defaults:
   # so add your ingress controller's login in `annotations`.
   ingress: {host: "", className: "", tlsSecret: "", annotations: {}}
 
-# The page /service shows all exporters of this release, and these, such as those of the other site.
+# The service map, /service, shows all exporters of this release, and these, such as those of the other site.
 extraPeers: []
 
 # The next four need the Prometheus Operator. `labels` must match the selectors of your Prometheus.
