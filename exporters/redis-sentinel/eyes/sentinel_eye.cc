@@ -4,6 +4,7 @@
 
 #include "common/log.h"
 #include "common/metric_table.h"
+#include "exporters/redis-sentinel/eyes/node_eye.h"
 
 using namespace std::chrono_literals;
 
