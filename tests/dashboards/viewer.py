@@ -1,5 +1,6 @@
 """Shows panels as Grafana does: versions/ runs their queries through its data source, transformations and formats."""
 import contextlib
+import fcntl
 import json
 import pathlib
 import shutil
@@ -17,11 +18,13 @@ def install(folder):
     """Installs the packages of the folder's lock file, unless they are installed already."""
     if not shutil.which("npm"):
         sys.exit("npm is missing: apt-get install nodejs npm")
-    wanted, done = (folder / "package-lock.json").read_text(), folder / "node_modules/installed.json"
-    if not done.exists() or done.read_text() != wanted:
-        print(f"Installing Grafana's packages into {folder} with npm", file=sys.stderr)
-        subprocess.run(["npm", "ci", "--no-progress", "--no-audit", "--no-fund", "--loglevel=error"], cwd=folder, check=True)
-        done.write_text(wanted)
+    with open(folder / "package-lock.json", encoding="utf-8") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)  # Tests run side by side, and a second installation would replace the files of the first.
+        wanted, done = lock.read(), folder / "node_modules/installed.json"
+        if not done.exists() or done.read_text() != wanted:
+            print(f"Installing Grafana's packages into {folder} with npm", file=sys.stderr)
+            subprocess.run(["npm", "ci", "--no-progress", "--no-audit", "--no-fund", "--loglevel=error"], cwd=folder, check=True)
+            done.write_text(wanted)
 
 
 def parts_of(board):
