@@ -92,7 +92,8 @@ inline void ExpectGolden(const std::string& path, std::string text) {
   if (std::getenv("UPDATE_GOLDEN")) WriteText(file, text);
   const std::string golden = ReadText(file);
   EXPECT_TRUE(text == golden) << file << "\n"
-                              << FirstDifference(text, golden) << "\nif this is what you want: tests/run --update-golden";
+                              << FirstDifference(text, golden)
+                              << "\nif this is what you want: tests/run --update-golden";
 }
 
 // METRICS.md of the exporter is its catalogue.
