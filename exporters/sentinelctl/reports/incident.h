@@ -116,9 +116,9 @@ std::string AlertName(const Alert& alert);
 // Adds the section "Timeline": a list, and in HTML also a picture.
 void AddTimeline(const Incident& incident, Document& document);
 
-// Returns the series of each exporter between two Unix times, by file name, in the format that tests/alerts/incidents replays.
-// That turns a real incident into a test of the rules. Only metrics that the server's rules read are included. Times
-// are relative to `fault`. Server names are not anonymized.
+// Returns the series of each exporter between two Unix times, by file name, in the format that tests/alerts/incidents
+// replays. That turns a real incident into a test of the rules. Only metrics that the server's rules read are included.
+// Times are relative to `fault`. Server names are not anonymized.
 absl::StatusOr<std::map<std::string, std::string>> RecordingOf(const Prometheus& prometheus, double begin, double end,
                                                                double fault);
 
