@@ -82,17 +82,21 @@ TEST_F(RedisCanaryLab, WithoutItsRightsItIsDeniedAndTheRestGoesOn) {
   exporter.AwaitHealthy();
 }
 
-// What is configured by default writes nothing and asks for nothing.
 // A master that the configuration names has its canary before any Sentinel has said where it is.
 TEST_F(RedisCanaryLab, WritesAsSoonAsTheMasterIsKnownHoweverLongItsIntervalIs) {
   Link link("s1");
   link.Tell("refuse");
-  RedisExporter exporter("s1", {"masters: [mymaster]", "canary: {enabled: true, interval: 1h}", link.AsAddressMap()});
-  exporter.Await(10, "the canary waits", [](const Page& p) { return Count(p, "writes_total") == 0; });
+  // The link is the seed, because address_map does not apply to seeds.
+  const std::string seed = "127.0.0.1:" + std::to_string(link.port());
+  RedisExporter exporter(seed, {"masters: [mymaster]", "canary: {enabled: true, interval: 1h}"});
+  exporter.Await(10, "the canary waits", [&](const Page& p) {
+    return p.Is("redis_sentinel_sentinel_up", {{"sentinel", seed}}, 0) && Count(p, "writes_total") == 0;
+  });
   link.Tell("pass");
   exporter.Await(10, "it writes", [](const Page& p) { return Count(p, "writes_total") == 1; });
 }
 
+// What is configured by default writes nothing and asks for nothing.
 TEST_F(RedisCanaryLab, IsOffByDefault) {
   RedisExporter exporter;
   Page page = exporter.AwaitHealthy();

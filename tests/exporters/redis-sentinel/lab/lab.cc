@@ -18,7 +18,8 @@ std::string Trimmed(std::string text) {
 std::string Yaml(const std::string& sentinel, const std::vector<std::string>& more) {
   RedisLab& lab = RedisLab::The();
   std::string user = "{user: " + lab["EXPORTER_USER"] + ", password_file: ";
-  std::string yaml = "deployments:\n  - name: lab\n    sentinels: \"" + lab.Url(sentinel) +
+  const bool is_address = sentinel.find(':') != std::string::npos;
+  std::string yaml = "deployments:\n  - name: lab\n    sentinels: \"" + (is_address ? sentinel : lab.Url(sentinel)) +
                      "\"\n    sentinel_auth: " + user + lab["SENTINEL_EXPORTER_PASSWORD_FILE"] +
                      "}\n    redis_auth: " + user + lab["REDIS_EXPORTER_PASSWORD_FILE"] + "}\n";
   for (auto& line : more) yaml += "    " + line + "\n";

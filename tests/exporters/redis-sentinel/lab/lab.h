@@ -50,6 +50,7 @@ struct PatientSentinels {
 // asks for.
 class RedisExporter : public Program {
  public:
+  // `sentinel`: the seed, as a name of the lab or an address.
   // `more`: further keys of the deployment, a line each; `wrapper`: what starts the program.
   explicit RedisExporter(const std::string& sentinel = "s1",
                          const std::vector<std::string>& more = {},
