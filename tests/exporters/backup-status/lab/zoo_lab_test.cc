@@ -100,6 +100,9 @@ const std::vector<Container> kContainers = {
     {".lz4", "lz4 -qc", "lz4 -qdc"},
     {".lz4", "lz4 -qlc"},
     {".bz2", "bzip2 -c", "bzip2 -dc"},
+    // Parallel compressors write several streams in a row.
+    {".bz2", "split -b 30000 --filter 'bzip2 -c'", "bzip2 -dc"},
+    {".xz", "split -b 30000 --filter 'xz -0c'", "xz -dc"},
     {".pack", "cat >\"$0.in\" && tar -cf - -C / \"${0#/}.in\""},
     {".pack.gz", "gzip -c >\"$0.in.gz\" && tar -czf - -C / \"${0#/}.in.gz\"", "tar -xzOf - | gzip -dc"}};
 
