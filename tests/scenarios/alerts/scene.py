@@ -33,6 +33,8 @@ DOWNTIME_WINDOW_SECONDS = 600
 SHORTEST_OUTAGE_SECONDS = 1  # A shorter pause of the client may be its own.
 EVALUATION_SECONDS = 15
 QUICK_HOLD_SECONDS = 20  # It spans an evaluation of the rules.
+# With the label target_site, these are held by the keep_firing_for of SiteDown (alerts/src/lost_site.py).
+ALERTS_WITH_SITE_DOWN = ("PostgresPromoteByHand", "RedisNoMaster")
 LONGEST_FOR_SECONDS = 1800
 TICKET_DELAY_SECONDS = 45  # Tickets are evaluated up to so much later than pages.
 SLOWEST_RULES_SECONDS = 65  # It spans an evaluation of every group.
@@ -173,10 +175,17 @@ class Scene:
         until(f"{count} scrapes", lambda: self.prometheus.query(f"count_over_time(up[1h]) >= {count}"), 60 * count + 60, pause=2)
 
     def alerts(self) -> list[judge.Alert]:
+        active = self.prometheus.alerts()
+        returned_sites = {each["labels"]["target_site"] for each in active
+                          if each["labels"]["alertname"] == "SiteDown" and "keepFiringSince" in each}
+
+        def ends_with_site_down(labels: dict[str, str]) -> bool:
+            return labels["alertname"] in ALERTS_WITH_SITE_DOWN and labels.get("target_site") in returned_sites
+
         return [judge.Alert(each["labels"]["alertname"], each["labels"]["priority"], each["state"] == "firing",
                             " ".join(each["annotations"].get(key, "") for key in ("summary", "description")),
-                            is_ending="keepFiringSince" in each)
-                for each in self.prometheus.alerts()]
+                            is_ending="keepFiringSince" in each or ends_with_site_down(each["labels"]))
+                for each in active]
 
     def pages_so_far(self) -> collections.Counter[str]:
         """Counts how often each P0 and P1 alert has begun to fire."""
