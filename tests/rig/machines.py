@@ -227,6 +227,13 @@ class Machine(Host):
     def listen_on(self, usual_port: int) -> str:
         return f"0.0.0.0:{usual_port}"
 
+    def use_cubic(self) -> None:
+        """Sends with the default congestion control of Linux until the next boot, whatever the host has chosen.
+
+        On a distant link, that decides how long a large response takes.
+        """
+        self.run("ip", "route", "replace", "10.77.0.0/16", "dev", "eth0", "congctl", "cubic")
+
     def add_address(self, address: str) -> None:
         """Adds an address of the switch's network or of OTHER_NETWORKS, now and at every boot."""
         self.at_boot.append(lambda: self.run("ip", "address", "add", address + "/32", "dev", "eth0", user="root"))

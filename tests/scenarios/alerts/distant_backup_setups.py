@@ -19,8 +19,8 @@ DUMP_BYTES = 5 << 20  # That is more than the largest range that the exporter re
 
 
 def add_s3(machine: Machine, authority: Authority) -> S3:
-    """Starts Swift behind HAProxy, on the ports 80 and 443. A lost packet slows CUBIC, the default of Linux, more than BBR."""
-    machine.run("ip", "route", "replace", "10.77.0.0/16", "dev", "eth0", "congctl", "cubic")
+    """Starts Swift behind HAProxy, on the ports 80 and 443."""
+    machine.use_cubic()
     ports = {kind: 6000 + number for number, kind in enumerate(BACK_ENDS)}
     machine.write("swift.conf", STORAGE_POLICY)
     machine.run("mkdir", "disk")

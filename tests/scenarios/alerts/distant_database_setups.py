@@ -156,6 +156,8 @@ def distant_after_a_reroute(scene: Scene) -> None:
 
 def watch_sentinels(scene: Scene, settings: Settings) -> None:
     machines = scene.machines("host1 host2 host3")
+    for machine in machines:
+        machine.use_cubic()
     redis = RedisDeployment(machines, machines, settings)
     with machines[1].opening_sockets():
         redis.client(interval_seconds=0.02)

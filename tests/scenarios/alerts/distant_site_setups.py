@@ -18,8 +18,8 @@ PROVIDER_INTERVAL_SECONDS, TTL_SECONDS = 5, 5
 
 
 def add_shop(machine: Machine, authority: Authority) -> None:
-    """/shop leads to HTTPS, and then to a page of 60 kB. A lost packet slows CUBIC, the default of Linux, more than BBR."""
-    machine.run("ip", "route", "replace", "10.77.0.0/16", "dev", "eth0", "congctl", "cubic")
+    """/shop leads to HTTPS, and then to a page of 60 kB."""
+    machine.use_cubic()
     machine.write("pages.py", """
 import http.server
 class Pages(http.server.BaseHTTPRequestHandler):
