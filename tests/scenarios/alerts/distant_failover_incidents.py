@@ -82,6 +82,8 @@ def distant_failover_manual_postgres(scene: Scene) -> None:
 
 def fail_redis_over(scene: Scene, down_after_seconds: float) -> None:
     machines = scene.machines("host1 host2 host3")
+    for machine in machines:
+        machine.use_cubic()
     redis = RedisDeployment(machines, machines, Settings(authority=Authority(scene.observer), down_after_seconds=down_after_seconds))
     scene.watch("redis-sentinel", {"deployments": [redis.exporter_config()], "objectives": {"rto": "10s"}})
 
