@@ -191,8 +191,8 @@ add(
     setup("redis-min-replicas", "min-replicas-to-write is met", deployment("min-replicas-to-write 1")),
     setup("redis-canary", "the canary writes", deployment(canary=CANARY)),
     setup("redis-sentinels-only", "we do not ask the nodes", deployment(redis_nodes=False)),
-    setup("redis-two-in-one-list", "Sentinels of two deployments in one list", beside_another,
-          alerts="RedisSplitBrain RedisSentinelsDisagree"),
+    # RedisSplitBrain holds back RedisSentinelsDisagree.
+    setup("redis-two-in-one-list", "Sentinels of two deployments in one list", beside_another, alerts="RedisSplitBrain"),
     setup("redis-alone", "one master, no replica, one Sentinel",
           deployment(replicas=(), sentinels=("",))),
     setup("redis-switchover", "a planned switchover while nobody writes", deployment(), switch_over),
