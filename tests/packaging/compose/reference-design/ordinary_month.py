@@ -63,9 +63,9 @@ class Episode:
     def pages(self):
         return [message for message in self.messages if message.receiver == "page" and message.firing]
 
-    def outages(self):
+    def outages(self, seconds_before=0):
         """Returns the length of each, as the user saw it."""
-        return [round(end - begin) for begin, end in self.user.outages() if end > self.began]
+        return [round(end - begin) for begin, end in self.user.outages() if end > self.began - seconds_before]
 
     def expect(self, condition, failure):
         if not condition:
@@ -93,7 +93,7 @@ class Episode:
         self.folder.mkdir(parents=True)
         readers = [Client(lambda _, site=site: self._read_service_page(site), interval_seconds=10) for site in self.world.sites]
         self._attempt(lambda: self.scenario.act(self))
-        for step in (self._await_recovery, self._await_resolutions, self._await_quiet):
+        for step in (self._await_recovery, self._await_resolutions, self._await_rto_ticket, self._await_quiet):
             self._attempt(step)
         for reader in readers:
             reader.stop()
@@ -135,6 +135,12 @@ class Episode:
                 eventually("all are resolved", lambda: not self._unresolved(receiver), recovered + seconds - time.time())
             self.expect(not self._unresolved(receiver), f"a {receiver} has outlasted its fault: {self._unresolved(receiver)}")
 
+    def _await_rto_ticket(self):
+        """The pages hold it back at first, and Alertmanager tries again only five minutes later."""
+        if max(self.outages(), default=0) > RTO_SECONDS + SECONDS_OF_DOUBT:
+            eventually("a ticket reports the missed objective", lambda: any(
+                alert["alertname"] == "SiteRtoMissed" for message in self.messages for alert in message.firing), 360)
+
     def _await_quiet(self):
         """An alert that is pending now, or waits in Alertmanager, also belongs to this scenario."""
         recent = f"[{SECONDS_OF_QUIET}s]"
@@ -164,7 +170,8 @@ class Episode:
 
     def _true_events(self):
         events = {"MonthBudgetBurning", *self.scenario.events}  # The month's outages are within one hour.
-        if max(self.outages(), default=0) > RTO_SECONDS - SECONDS_OF_DOUBT:
+        # The Prometheus of a host that returns reports the previous outage anew, until the exporters have measured this one.
+        if max(self.outages(SECONDS_TO_RESOLVE["ticket"]), default=0) > RTO_SECONDS - SECONDS_OF_DOUBT:
             events.add("SiteRtoMissed")
         if self._leader() != self._first_leader:
             events.add("PostgresFailover")
@@ -281,7 +288,8 @@ SCENARIOS = [
     Scenario(stack_update, events=("RedisRtoMissed",)),
     Scenario(cloud_reboot, stops_standby=True),
     Scenario(internet_drop, page=r".*SiteDown: on-premise.*", may_move_users=True),
-    Scenario(home_reboot, events=("RedisRtoMissed",), may_move_users=True),
+    # Only here the leader itself is off for longer than its objective.
+    Scenario(home_reboot, events=("PostgresRtoMissed", "RedisRtoMissed"), may_move_users=True),
     Scenario(monitoring_upgrade),
     Scenario(cloud_off, page=r"SiteStandbyNotReady: cloud: [^|]*does not respond[^|]*", stops_standby=True),
     Scenario(backup_fails_once, page=r"BackupFailed: postgres: [^|]*"),
