@@ -63,9 +63,9 @@ class Episode:
     def pages(self):
         return [message for message in self.messages if message.receiver == "page" and message.firing]
 
-    def outages(self, seconds_before=0):
+    def outages(self):
         """Returns the length of each, as the user saw it."""
-        return [round(end - begin) for begin, end in self.user.outages() if end > self.began - seconds_before]
+        return [round(end - begin) for begin, end in self.user.outages() if end > self.began]
 
     def expect(self, condition, failure):
         if not condition:
@@ -170,12 +170,16 @@ class Episode:
 
     def _true_events(self):
         events = {"MonthBudgetBurning", *self.scenario.events}  # The month's outages are within one hour.
-        # The Prometheus of a host that returns reports the previous outage anew, until the exporters have measured this one.
-        if max(self.outages(SECONDS_TO_RESOLVE["ticket"]), default=0) > RTO_SECONDS - SECONDS_OF_DOUBT:
+        if max(self.outages(), default=0) > RTO_SECONDS - SECONDS_OF_DOUBT:
             events.add("SiteRtoMissed")
         if self._leader() != self._first_leader:
             events.add("PostgresFailover")
         return events
+
+    def _repeats_event(self, alert):
+        """An event is an alert for an hour, so a host that returns within the month may send an earlier scenario's ticket again."""
+        earlier = {one["summary"] for message in self.world.messages[:self._first_message] for one in message.firing}
+        return alert["alertname"] in EVENTS and alert["summary"] in earlier
 
     def _check_truth(self):
         events = self._true_events()
@@ -189,7 +193,7 @@ class Episode:
                     # DNS lags behind the host, so this fault may begin and end after the host's return.
                     self.expect(message.were_users_moved, f"{what} arrived while DNS led to the active site")
                 else:
-                    self.expect(name in events, f"{what} is not needed")
+                    self.expect(name in events or self._repeats_event(alert), f"{what} is not needed")
 
     def _check_service_pages(self):
         for site in self.world.sites:
