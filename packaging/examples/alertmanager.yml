@@ -1,4 +1,4 @@
-# Who is notified of which alert, and how soon. The routes group the alerts of one incident, and the inhibit rules hold back its tickets.
+# The routes group the alerts of one incident and choose their receiver, and the inhibit rules hold back its tickets.
 # You need not run all exporters. Fill in your addresses under `global` and `receivers`.
 # Check the file with `amtool check-config`. Needs Alertmanager 0.25 or later.
 global:
