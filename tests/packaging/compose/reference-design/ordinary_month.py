@@ -42,6 +42,12 @@ class Scenario:
         return self.act.__name__
 
 
+def open_alerts(messages, receiver):
+    """Returns the names of the alerts whose end this receiver has not received."""
+    last = {alert["fingerprint"]: alert for message in messages if message.receiver == receiver for alert in message.alerts}
+    return {alert["alertname"] for alert in last.values() if alert["status"] == "firing"}
+
+
 class Episode:
     """One scenario, from its fault to its last resolution. `failures` lists what the suite did wrong."""
 
@@ -93,7 +99,7 @@ class Episode:
         self.folder.mkdir(parents=True)
         readers = [Client(lambda _, site=site: self._read_service_page(site), interval_seconds=10) for site in self.world.sites]
         self._attempt(lambda: self.scenario.act(self))
-        for step in (self._await_recovery, self._await_resolutions, self._await_rto_ticket, self._await_quiet):
+        for step in (self._await_recovery, self._await_resolutions, self._await_quiet, self._await_event_tickets):
             self._attempt(step)
         for reader in readers:
             reader.stop()
@@ -125,8 +131,7 @@ class Episode:
         log("the system has recovered")
 
     def _unresolved(self, receiver):
-        last = {alert["fingerprint"]: alert for message in self.messages if message.receiver == receiver for alert in message.alerts}
-        return {alert["alertname"] for alert in last.values() if alert["status"] == "firing"} - EVENTS
+        return open_alerts(self.messages, receiver) - EVENTS
 
     def _await_resolutions(self):
         recovered = time.time()
@@ -135,8 +140,17 @@ class Episode:
                 eventually("all are resolved", lambda: not self._unresolved(receiver), recovered + seconds - time.time())
             self.expect(not self._unresolved(receiver), f"a {receiver} has outlasted its fault: {self._unresolved(receiver)}")
 
-    def _await_rto_ticket(self):
-        """The pages hold it back at first, and Alertmanager tries again only five minutes later."""
+    def _await_event_tickets(self):
+        """A page holds them back at first, even a silenced one, and Alertmanager tries again only five minutes later."""
+        events = f'ALERTS{{alertname=~"{"|".join(EVENTS - {"MonthBudgetBurning"})}",alertstate="firing",priority="P2"}}'
+
+        def have_arrived():
+            firing = {alert["alertname"] for site in self.world.sites for alert in site.query(events)}
+            missing = firing - open_alerts(self.world.messages, "ticket")
+            assert not missing, missing
+            return True
+
+        eventually("each event has its ticket", have_arrived, 360)
         if max(self.outages(), default=0) > RTO_SECONDS + SECONDS_OF_DOUBT:
             eventually("a ticket reports the missed objective", lambda: any(
                 alert["alertname"] == "SiteRtoMissed" for message in self.messages for alert in message.firing), 360)
