@@ -66,8 +66,8 @@ groups:
             )
           )
           and on (namespace, env, environment, team, scope) (
-            ha_cause_info{service="postgres",cause="shut_down",exported_service=""}
-            or last_over_time(ha_cause_info{service="postgres",cause="shut_down",exported_service=""}[45s])
+            ha_cause_info{cause="shut_down",exported_service=""}
+            or last_over_time(ha_cause_info{cause="shut_down",exported_service=""}[45s])
             or (
               ha_open_outage_seconds{service="postgres",exported_service=""}
               and on (namespace, env, environment, team, job, instance) changes(sentinel_exporter_start_time_seconds[5m]) > 0
@@ -88,8 +88,7 @@ groups:
         expr: >-
           group by (namespace, env, environment, team, scope, target_site) (
             label_join(
-              ha_cause_info{service="postgres",cause="site_silent",exported_service=""}
-              and present_over_time(ha_cause_info[89s]),
+              ha_cause_info{cause="site_silent",exported_service=""} and present_over_time(ha_cause_info[89s]),
               "target_site", "", "who"
             )
           )
@@ -167,8 +166,7 @@ groups:
                 postgres_ha_member_state{state=~"timeout|unreachable"} == 1
               )
               and on (namespace, env, environment, team, target_site) label_join(
-                ha_cause_info{service="postgres",cause="site_silent",exported_service=""}
-                and present_over_time(ha_cause_info[89s]),
+                ha_cause_info{cause="site_silent",exported_service=""} and present_over_time(ha_cause_info[89s]),
                 "target_site", "", "who"
               )
               unless on (namespace, env, environment, team, target_site) site_check_up{check!="public",check!="provider"}
@@ -227,8 +225,7 @@ groups:
                             site_check_failures_total{check!="public",check!="provider",reason=~"connect_timeout|unreachable"}
                             unless (
                               site_check_failures_total{check!="public",check!="provider",reason=~"connect_timeout|unreachable"}
-                              ==
-                                site_check_failures_total{check!="public",check!="provider",reason=~"connect_timeout|unreachable"} offset 1m
+                              == site_check_failures_total offset 1m
                             )
                             unless on (namespace, env, environment, team, job, instance, target_site, check)
                               site_check_failure_info
@@ -270,8 +267,7 @@ groups:
                       (
                         postgres_ha_member_state{state=~"timeout|unreachable"} == 1
                         and on (namespace, env, environment, team, target_site) label_join(
-                          ha_cause_info{service="postgres",cause="site_silent",exported_service=""}
-                          and present_over_time(ha_cause_info[89s]),
+                          ha_cause_info{cause="site_silent",exported_service=""} and present_over_time(ha_cause_info[89s]),
                           "target_site", "", "who"
                         )
                         unless on (namespace, env, environment, team, target_site)
@@ -371,11 +367,12 @@ groups:
               unless on (namespace, env, environment, team, scope)
                 ALERTS{alertname=~"PostgresNoLeader|PostgresPromoteByHand",target_site=""}
             )
-            or ALERTS{alertname=~"PostgresNoLeader|PostgresPromoteByHand",target_site!="",alertstate="firing"}
+            or ALERTS{alertname="PostgresPromoteByHand",target_site!="",alertstate="firing"}
           )
 
       # There is no automatic failover to wait for. The service is down if no exporter sees it up. The value is the shortest
-      # outage that one of them reports. Thresholds: postgres:promotion_margin_seconds = 15.
+      # outage that one of them reports. SiteDown fires for a site on which no member is up. A clean shutdown is then no
+      # reason to wait. Thresholds: postgres:promotion_margin_seconds = 15.
       - alert: PostgresPromoteByHand
         expr: >-
           (
@@ -397,12 +394,20 @@ groups:
               )
             ) > 15
           )
-          and on (namespace, env, environment, team, scope)
-            ha_cause_info{service="postgres",cause="only_by_hand",exported_service=""}
+          and on (namespace, env, environment, team, scope) ha_cause_info{cause="only_by_hand",exported_service=""}
           unless on (namespace, env, environment, team, scope) (
-            ha_cause_info{service="postgres",cause=~"about_to_take_over|not_taken_over",exported_service=""}
+            ha_cause_info{cause=~"about_to_take_over|not_taken_over",exported_service=""}
             or (postgres:behind_link and present_over_time(postgres:behind_link[89s]))
-            or (postgres:planned_outage and present_over_time(postgres:planned_outage[89s])) >= time()
+            or (
+              (postgres:planned_outage and present_over_time(postgres:planned_outage[89s])) >= time()
+              unless on (namespace, env, environment, team, scope) (
+                label_join(
+                  max by (namespace, env, environment, team, pg_cluster, target_site) (postgres_ha_member_up) == 0,
+                  "scope", "", "pg_cluster"
+                )
+                and on (namespace, env, environment, team, target_site) ALERTS{alertname="SiteDown"} offset 10s
+              )
+            )
             or (postgres:page_awaited and present_over_time(postgres:page_awaited[89s]))
           )
         keep_firing_for: 150s
@@ -1166,8 +1171,7 @@ groups:
             label_replace(
               group by (namespace, env, environment, team, scope, target_site) (
                 label_join(
-                  ha_cause_info{service="postgres",cause="site_silent",exported_service=""}
-                  and present_over_time(ha_cause_info[89s]),
+                  ha_cause_info{cause="site_silent",exported_service=""} and present_over_time(ha_cause_info[89s]),
                   "target_site", "", "who"
                 )
               ),
@@ -2151,8 +2155,7 @@ groups:
           unless on (namespace, env, environment, team, scope) (
             (
               label_join(
-                ha_cause_info{service="postgres",cause="site_silent",exported_service=""}
-                and present_over_time(ha_cause_info[89s]),
+                ha_cause_info{cause="site_silent",exported_service=""} and present_over_time(ha_cause_info[89s]),
                 "target_site", "", "who"
               )
               and on (namespace, env, environment, team, target_site) ALERTS{alertname="SiteLinkDown"}

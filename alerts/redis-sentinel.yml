@@ -98,8 +98,7 @@ groups:
                 postgres_ha_member_state{state=~"timeout|unreachable"} == 1
               )
               and on (namespace, env, environment, team, target_site) label_join(
-                ha_cause_info{service="postgres",cause="site_silent",exported_service=""}
-                and present_over_time(ha_cause_info[89s]),
+                ha_cause_info{cause="site_silent",exported_service=""} and present_over_time(ha_cause_info[89s]),
                 "target_site", "", "who"
               )
               unless on (namespace, env, environment, team, target_site) site_check_up{check!="public",check!="provider"}
@@ -159,8 +158,7 @@ groups:
                               site_check_failures_total{check!="public",check!="provider",reason=~"connect_timeout|unreachable"}
                               unless (
                                 site_check_failures_total{check!="public",check!="provider",reason=~"connect_timeout|unreachable"}
-                                ==
-                                  site_check_failures_total{check!="public",check!="provider",reason=~"connect_timeout|unreachable"} offset 1m
+                                == site_check_failures_total offset 1m
                               )
                               unless on (namespace, env, environment, team, job, instance, target_site, check)
                                 site_check_failure_info
@@ -202,8 +200,7 @@ groups:
                         (
                           postgres_ha_member_state{state=~"timeout|unreachable"} == 1
                           and on (namespace, env, environment, team, target_site) label_join(
-                            ha_cause_info{service="postgres",cause="site_silent",exported_service=""}
-                            and present_over_time(ha_cause_info[89s]),
+                            ha_cause_info{cause="site_silent",exported_service=""} and present_over_time(ha_cause_info[89s]),
                             "target_site", "", "who"
                           )
                           unless on (namespace, env, environment, team, target_site)
@@ -310,7 +307,7 @@ groups:
               )
               unless on (namespace, env, environment, team, scope) ALERTS{alertname=~"RedisNoMaster",target_site=""}
             )
-            or ALERTS{alertname=~"RedisNoMaster",target_site!="",alertstate="firing"}
+            or ALERTS{alertname="RedisNoMaster",target_site!="",alertstate="firing"}
           )
 
       # A master whose nodes are all on a lost site has no successor to promote, and the site's own alert reports it. The

@@ -609,7 +609,9 @@ groups:
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
       # With a lost site, the alert fires and ends together with SiteDown. If the site stays down, it ends 150 s after the
-      # service is up again. Thresholds: postgres:promotion_margin_seconds = 15.
+      # service is up again. It begins only in the evaluation that wrote SiteDown's sample, so leave out that test of
+      # `timestamp` in a manual query. Under vmalert it never begins, and the other form fires instead. Thresholds:
+      # postgres:promotion_margin_seconds = 15.
       - alert: PostgresPromoteByHand
         expr: >-
           group by (namespace, env, environment, team, scope, target_site) (
@@ -625,20 +627,21 @@ groups:
                 or ALERTS{alertname="PostgresPromoteByHand",target_site=""}
               )
               and on (namespace, env, environment, team) ha_open_outage_seconds{service="site",exported_service=""} > 15
+              and on (namespace, env, environment, team, target_site) timestamp(ALERTS{alertname="SiteDown"}) > time() - 1
             )
             or (
-              ALERTS{alertname="PostgresPromoteByHand",target_site!=""}
+              ALERTS{alertname="PostgresPromoteByHand"}
               unless (
-                ALERTS{alertname="PostgresPromoteByHand",target_site!=""}
+                ALERTS{alertname="PostgresPromoteByHand"}
                 and on (namespace, env, environment, team, target_site) (
                   site:active_down:fresh and present_over_time(site:active_down:fresh[89s])
                 )
                 unless on (namespace, env, environment, team, scope)
                   last_over_time(ha_open_outage_seconds{service="postgres",exported_service=""}[150s])
               )
+              and on (namespace, env, environment, team, target_site) ALERTS{alertname="SiteDown"}
             )
           )
-          and on (namespace, env, environment, team, target_site) ALERTS{alertname="SiteDown"}
         labels:
           severity: critical
           priority: P0
@@ -674,7 +677,9 @@ groups:
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
       # With a lost site, the alert fires and ends together with SiteDown. If the site stays down, it ends 150 s after the
-      # service is up again. Thresholds: redis:failover_margin_seconds = 15.
+      # service is up again. It begins only in the evaluation that wrote SiteDown's sample, so leave out that test of
+      # `timestamp` in a manual query. Under vmalert it never begins, and the other form fires instead. Thresholds:
+      # redis:failover_margin_seconds = 15.
       - alert: RedisNoMaster
         expr: >-
           group by (namespace, env, environment, team, scope, target_site) (
@@ -698,20 +703,21 @@ groups:
               unless on (namespace, env, environment, team, scope) (
                 ha_service_up{service="redis",exported_service=""} == 1 or ALERTS{alertname="RedisNoMaster",target_site=""}
               )
+              and on (namespace, env, environment, team, target_site) timestamp(ALERTS{alertname="SiteDown"}) > time() - 1
             )
             or (
-              ALERTS{alertname="RedisNoMaster",target_site!=""}
+              ALERTS{alertname="RedisNoMaster"}
               unless (
-                ALERTS{alertname="RedisNoMaster",target_site!=""}
+                ALERTS{alertname="RedisNoMaster"}
                 and on (namespace, env, environment, team, target_site) (
                   site:active_down:fresh and present_over_time(site:active_down:fresh[89s])
                 )
                 unless on (namespace, env, environment, team, scope)
                   last_over_time(ha_open_outage_seconds{service="redis",exported_service=""}[150s])
               )
+              and on (namespace, env, environment, team, target_site) ALERTS{alertname="SiteDown"}
             )
           )
-          and on (namespace, env, environment, team, target_site) ALERTS{alertname="SiteDown"}
         labels:
           severity: critical
           priority: P0
@@ -1256,8 +1262,7 @@ groups:
               or (
                 postgres_ha_member_state{state=~"timeout|unreachable"} == 1
                 and on (namespace, env, environment, team, target_site) label_join(
-                  ha_cause_info{service="postgres",cause="site_silent",exported_service=""}
-                  and present_over_time(ha_cause_info[89s]),
+                  ha_cause_info{cause="site_silent",exported_service=""} and present_over_time(ha_cause_info[89s]),
                   "target_site", "", "who"
                 )
                 unless on (namespace, env, environment, team, target_site) site_check_up{check!="public",check!="provider"}

@@ -16,7 +16,7 @@ SERVERS_RESPOND = """group by (target_site) (
     fresh(redis_sentinel_node_up) == 1)"""
 # The clusters whose leader is on a site where nothing responds.
 SILENT_LEADERS = """group by (scope, target_site) (label_join(
-    fresh(ha_cause_info{service="postgres",cause="site_silent"}), "target_site", "", "who"))"""
+    fresh(ha_cause_info{cause="site_silent"}), "target_site", "", "who"))"""
 # The sites on which no member of a cluster is up.
 SITES_WITHOUT_MEMBER = 'label_join(max by (pg_cluster, target_site) (postgres_ha_member_up) == 0, "scope", "", "pg_cluster")'
 # The user's own checks of a site usually go through the link.
@@ -64,7 +64,7 @@ UNREACHED = f"""(
     unless on (target_site) {_MACHINES_RESPOND})"""
 _TIMEOUTS = f'site_check_failures_total{{{_OWN},reason=~"connect_timeout|unreachable"}}'
 _CHECKS_PASS_AGAIN = f"""(
-    {_TIMEOUTS} unless {_TIMEOUTS} == {_TIMEOUTS} offset 1m
+    {_TIMEOUTS} unless {_TIMEOUTS} == site_check_failures_total offset 1m
     unless on (job, instance, target_site, check) site_check_failure_info)"""
 
 
@@ -150,11 +150,12 @@ def newly_seen(prefix: str, match: str) -> list[Rule]:
                 unless ha_open_outage_seconds offset 55s > scalar({prefix}:unseen_outage_seconds)""")]
 
 
-def page_awaited(service: str, label: str, sites: str, pages: str) -> list[Rule]:
+def page_awaited(service: str, label: str, sites: str, site_page: str, *other_pages: str) -> list[Rule]:
     """Records SERVICE:page_awaited: the scopes whose outage must not page yet.
 
     label: what the alerts call the scope. sites: the `scope` and `target_site` of the sites with which a service may have failed.
-    pages: the alerts that read it. One that already fires continues."""
+    The pages are the alerts that read it, and one that already fires continues. site_page also has a form in lost_site.py."""
+    pages = "|".join((*other_pages, site_page))
     # The offset gives SiteDown two evaluations in which to fire.
     overdue = """label_join(
         min by (scope) (ha_open_outage_seconds{service="site"} offset 10s) > on () group_left () max(site_down_objective_seconds),
@@ -175,7 +176,7 @@ def page_awaited(service: str, label: str, sites: str, pages: str) -> list[Rule]
                 or label_join(ALERTS{{alertname="SiteLost"}} and on () ALERTS{{alertname="SitesDown"}}, "scope", "", "{label}")
                 or {service}:newly_seen_outage
               ) unless on (scope) ALERTS{{alertname=~"{pages}",target_site=""}}
-              or ALERTS{{alertname=~"{pages}",target_site!="",alertstate="firing"}})""")]
+              or ALERTS{{alertname="{site_page}",target_site!="",alertstate="firing"}})""")]
 
 
 def site_loss(service: str) -> list[Rule]:

@@ -3,6 +3,9 @@
 Each is a second form of the database's own alert, with the further label `target_site`, by which the route groups them. They follow
 SiteDown in its group, so that they begin and end in the same evaluation. If one ended a moment later, Alertmanager could send it as
 firing once more, after the site has returned.
+
+A form begins only if it sees the SiteDown of the same evaluation. vmalert sees results seconds later, so the two forms could not
+exclude each other there, and the database's own alert pages alone.
 """
 from collections.abc import Collection, Sequence
 from dataclasses import replace
@@ -13,25 +16,29 @@ from between_sites import SITES_WITHOUT_MEMBER
 from common import causes, one_cause
 from rule import Alert, Rule
 
+SITE_DOWN = 'ALERTS{alertname="SiteDown"}'
+
 
 def _with_site_down(rules: Sequence[Rule], name: str, service: str, margin: str, begins: str, summary: str = "") -> list[Rule]:
     """margin: a threshold of these rules that `begins` needs. begins: the `scope` and `target_site` of the services that qualify."""
     own, threshold = (next(rule for rule in rules if rule.name == wanted) for wanted in (name, margin))
     assert isinstance(own, Alert)
-    firing = f'ALERTS{{alertname="{name}",target_site!=""}}'
+    firing = f'ALERTS{{alertname="{name}"}}'  # The join with SiteDown leaves only this form.
     return [threshold, replace(
         own, summary=summary or own.summary, keep="", covered_by={}, labels=own.labels | {"component": service, "service": service},
         why="""
             With a lost site, the alert fires and ends together with SiteDown. If the site stays down, it ends 150 s after the
-            service is up again.""",
+            service is up again. It begins only in the evaluation that wrote SiteDown's sample, so leave out that test of `timestamp` in
+            a manual query. Under vmalert it never begins, and the other form fires instead.""",
         expr=f"""
             group by (scope, target_site) (
               {begins}
               unless on (scope) (ha_service_up{{service="{service}"}} == 1 or ALERTS{{alertname="{name}",target_site=""}})
+              and on (target_site) timestamp({SITE_DOWN}) > time() - 1
               or {firing} unless (
                 {firing} and on (target_site) site:active_down:fresh
-                unless on (scope) last_over_time(ha_open_outage_seconds{{service="{service}"}}[150s])))
-            and on (target_site) ALERTS{{alertname="SiteDown"}}""")]
+                unless on (scope) last_over_time(ha_open_outage_seconds{{service="{service}"}}[150s]))
+              and on (target_site) {SITE_DOWN})""")]
 
 
 FORMS = {

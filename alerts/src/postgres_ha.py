@@ -174,8 +174,8 @@ RULES: list[Rule] = [
               - on (scope) max by (scope) (fresh(ha_open_outage_seconds{service="postgres"})) >= 0
             )
             and on (scope) (
-              ha_cause_info{service="postgres",cause="shut_down"}
-              or last_over_time(ha_cause_info{service="postgres",cause="shut_down"}[45s])
+              ha_cause_info{cause="shut_down"}
+              or last_over_time(ha_cause_info{cause="shut_down"}[45s])
               or postgres:outage_start_missed
             )"""),
     define("postgres:member_up:fresh", "max by (pg_cluster, target_site, member) (fresh(postgres_ha_member_up))"),
@@ -196,7 +196,7 @@ RULES: list[Rule] = [
               and on () (
                 label_join(site_observer_info, "scope", "", "target_site") and on (job, instance, scope) ha_service_up == 0))"""),
     *behind_link("postgres", "postgres:silent_leaders"),
-    *page_awaited("postgres", "pg_cluster", SITES_WITHOUT_MEMBER, "PostgresNoLeader|PostgresPromoteByHand"),
+    *page_awaited("postgres", "pg_cluster", SITES_WITHOUT_MEMBER, "PostgresPromoteByHand", "PostgresNoLeader"),
     cut_off("postgres"),
     failover_awaited("postgres"),
     about_to_fire("postgres:standby_page_pending", "PostgresSiteWithoutStandby"),
@@ -216,6 +216,11 @@ RULES: list[Rule] = [
         "postgres:loss_if_promoted_seconds",
         why="The age of the oldest write that a standby lacks. A leader that is out of reach may have written ever since.",
         expr="max by (pg_cluster, member) (postgres_ha_prospective_loss_seconds)"),
+    # The offset lets the form in lost_site.py fire first, where it can.
+    define(
+        "postgres:down_with_site",
+        why="SiteDown fires for a site on which no member is up. A clean shutdown is then no reason to wait.",
+        expr=f'{SITES_WITHOUT_MEMBER} and on (target_site) ALERTS{{alertname="SiteDown"}} offset 10s'),
     # It comes before PostgresNoLeader, which must see it in the same evaluation. Its summary gives no figure for the loss,
     # because the link may have failed before the leader. lost_site.py has the form that fires with SiteDown.
     alert(
@@ -226,10 +231,10 @@ RULES: list[Rule] = [
         why="There is no automatic failover to wait for.",
         expr="""
             postgres:open_outage_seconds:fresh{service="postgres"} > scalar(postgres:promotion_margin_seconds)
-            and on (scope) ha_cause_info{service="postgres",cause="only_by_hand"}
-            unless on (scope) ha_cause_info{service="postgres",cause=~"about_to_take_over|not_taken_over"}
+            and on (scope) ha_cause_info{cause="only_by_hand"}
+            unless on (scope) ha_cause_info{cause=~"about_to_take_over|not_taken_over"}
             unless on (scope) postgres:behind_link
-            unless on (scope) postgres:planned_outage >= time()
+            unless on (scope) (postgres:planned_outage >= time() unless on (scope) postgres:down_with_site)
             unless on (scope) postgres:page_awaited""",
         summary="""
             {{ $labels.scope }}: {{ with printf "ha_cause_info{service='postgres',cause='site_silent',scope=%q} unless on (who)

@@ -306,3 +306,47 @@ tests:
         expr: 'count by (env, alertname, target_site) (ALERTS{alertname=~"SiteDown|RedisNoMaster",alertstate="firing"})'
       - eval_time: 8m
         expr: 'sum(count_over_time(ALERTS{alertname="RedisNoMaster"}[8m])) != sum(count_over_time(ALERTS{alertname="SiteDown"}[8m]))'
+
+  - name: "PostgresPromoteByHand and RedisNoMaster: each fires once, by itself, if SiteDown is seen late, as under vmalert"
+    interval: 15s
+    input_series:
+      - {series: 'ALERTS{alertname="SiteDown",alertstate="firing",target_site="home",env="a"}', values: 1x1}
+      - {series: 'ha_open_outage_seconds{service="site",scope="home",env="a"}', values: 0+15x10}
+      - {series: 'ha_service_up{service="postgres",scope="db",env="a"}', values: 0x10}
+      - {series: 'ha_open_outage_seconds{service="postgres",scope="db",env="a"}', values: 0+15x10}
+      - {series: 'ha_rto_objective_seconds{service="postgres",scope="db",env="a"}', values: 120x10}
+      - {series: 'postgres_ha_member_up{pg_cluster="db",target_site="home",env="a"}', values: 0x10}
+      - {series: 'ha_cause_info{service="postgres",scope="db",who="pgc1",cause="only_by_hand",env="a"}', values: 1x10}
+      - {series: 'ha_service_up{service="redis",scope="m",env="a"}', values: 0x10}
+      - {series: 'ha_open_outage_seconds{service="redis",scope="m",env="a"}', values: 0+15x10}
+      - {series: 'ha_rto_objective_seconds{service="redis",scope="m",env="a"}', values: 10x10}
+      - {series: 'ha_holder_info{service="redis",scope="m",holder="1",target_site="home",env="a"}', values: 1x10}
+      - {series: 'ha_holder_info{service="redis",scope="m",holder="2",target_site="cloud",env="a"}', values: 1x10}
+    promql_expr_test:
+      - eval_time: 90s
+        expr: 'count by (env, alertname, target_site) (ALERTS{alertname=~"PostgresPromoteByHand|RedisNoMaster",alertstate="firing"})'
+        exp_samples:
+          - {labels: '{env="a",alertname="PostgresPromoteByHand"}', value: 1}
+          - {labels: '{env="a",alertname="RedisNoMaster"}', value: 1}
+
+  - name: "PostgresPromoteByHand: a SiteDown that is seen late ends the wait after a clean shutdown, but only on its own site"
+    interval: 15s
+    input_series:
+      - {series: 'ALERTS{alertname="SiteDown",alertstate="firing",target_site="home",env="a"}', values: 1x1}
+      - {series: 'ha_service_up{service="postgres",scope="lost",env="a"}', values: 0x10}
+      - {series: 'ha_open_outage_seconds{service="postgres",scope="lost",env="a"}', values: 0+15x10}
+      - {series: 'ha_rto_objective_seconds{service="postgres",scope="lost",env="a"}', values: 300x10}
+      - {series: 'postgres_ha_member_up{pg_cluster="lost",target_site="home",env="a"}', values: 0x10}
+      - {series: 'ha_cause_info{service="postgres",scope="lost",cause="only_by_hand",env="a"}', values: 1x10}
+      - {series: 'ha_cause_info{service="postgres",scope="lost",cause="shut_down",env="a"}', values: 1x10}
+      - {series: 'ha_service_up{service="postgres",scope="restarted",env="a"}', values: 0x10}
+      - {series: 'ha_open_outage_seconds{service="postgres",scope="restarted",env="a"}', values: 0+15x10}
+      - {series: 'ha_rto_objective_seconds{service="postgres",scope="restarted",env="a"}', values: 300x10}
+      - {series: 'postgres_ha_member_up{pg_cluster="restarted",target_site="cloud",env="a"}', values: 0x10}
+      - {series: 'ha_cause_info{service="postgres",scope="restarted",cause="only_by_hand",env="a"}', values: 1x10}
+      - {series: 'ha_cause_info{service="postgres",scope="restarted",cause="shut_down",env="a"}', values: 1x10}
+    promql_expr_test:
+      - eval_time: 90s
+        expr: 'count by (env, scope, target_site) (ALERTS{alertname="PostgresPromoteByHand",alertstate="firing"})'
+        exp_samples:
+          - {labels: '{env="a",scope="lost"}', value: 1}
