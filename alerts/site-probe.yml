@@ -609,8 +609,8 @@ groups:
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
       # With a lost site, the alert fires and ends together with SiteDown. If the site stays down, it ends 150 s after the
-      # service is up again. It begins only in the evaluation that wrote SiteDown's sample, so leave out that test of
-      # `timestamp` in a manual query. Under vmalert it never begins, and the other form fires instead. Thresholds:
+      # service is up again. It begins only in the evaluation that wrote SiteDown's sample, so leave out `> time() - 1` in a
+      # manual query. Under vmalert it never begins, and the other form fires instead. Thresholds:
       # postgres:promotion_margin_seconds = 15.
       - alert: PostgresPromoteByHand
         expr: >-
@@ -677,8 +677,8 @@ groups:
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
       # With a lost site, the alert fires and ends together with SiteDown. If the site stays down, it ends 150 s after the
-      # service is up again. It begins only in the evaluation that wrote SiteDown's sample, so leave out that test of
-      # `timestamp` in a manual query. Under vmalert it never begins, and the other form fires instead. Thresholds:
+      # service is up again. It begins only in the evaluation that wrote SiteDown's sample, so leave out `> time() - 1` in a
+      # manual query. Under vmalert it never begins, and the other form fires instead. Thresholds:
       # redis:failover_margin_seconds = 15.
       - alert: RedisNoMaster
         expr: >-

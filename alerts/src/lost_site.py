@@ -28,7 +28,7 @@ def _with_site_down(rules: Sequence[Rule], name: str, service: str, margin: str,
         own, summary=summary or own.summary, keep="", covered_by={}, labels=own.labels | {"component": service, "service": service},
         why="""
             With a lost site, the alert fires and ends together with SiteDown. If the site stays down, it ends 150 s after the
-            service is up again. It begins only in the evaluation that wrote SiteDown's sample, so leave out that test of `timestamp` in
+            service is up again. It begins only in the evaluation that wrote SiteDown's sample, so leave out `> time() - 1` in
             a manual query. Under vmalert it never begins, and the other form fires instead.""",
         expr=f"""
             group by (scope, target_site) (
