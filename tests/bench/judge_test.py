@@ -60,14 +60,33 @@ class Run(unittest.TestCase):
 
 
 class Environment(unittest.TestCase):
-    def test_no_program_loads_the_hosts_openssl_configuration(self):
+    def setUp(self):
         sys.path.append(str(HERE.parent))
         importlib.import_module("measuring")
+
+    def test_no_program_loads_the_hosts_openssl_configuration(self):
         from rig.host import loopback
         from rig.lab import Lab
         with Lab.temporary() as lab:
             for host in lab.server("db"), loopback(lab.files):
                 self.assertEqual(host.run("printenv", "OPENSSL_CONF").strip(), "/dev/null")
+
+    def test_certificates_pass_a_strict_check_without_that_configuration(self):
+        from rig.certificates import Authority
+        from rig.host import loopback
+        with tempfile.TemporaryDirectory() as folder:
+            host = loopback(folder)
+            root = Authority(host)
+            issued = Authority(host, "intermediate", root).issue(host, ["web.test"])
+            result = host.run("openssl", "verify", "-x509_strict", "-CAfile", root.file, "-untrusted", issued.ca, issued.file)
+            self.assertEqual(result.strip(), issued.file + ": OK")
+
+    def test_the_fake_piholes_certificate_passes_that_check(self):
+        from lab.fake_pihole.certificates import make
+        with tempfile.TemporaryDirectory() as folder:
+            make(folder)
+            done = subprocess.run(["openssl", "verify", "-x509_strict", "-CAfile", "ca.pem", "leaf.pem"], cwd=folder, timeout=10)
+            self.assertEqual(done.returncode, 0)
 
 
 if __name__ == "__main__":

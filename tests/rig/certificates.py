@@ -5,7 +5,8 @@ from typing import NamedTuple, Optional, Sequence
 from .host import Host
 
 DAY_SECONDS = 86400
-NEW_CERTIFICATE = ("openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes")
+# The host's configuration would add extensions in the tests, but not in the benchmarks, which do not load it.
+NEW_CERTIFICATE = ("openssl", "req", "-x509", "-config", "/dev/null", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes")
 
 
 class Certificate(NamedTuple):
@@ -25,6 +26,7 @@ class Authority:
         self.file = host.path(name + ".pem")
         if not exists:
             host.run(*NEW_CERTIFICATE, "-days", str(days), "-subj", "/CN=" + name, "-keyout", self._key, "-out", self.file,
+                     "-addext", "basicConstraints=critical,CA:TRUE",
                      "-addext", "keyUsage=critical,keyCertSign,cRLSign",  # Python 3.13 rejects an authority without it.
                      *(["-CA", issuer.file, "-CAkey", issuer._key] if issuer else []))
 

@@ -15,6 +15,7 @@ def make(directory, names=("pi.hole", "pi1.hole")):
             for name in ("ca.pem", "ca.key", "leaf.pem", "leaf.key", "leaf.csr", "leaf.ext")}
     key = ("-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes")
     run("req", "-x509", *key, "-keyout", path["ca.key"], "-out", path["ca.pem"] + ".new",
+        "-config", os.devnull, "-addext", "basicConstraints=critical,CA:TRUE",
         "-days", DAYS, "-subj", "/CN=pi.hole CA", "-addext", "keyUsage=critical,keyCertSign,cRLSign")
     run("req", "-new", *key, "-keyout", path["leaf.key"], "-out", path["leaf.csr"],
         "-subj", "/CN=" + names[0])
