@@ -157,7 +157,7 @@ groups:
       # Thresholds: pihole:fails_often_ratio = 0.025.
       - alert: ServiceFailsOften
         expr: >-
-          label_replace(
+          label_join(
             max by (namespace, env, environment, team, scope) (
               min by (namespace, env, environment, team, service, scope) (
                 ha_downtime_ratio{service=~"dns|dns_route|dns_redundancy",exported_service=""}
@@ -170,7 +170,7 @@ groups:
                 or ALERTS{alertname="ServiceFailsOften",component="dns"}
               )
             ),
-            "pihole", "$1", "scope", "(.+)"
+            "pihole", "", "scope"
           )
           unless on (namespace, env, environment, team) (
             ALERTS{alertname=~"PiholesDown|PiholesOftenDown",alertstate="firing"}

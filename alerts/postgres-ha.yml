@@ -29,12 +29,12 @@ groups:
         expr: >-
           min by (namespace, env, environment, team, scope) (
             max by (namespace, env, environment, team, scope) (
-              label_replace(postgres_ha_failover_time_seconds, "scope", "$1", "pg_cluster", "(.+)")
-            )
-            or max by (namespace, env, environment, team, scope) (
-              label_replace(
-                postgres_ha_patroni_ttl_seconds + postgres_ha_patroni_loop_wait_seconds,
-                "scope", "$1", "pg_cluster", "(.+)"
+              label_join(
+                postgres_ha_failover_time_seconds
+                or on (namespace, env, environment, team, pg_cluster) (
+                  postgres_ha_patroni_ttl_seconds + postgres_ha_patroni_loop_wait_seconds
+                ),
+                "scope", "", "pg_cluster"
               )
             )
             or (
@@ -371,8 +371,8 @@ groups:
           )
 
       # There is no automatic failover to wait for. The service is down if no exporter sees it up. The value is the shortest
-      # outage that one of them reports. SiteDown fires for a site on which no member is up. A clean shutdown is then no
-      # reason to wait. Thresholds: postgres:promotion_margin_seconds = 15.
+      # outage that one of them reports. SiteDown fires for a site that is still down, and on which no member is up. A clean
+      # shutdown is then no reason to wait. Thresholds: postgres:promotion_margin_seconds = 15.
       - alert: PostgresPromoteByHand
         expr: >-
           (
@@ -406,6 +406,9 @@ groups:
                   "scope", "", "pg_cluster"
                 )
                 and on (namespace, env, environment, team, target_site) ALERTS{alertname="SiteDown"} offset 10s
+                and on (namespace, env, environment, team, target_site) (
+                  (postgres:site_up:fresh and present_over_time(postgres:site_up:fresh[89s])) == 0
+                )
               )
             )
             or (postgres:page_awaited and present_over_time(postgres:page_awaited[89s]))
@@ -553,7 +556,7 @@ groups:
               and time() - timestamp(ha_split_brain{service="postgres",exported_service=""}) < 90
             )
           )
-          unless on (namespace, env, environment, team, scope) label_replace(
+          unless on (namespace, env, environment, team, scope) label_join(
             (
               max by (namespace, env, environment, team, pg_cluster) (
                 postgres_ha_writable_members and present_over_time(postgres_ha_writable_members[89s])
@@ -564,7 +567,7 @@ groups:
                 postgres_ha_member_state{state!~"primary|read_only|standby|refused|starting"}
               ) == 1
             ),
-            "scope", "$1", "pg_cluster", "(.+)"
+            "scope", "", "pg_cluster"
           )
         keep_firing_for: 2m
         labels:
@@ -623,7 +626,7 @@ groups:
       # it led to a standby for a moment.
       - record: postgres:write_route_wrong_role_seconds:increase3m
         expr: >-
-          label_replace(
+          label_join(
             max by (namespace, env, environment, team, pg_cluster) (
               increase(postgres_ha_route_state_seconds_total{route="rw",session="fresh",state="wrong_role"}[3m])
               >= ignoring (state) (
@@ -635,7 +638,7 @@ groups:
                 or 0 * sum without (state) (postgres_ha_route_state_seconds_total{route="rw",session="fresh"})
               )
             ),
-            "scope", "$1", "pg_cluster", "(.+)"
+            "scope", "", "pg_cluster"
           ) > 0
 
       # A port that alternates between the leader and a standby has several outages, each too short for an alert. They add up
@@ -861,7 +864,7 @@ groups:
       # postgres:often_down_ratio = 0.12.
       - alert: PostgresOftenDown
         expr: >-
-          label_replace(
+          label_join(
             max by (namespace, env, environment, team, scope) (
               min by (namespace, env, environment, team, service, scope) (
                 ha_downtime_ratio{service=~"postgres.*",exported_service=""} and present_over_time(ha_downtime_ratio[89s])
@@ -873,7 +876,7 @@ groups:
                 or ALERTS{alertname="PostgresOftenDown",component="postgres"}
               )
             ),
-            "pg_cluster", "$1", "scope", "(.+)"
+            "pg_cluster", "", "scope"
           )
           unless on (namespace, env, environment, team, pg_cluster) (
             ALERTS{alertname=~"Postgres(NoLeader|PromoteByHand|WriteRouteDown|WriteRouteReadOnly|ClientsBlocked)",alertstate="firing"}
@@ -999,7 +1002,7 @@ groups:
               and time() - timestamp(ha_split_brain{service="postgres",exported_service=""}) < 90
             )
           )
-          and on (namespace, env, environment, team, scope) label_replace(
+          and on (namespace, env, environment, team, scope) label_join(
             (
               max by (namespace, env, environment, team, pg_cluster) (
                 postgres_ha_writable_members and present_over_time(postgres_ha_writable_members[89s])
@@ -1010,7 +1013,7 @@ groups:
                 postgres_ha_member_state{state!~"primary|read_only|standby|refused|starting"}
               ) == 1
             ),
-            "scope", "$1", "pg_cluster", "(.+)"
+            "scope", "", "pg_cluster"
           )
         keep_firing_for: 2m
         labels:
@@ -1036,7 +1039,7 @@ groups:
       # Thresholds: postgres:fails_often_ratio = 0.025.
       - alert: ServiceFailsOften
         expr: >-
-          label_replace(
+          label_join(
             max by (namespace, env, environment, team, scope) (
               min by (namespace, env, environment, team, service, scope) (
                 ha_downtime_ratio{service=~"postgres.*",exported_service=""} and present_over_time(ha_downtime_ratio[89s])
@@ -1048,7 +1051,7 @@ groups:
                 or ALERTS{alertname="ServiceFailsOften",component="postgres"}
               )
             ),
-            "pg_cluster", "$1", "scope", "(.+)"
+            "pg_cluster", "", "scope"
           )
           unless on (namespace, env, environment, team, pg_cluster) (
             ALERTS{alertname=~"Postgres(NoLeader|PromoteByHand|WriteRouteDown|WriteRouteReadOnly|ClientsBlocked|OftenDown|ReadRouteDown)",alertstate="firing"}

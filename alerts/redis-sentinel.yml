@@ -706,7 +706,7 @@ groups:
       # redis:often_down_ratio = 0.12.
       - alert: RedisOftenDown
         expr: >-
-          label_replace(
+          label_join(
             max by (namespace, env, environment, team, scope) (
               min by (namespace, env, environment, team, service, scope) (
                 ha_downtime_ratio{service=~"redis|redis_rw",exported_service=""}
@@ -719,7 +719,7 @@ groups:
                 or ALERTS{alertname="RedisOftenDown",component="redis"}
               )
             ),
-            "master_name", "$1", "scope", "(.+)"
+            "master_name", "", "scope"
           )
           unless on (namespace, env, environment, team, master_name) (
             ALERTS{alertname=~"Redis(NoMaster|WriteRouteDown|BehindLink|LostWithSite)",alertstate="firing"}
@@ -2050,7 +2050,7 @@ groups:
       # Thresholds: redis:fails_often_ratio = 0.025.
       - alert: ServiceFailsOften
         expr: >-
-          label_replace(
+          label_join(
             max by (namespace, env, environment, team, scope) (
               min by (namespace, env, environment, team, service, scope) (
                 ha_downtime_ratio{service=~"redis|redis_rw",exported_service=""}
@@ -2063,7 +2063,7 @@ groups:
                 or ALERTS{alertname="ServiceFailsOften",component="redis"}
               )
             ),
-            "master_name", "$1", "scope", "(.+)"
+            "master_name", "", "scope"
           )
           unless on (namespace, env, environment, team, master_name) (
             ALERTS{alertname=~"Redis(NoMaster|WriteRouteDown|BehindLink|LostWithSite|OftenDown)",alertstate="firing"}

@@ -1517,7 +1517,7 @@ groups:
       # Thresholds: site:fails_often_ratio = 0.025, site:failure_ratio = 0.05.
       - alert: ServiceFailsOften
         expr: >-
-          label_replace(
+          label_join(
             max by (namespace, env, environment, team, scope) (
               min by (namespace, env, environment, team, service, scope) (
                 ha_downtime_ratio{service=~"site|site_path",exported_service=""}
@@ -1536,7 +1536,7 @@ groups:
                 or ALERTS{alertname="ServiceFailsOften",component="site"}
               )
             ),
-            "target_site", "$1", "scope", "(.+)"
+            "target_site", "", "scope"
           )
           unless on (namespace, env, environment, team) (
             ALERTS{alertname=~"SiteDown|SitesDown|SiteUnreachable|SiteOftenDown|SiteRequestsFail|Postgres(NoLeader|PromoteByHand|WriteRouteDown|WriteRouteReadOnly)|Redis(NoMaster|WriteRouteDown)|PostgresOftenDown|RedisOftenDown",alertstate="firing"}

@@ -144,10 +144,10 @@ RULES: list[Rule] = [
             expire and its loop to notice. Without either, only the margin remains. A shorter objective takes precedence.""",
         expr="""
             min by (scope) (
-              max by (scope) (label_replace(postgres_ha_failover_time_seconds, "scope", "$1", "pg_cluster", "(.+)"))
-              or on (scope) max by (scope) (label_replace(
-                postgres_ha_patroni_ttl_seconds + postgres_ha_patroni_loop_wait_seconds,
-                "scope", "$1", "pg_cluster", "(.+)"))
+              max by (scope) (label_join(
+                postgres_ha_failover_time_seconds
+                or on (pg_cluster) postgres_ha_patroni_ttl_seconds + postgres_ha_patroni_loop_wait_seconds,
+                "scope", "", "pg_cluster"))
               or on (scope) 0 * max by (scope) (ha_rto_objective_seconds{service="postgres"})
               or ha_rto_objective_seconds{service="postgres"}
             )
@@ -219,15 +219,18 @@ RULES: list[Rule] = [
     # The offset lets the form in lost_site.py fire first, where it can.
     define(
         "postgres:down_with_site",
-        why="SiteDown fires for a site on which no member is up. A clean shutdown is then no reason to wait.",
-        expr=f'{SITES_WITHOUT_MEMBER} and on (target_site) ALERTS{{alertname="SiteDown"}} offset 10s'),
+        why="SiteDown fires for a site that is still down, and on which no member is up. A clean shutdown is then no reason to wait.",
+        expr=f"""
+            {SITES_WITHOUT_MEMBER}
+            and on (target_site) ALERTS{{alertname="SiteDown"}} offset 10s
+            and on (target_site) postgres:site_up:fresh == 0"""),
     # It comes before PostgresNoLeader, which must see it in the same evaluation. Its summary gives no figure for the loss,
     # because the link may have failed before the leader. lost_site.py has the form that fires with SiteDown.
     alert(
         "PostgresPromoteByHand", P0, keep="150s", labels={"pg_cluster": "{{ $labels.scope }}"},
         when="""
             only a manual failover to another site can help, and writes have failed for 15 s, or for the RTO after a clean
-            shutdown; with a lost site, it fires with SiteDown""",
+            shutdown; a lost site makes it wait for SiteDown""",
         why="There is no automatic failover to wait for.",
         expr="""
             postgres:open_outage_seconds:fresh{service="postgres"} > scalar(postgres:promotion_margin_seconds)
@@ -293,12 +296,12 @@ RULES: list[Rule] = [
             Every member reports its role, and at most one accepts writes. A member that does not respond may still
             accept writes.""",
         expr="""
-            label_replace(
+            label_join(
               max by (pg_cluster) (fresh(postgres_ha_writable_members)) <= 1
               unless on (pg_cluster)
               max by (pg_cluster) (
                 postgres_ha_member_state{state!~"primary|read_only|standby|refused|starting"}) == 1,
-              "scope", "$1", "pg_cluster", "(.+)")"""),
+              "scope", "", "pg_cluster")"""),
     alert(
         "PostgresSplitBrain", P0, labels={"pg_cluster": "{{ $labels.scope }}"},
         when="two members accept writes",
@@ -347,7 +350,7 @@ RULES: list[Rule] = [
             How long the write port has led to a read-only member. A port that has mostly failed in another way is down, even if it
             led to a standby for a moment.""",
         expr="""
-            label_replace(
+            label_join(
               max by (pg_cluster) (increase(
                 postgres_ha_route_state_seconds_total{
                   route="rw",session="fresh",state="wrong_role"}[3m]
@@ -356,7 +359,7 @@ RULES: list[Rule] = [
                   postgres_ha_route_state_seconds_total{route="rw",session="fresh",state=~"refused|timeout|other"}[3m]))
                 or 0 * sum without (state) (postgres_ha_route_state_seconds_total{route="rw",session="fresh"})
               )),
-              "scope", "$1", "pg_cluster", "(.+)") > 0"""),
+              "scope", "", "pg_cluster") > 0"""),
     record(
         "postgres:write_route_flapping_seconds:increase3m",
         why="""

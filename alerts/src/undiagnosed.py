@@ -154,7 +154,7 @@ def often_down(file: RuleFile, name: str, priority: str, covered_by: dict[str, s
         name, priority,
         when=f"several outages of {outages_of} fill about a quarter of ten minutes",
         why="Each outage may be too short for its own alert, but together they do as much harm as a long one.",
-        expr=f'label_replace({share}, "{label}", "$1", "scope", "(.+)")' if label else share,
+        expr=f'label_join({share}, "{label}", "", "scope")' if label else share,
         summary=f"{subject or '{{ $labels.scope }}'}: {share_and_cause(file, name)}",
         description="""
             Outages keep recurring. Each may be short, but together they take about a quarter of the time or more. The status
@@ -167,7 +167,7 @@ def fails_often(file: RuleFile, label: str, covered_by: dict[str, str], subject:
     name = "ServiceFailsOften"
     return alert(
         name, P2,
-        expr=f'label_replace({repeated_outages(file, name, pages=False, begins=begins)}, "{label}", "$1", "scope", "(.+)")',
+        expr=f'label_join({repeated_outages(file, name, pages=False, begins=begins)}, "{label}", "", "scope")',
         summary=f"{subject or '{{ $labels.scope }}'}: {share_and_cause(file, name)}",
         description="""
             Outages keep recurring, and have taken more than a twentieth of the time. The status page lists them, with their

@@ -333,6 +333,10 @@ tests:
     interval: 15s
     input_series:
       - {series: 'ALERTS{alertname="SiteDown",alertstate="firing",target_site="home",env="a"}', values: 1x1}
+      - {series: 'ha_service_up{service="site",scope="home",env="a"}', values: 0x10}
+      - {series: 'ha_service_up{service="site",scope="cloud",env="a"}', values: 0x10}
+      - {series: 'site_http_status_code{check="public",target_site="home",env="a"}', values: 503x10}
+      - {series: 'site_http_status_code{check="public",target_site="cloud",env="a"}', values: 503x10}
       - {series: 'ha_service_up{service="postgres",scope="lost",env="a"}', values: 0x10}
       - {series: 'ha_open_outage_seconds{service="postgres",scope="lost",env="a"}', values: 0+15x10}
       - {series: 'ha_rto_objective_seconds{service="postgres",scope="lost",env="a"}', values: 300x10}
@@ -350,3 +354,45 @@ tests:
         expr: 'count by (env, scope, target_site) (ALERTS{alertname="PostgresPromoteByHand",alertstate="firing"})'
         exp_samples:
           - {labels: '{env="a",scope="lost"}', value: 1}
+
+  - name: "PostgresPromoteByHand: a clean restart raises no page while SiteDown still fires for a site that has returned"
+    interval: 15s
+    input_series:
+      - {series: 'site_down_objective_seconds{env="a"}', values: 90x60}
+      - {series: 'ha_active{service="site",scope="all",holder="home",env="a"}', values: 1x60}
+      - {series: 'ha_service_up{service="site",scope="cloud",env="a"}', values: 1x60}
+      - {series: 'ha_service_up{service="site",scope="home",env="a"}', values: 0x11 1x48}
+      - {series: 'ha_open_outage_seconds{service="site",scope="home",env="a"}', values: 0+15x11 stale}
+      - {series: 'ha_service_up{service="postgres",scope="db",env="a"}', values: 1x13 0x4 1x41}
+      - {series: 'postgres_ha_member_up{pg_cluster="db",target_site="home",env="a"}', values: 1x13 0x4 1x41}
+      - {series: 'ha_open_outage_seconds{service="postgres",scope="db",env="a"}', values: _x14 0+15x4 stale}
+      - {series: 'ha_rto_objective_seconds{service="postgres",scope="db",env="a"}', values: 120x60}
+      - {series: 'ha_cause_info{service="postgres",scope="db",cause="only_by_hand",env="a"}', values: _x14 1x4 stale}
+      - {series: 'ha_cause_info{service="postgres",scope="db",cause="shut_down",env="a"}', values: _x14 1x4 stale}
+    promql_expr_test:
+      - eval_time: 270s
+        expr: 'count by (env, alertname, target_site) (ALERTS{alertname=~"SiteDown|PostgresPromoteByHand",alertstate="firing"})'
+        exp_samples:
+          - {labels: '{env="a",alertname="SiteDown",target_site="home"}', value: 1}
+
+  - name: "PostgresPromoteByHand: a database that stays down after its site's reboot pages again only after its RTO"
+    interval: 15s
+    input_series:
+      - {series: 'site_down_objective_seconds{env="a"}', values: 90x60}
+      - {series: 'ha_active{service="site",scope="all",holder="home",env="a"}', values: 1x60}
+      - {series: 'ha_service_up{service="site",scope="cloud",env="a"}', values: 1x60}
+      - {series: 'ha_service_up{service="site",scope="home",env="a"}', values: 0x11 1x48}
+      - {series: 'ha_open_outage_seconds{service="site",scope="home",env="a"}', values: 0+15x11 stale}
+      - {series: 'ha_service_up{service="postgres",scope="db",env="a"}', values: 0x60}
+      - {series: 'postgres_ha_member_up{pg_cluster="db",target_site="home",env="a"}', values: 0x60}
+      - {series: 'ha_open_outage_seconds{service="postgres",scope="db",env="a"}', values: 0+15x60}
+      - {series: 'ha_rto_objective_seconds{service="postgres",scope="db",env="a"}', values: 600x60}
+      - {series: 'ha_cause_info{service="postgres",scope="db",cause="only_by_hand",env="a"}', values: 1x60}
+      - {series: 'ha_cause_info{service="postgres",scope="db",cause="shut_down",env="a"}', values: 1x60}
+    promql_expr_test:
+      - eval_time: 6m
+        expr: 'count by (env, alertname, target_site) (ALERTS{alertname=~"SiteDown|PostgresPromoteByHand",alertstate="firing"})'
+      - eval_time: 12m
+        expr: 'count by (env, alertname, target_site) (ALERTS{alertname=~"SiteDown|PostgresPromoteByHand",alertstate="firing"})'
+        exp_samples:
+          - {labels: '{env="a",alertname="PostgresPromoteByHand"}', value: 1}

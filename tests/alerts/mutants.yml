@@ -938,7 +938,8 @@
 - {rule: "postgres:page_awaited", alert: PostgresPromoteByHand, name: during a short break, old: "site_up:fresh == 0", new: "site_up:fresh < 0"}
 - {rule: "postgres:page_awaited", alert: PostgresPromoteByHand, name: waits for a site that responds, old: 'check="public"', new: 'check="none"'}
 - {rule: PostgresPromoteByHand, name: joins an earlier evaluation of SiteDown, old: "> time() - 1", new: "> 0"}
-- {rule: "postgres:down_with_site", alert: PostgresPromoteByHand, name: with any site, old: "on (target_site)", new: "on ()"}
+- {rule: "postgres:down_with_site", alert: PostgresPromoteByHand, name: with any site, old: "on (target_site) ALERTS", new: "on () ALERTS"}
+- {rule: "postgres:down_with_site", alert: PostgresPromoteByHand, name: with a site that has returned, old: "fresh == 0", new: "fresh"}
 - {rule: "postgres:page_awaited", alert: PostgresNoLeader, name: during a boot, old: "or postgres:newly_seen_outage", new: ""}
 - {rule: "postgres:standby_page_pending", alert: PostgresDcsWithoutQuorum, name: held back for good, old: "> 0", new: "< 0"}
 - {rule: "redis:weakened_with_site", alert: RedisFailoverNotPossible, name: held back for good, old: "== 1", new: "< 0"}
