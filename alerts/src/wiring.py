@@ -93,6 +93,8 @@ def route(settings: Settings, alerts: Sequence[dict[str, str]]) -> str:
         # A lost site is one notification, with the databases that need a manual failover.
         - matchers: ['target_site!=""']
           {group_by("priority", "target_site")}
+          # With a multiple of the rules' 5 s, it would be sent during an evaluation, when only some of its alerts have ended.
+          group_interval: 20300ms
     # The rules have already waited. Only a notification of several different alerts waits for the last of them.
     - matchers: ['priority="P1"']
       {page}

@@ -38,7 +38,7 @@ route:
       receiver: page
       group_by: [priority, target_site, namespace, env, environment, team]
       group_wait: 10s
-      group_interval: 20s
+      group_interval: 20300ms                          # a multiple of the rules' 5 s could fall between the ends of two alerts
       repeat_interval: 4h
     - matchers: ['priority="P0"']                      # the service is down
       receiver: page
