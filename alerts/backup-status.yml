@@ -780,7 +780,7 @@ groups:
       - record: backup:active_alerts
         expr: >-
           group by (namespace, env, environment, team, scope, cause_alert, alertstate, severity) (
-            label_replace(
+            label_join(
               label_replace(
                 (
                   ALERTS{component="backup",alertname!="BackupNeedsAttention"}
@@ -791,7 +791,7 @@ groups:
                 or ALERTS{component="backup",alertname!="BackupNeedsAttention",alertstate="firing"},
                 "scope", "$1", "backup", "(.+)"
               ),
-              "cause_alert", "$1", "alertname", "(.+)"
+              "cause_alert", "", "alertname"
             )
           )
 
@@ -813,24 +813,24 @@ groups:
                     ha_cause_level_info{service=~"backup",cause_level!="note",exported_service=""}
                     and present_over_time(ha_cause_level_info[89s])
                   )
-                  or label_replace(
+                  or label_join(
                     label_replace(
                       ALERTS{component="backup",alertstate="firing",alertname!="BackupNeedsAttention"},
                       "scope", "$1", "backup", "(.+)"
                     ),
-                    "cause_alert", "$1", "alertname", "(.+)"
+                    "cause_alert", "", "alertname"
                   )
                 )
               )
               and on (namespace, env, environment, team, scope) (
                 ha_cause_level_info{service=~"backup",cause_level!="note",exported_service=""}
                 and present_over_time(ha_cause_level_info[89s])
-                unless on (namespace, env, environment, team, scope, cause_alert) label_replace(
+                unless on (namespace, env, environment, team, scope, cause_alert) label_join(
                   label_replace(
                     ALERTS{component="backup",alertstate="firing",alertname!="BackupNeedsAttention"},
                     "scope", "$1", "backup", "(.+)"
                   ),
-                  "cause_alert", "$1", "alertname", "(.+)"
+                  "cause_alert", "", "alertname"
                 )
               )
               unless on (namespace, env, environment, team, scope) label_replace(

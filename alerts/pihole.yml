@@ -1272,7 +1272,7 @@ groups:
       - record: pihole:active_alerts
         expr: >-
           group by (namespace, env, environment, team, scope, cause_alert, alertstate, severity) (
-            label_replace(
+            label_join(
               label_replace(
                 (
                   ALERTS{component="dns",alertname!="PiholeNeedsAttention"}
@@ -1283,7 +1283,7 @@ groups:
                 or ALERTS{component="dns",alertname!="PiholeNeedsAttention",alertstate="firing"},
                 "scope", "$1", "pihole", "(.+)"
               ),
-              "cause_alert", "$1", "alertname", "(.+)"
+              "cause_alert", "", "alertname"
             )
           )
 
@@ -1307,24 +1307,24 @@ groups:
                     ha_cause_level_info{service=~"dns|dns_route|dns_redundancy",cause_level!="note",exported_service=""}
                     and present_over_time(ha_cause_level_info[89s])
                   )
-                  or label_replace(
+                  or label_join(
                     label_replace(
                       ALERTS{component="dns",alertstate="firing",alertname!="PiholeNeedsAttention"},
                       "scope", "$1", "pihole", "(.+)"
                     ),
-                    "cause_alert", "$1", "alertname", "(.+)"
+                    "cause_alert", "", "alertname"
                   )
                 )
               )
               and on (namespace, env, environment, team, scope) (
                 ha_cause_level_info{service=~"dns|dns_route|dns_redundancy",cause_level!="note",exported_service=""}
                 and present_over_time(ha_cause_level_info[89s])
-                unless on (namespace, env, environment, team, scope, cause_alert) label_replace(
+                unless on (namespace, env, environment, team, scope, cause_alert) label_join(
                   label_replace(
                     ALERTS{component="dns",alertstate="firing",alertname!="PiholeNeedsAttention"},
                     "scope", "$1", "pihole", "(.+)"
                   ),
-                  "cause_alert", "$1", "alertname", "(.+)"
+                  "cause_alert", "", "alertname"
                 )
               )
               unless on (namespace, env, environment, team, scope)

@@ -350,7 +350,7 @@ groups:
                       "target_site", "", "scope"
                     )
                     or (
-                      site_http_status_code{check="public"}
+                      site_http_status_code{check="public"} unless site_check_up == 1
                       unless on (namespace, env, environment, team, target_site) ALERTS{alertname="SiteLost"}
                     )
                   )
@@ -1171,21 +1171,21 @@ groups:
       - record: postgres:leader_out_of_reach
         expr: >-
           group by (namespace, env, environment, team, pg_cluster) (
-            label_replace(
+            label_join(
               group by (namespace, env, environment, team, scope, target_site) (
                 label_join(
                   ha_cause_info{cause="site_silent",exported_service=""} and present_over_time(ha_cause_info[89s]),
                   "target_site", "", "who"
                 )
               ),
-              "pg_cluster", "$1", "scope", "(.+)"
+              "pg_cluster", "", "scope"
             )
           )
           unless (
             max by (namespace, env, environment, team, pg_cluster) (
-              label_replace(
+              label_join(
                 ha_service_up{service="postgres",exported_service=""} and present_over_time(ha_service_up[89s]),
-                "pg_cluster", "$1", "scope", "(.+)"
+                "pg_cluster", "", "scope"
               )
             ) == 1
           )
@@ -1352,10 +1352,7 @@ groups:
             )
             > on (namespace, env, environment, team, pg_cluster) group_left ()
               max by (namespace, env, environment, team, pg_cluster) (
-                label_replace(
-                  ha_rpo_objective_seconds{service="postgres",exported_service=""},
-                  "pg_cluster", "$1", "scope", "(.+)"
-                )
+                label_join(ha_rpo_objective_seconds{service="postgres",exported_service=""}, "pg_cluster", "", "scope")
               )
           )
           unless postgres:sites_with_unknown_loss
@@ -1677,9 +1674,9 @@ groups:
           postgres:sites_without_standby and present_over_time(postgres:sites_without_standby[89s])
           and on (namespace, env, environment, team, pg_cluster) (
             max by (namespace, env, environment, team, pg_cluster) (
-              label_replace(
+              label_join(
                 ha_service_up{service="postgres",exported_service=""} and present_over_time(ha_service_up[89s]),
-                "pg_cluster", "$1", "scope", "(.+)"
+                "pg_cluster", "", "scope"
               )
             ) == 1
           )
@@ -2967,10 +2964,7 @@ groups:
           (postgres:lost_seconds:max1h and present_over_time(postgres:lost_seconds:max1h[89s]))
           > on (namespace, env, environment, team, pg_cluster) group_left ()
             max by (namespace, env, environment, team, pg_cluster) (
-              label_replace(
-                ha_rpo_objective_seconds{service="postgres",exported_service=""},
-                "pg_cluster", "$1", "scope", "(.+)"
-              )
+              label_join(ha_rpo_objective_seconds{service="postgres",exported_service=""}, "pg_cluster", "", "scope")
             )
 
       # The next backup or rewind may replace the last copy. A failover to an older timeline is reported once, as a timeline
@@ -3166,9 +3160,9 @@ groups:
               )
               and on (namespace, env, environment, team, pg_cluster) (
                 max by (namespace, env, environment, team, pg_cluster) (
-                  label_replace(
+                  label_join(
                     ha_service_up{service="postgres",exported_service=""} and present_over_time(ha_service_up[89s]),
-                    "pg_cluster", "$1", "scope", "(.+)"
+                    "pg_cluster", "", "scope"
                   )
                 ) == 1
               )
@@ -3920,7 +3914,7 @@ groups:
       - record: postgres:active_alerts
         expr: >-
           group by (namespace, env, environment, team, scope, cause_alert, alertstate, severity) (
-            label_replace(
+            label_join(
               label_replace(
                 (
                   ALERTS{component="postgres",alertname!="PostgresNeedsAttention"}
@@ -3931,7 +3925,7 @@ groups:
                 or ALERTS{component="postgres",alertname!="PostgresNeedsAttention",alertstate="firing"},
                 "scope", "$1", "pg_cluster", "(.+)"
               ),
-              "cause_alert", "$1", "alertname", "(.+)"
+              "cause_alert", "", "alertname"
             )
           )
 
@@ -3955,24 +3949,24 @@ groups:
                         ha_cause_level_info{service=~"postgres.*",cause_level!="note",exported_service=""}
                         and present_over_time(ha_cause_level_info[89s])
                       )
-                      or label_replace(
+                      or label_join(
                         label_replace(
                           ALERTS{component="postgres",alertstate="firing",alertname!="PostgresNeedsAttention"},
                           "scope", "$1", "pg_cluster", "(.+)"
                         ),
-                        "cause_alert", "$1", "alertname", "(.+)"
+                        "cause_alert", "", "alertname"
                       )
                     )
                   )
                   and on (namespace, env, environment, team, scope) (
                     ha_cause_level_info{service=~"postgres.*",cause_level!="note",exported_service=""}
                     and present_over_time(ha_cause_level_info[89s])
-                    unless on (namespace, env, environment, team, scope, cause_alert) label_replace(
+                    unless on (namespace, env, environment, team, scope, cause_alert) label_join(
                       label_replace(
                         ALERTS{component="postgres",alertstate="firing",alertname!="PostgresNeedsAttention"},
                         "scope", "$1", "pg_cluster", "(.+)"
                       ),
-                      "cause_alert", "$1", "alertname", "(.+)"
+                      "cause_alert", "", "alertname"
                     )
                   )
                   unless on (namespace, env, environment, team, scope) label_replace(
@@ -4142,9 +4136,9 @@ groups:
           )
           and on (namespace, env, environment, team, pg_cluster) (
             max by (namespace, env, environment, team, pg_cluster) (
-              label_replace(
+              label_join(
                 ha_service_up{service="postgres",exported_service=""} and present_over_time(ha_service_up[89s]),
-                "pg_cluster", "$1", "scope", "(.+)"
+                "pg_cluster", "", "scope"
               )
             ) == 1
           )

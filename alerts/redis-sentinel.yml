@@ -291,7 +291,7 @@ groups:
                       "target_site", "", "scope"
                     )
                     or (
-                      site_http_status_code{check="public"}
+                      site_http_status_code{check="public"} unless site_check_up == 1
                       unless on (namespace, env, environment, team, target_site) ALERTS{alertname="SiteLost"}
                     )
                   )
@@ -336,7 +336,9 @@ groups:
               ha_service_up{service="redis",exported_service=""} and present_over_time(ha_service_up[89s])
             ) == 1
           )
-          unless on (namespace, env, environment, team, target_site) site_http_status_code{check="public"}
+          unless on (namespace, env, environment, team, target_site) (
+            site_http_status_code{check="public"} unless site_check_up == 1
+          )
           unless (
             group by (namespace, env, environment, team, scope, target_site) (
               ha_holder_info{service="redis",exported_service=""}
@@ -370,9 +372,9 @@ groups:
           * on (namespace, env, environment, team, master_name) group_left (target_site)
             topk by (namespace, env, environment, team, master_name) (
               1,
-              label_replace(
+              label_join(
                 redis:lost_with_its_site and present_over_time(redis:lost_with_its_site[89s]),
-                "master_name", "$1", "scope", "(.+)"
+                "master_name", "", "scope"
               )
             )
         keep_firing_for: 3m
@@ -662,7 +664,7 @@ groups:
               )
             )
             unless on (namespace, env, environment, team, job, instance, scope)
-              label_replace(redis_sentinel_split_brain_longest_seconds <= 20, "scope", "$1", "master_name", "(.+)")
+              label_join(redis_sentinel_split_brain_longest_seconds <= 20, "scope", "", "master_name")
           ) > 20
         keep_firing_for: 2m
         labels:
@@ -2777,11 +2779,11 @@ groups:
               )
               and (
                 max by (namespace, env, environment, team, master_name) (
-                  label_replace(
+                  label_join(
                     max by (namespace, env, environment, team, service, scope) (
                       ha_service_up{service="redis",exported_service=""} and present_over_time(ha_service_up[89s])
                     ),
-                    "master_name", "$1", "scope", "(.+)"
+                    "master_name", "", "scope"
                   )
                 ) == 1
               )
@@ -3571,7 +3573,7 @@ groups:
       - record: redis:active_alerts
         expr: >-
           group by (namespace, env, environment, team, scope, cause_alert, alertstate, severity) (
-            label_replace(
+            label_join(
               label_replace(
                 (
                   ALERTS{component="redis",alertname!="RedisNeedsAttention"}
@@ -3582,7 +3584,7 @@ groups:
                 or ALERTS{component="redis",alertname!="RedisNeedsAttention",alertstate="firing"},
                 "scope", "$1", "master_name", "(.+)"
               ),
-              "cause_alert", "$1", "alertname", "(.+)"
+              "cause_alert", "", "alertname"
             )
           )
 
@@ -3608,24 +3610,24 @@ groups:
                         ha_cause_level_info{service=~"redis|redis_rw",cause_level!="note",exported_service=""}
                         and present_over_time(ha_cause_level_info[89s])
                       )
-                      or label_replace(
+                      or label_join(
                         label_replace(
                           ALERTS{component="redis",alertstate="firing",alertname!="RedisNeedsAttention"},
                           "scope", "$1", "master_name", "(.+)"
                         ),
-                        "cause_alert", "$1", "alertname", "(.+)"
+                        "cause_alert", "", "alertname"
                       )
                     )
                   )
                   and on (namespace, env, environment, team, scope) (
                     ha_cause_level_info{service=~"redis|redis_rw",cause_level!="note",exported_service=""}
                     and present_over_time(ha_cause_level_info[89s])
-                    unless on (namespace, env, environment, team, scope, cause_alert) label_replace(
+                    unless on (namespace, env, environment, team, scope, cause_alert) label_join(
                       label_replace(
                         ALERTS{component="redis",alertstate="firing",alertname!="RedisNeedsAttention"},
                         "scope", "$1", "master_name", "(.+)"
                       ),
-                      "cause_alert", "$1", "alertname", "(.+)"
+                      "cause_alert", "", "alertname"
                     )
                   )
                   unless on (namespace, env, environment, team, scope) label_replace(

@@ -97,9 +97,9 @@ groups:
               site_check_last_success_timestamp_seconds
               > on (namespace, env, environment, team, job, instance, target_site) group_left ()
                 max by (namespace, env, environment, team, job, instance, target_site) (
-                  label_replace(
+                  label_join(
                     ha_open_outage_start_timestamp_seconds{service="site",scope!="all",exported_service=""} + 15,
-                    "target_site", "$1", "scope", "(.+)"
+                    "target_site", "", "scope"
                   )
                 )
             )
@@ -2807,7 +2807,7 @@ groups:
       - record: site:active_alerts
         expr: >-
           group by (namespace, env, environment, team, scope, cause_alert, alertstate, severity) (
-            label_replace(
+            label_join(
               label_replace(
                 (
                   ALERTS{component="site",alertname!="SiteNeedsAttention"}
@@ -2818,7 +2818,7 @@ groups:
                 or ALERTS{component="site",alertname!="SiteNeedsAttention",alertstate="firing"},
                 "scope", "$1", "target_site", "(.+)"
               ),
-              "cause_alert", "$1", "alertname", "(.+)"
+              "cause_alert", "", "alertname"
             )
           )
 
@@ -2840,24 +2840,24 @@ groups:
                     ha_cause_level_info{service=~"site|site_path",cause_level!="note",exported_service=""}
                     and present_over_time(ha_cause_level_info[89s])
                   )
-                  or label_replace(
+                  or label_join(
                     label_replace(
                       ALERTS{component="site",alertstate="firing",alertname!="SiteNeedsAttention"},
                       "scope", "$1", "target_site", "(.+)"
                     ),
-                    "cause_alert", "$1", "alertname", "(.+)"
+                    "cause_alert", "", "alertname"
                   )
                 )
               )
               and on (namespace, env, environment, team, scope) (
                 ha_cause_level_info{service=~"site|site_path",cause_level!="note",exported_service=""}
                 and present_over_time(ha_cause_level_info[89s])
-                unless on (namespace, env, environment, team, scope, cause_alert) label_replace(
+                unless on (namespace, env, environment, team, scope, cause_alert) label_join(
                   label_replace(
                     ALERTS{component="site",alertstate="firing",alertname!="SiteNeedsAttention"},
                     "scope", "$1", "target_site", "(.+)"
                   ),
-                  "cause_alert", "$1", "alertname", "(.+)"
+                  "cause_alert", "", "alertname"
                 )
               )
               unless on (namespace, env, environment, team, scope) label_replace(

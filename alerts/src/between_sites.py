@@ -22,6 +22,8 @@ SITES_WITHOUT_MEMBER = 'label_join(max by (pg_cluster, target_site) (postgres_ha
 # The user's own checks of a site usually go through the link.
 _OWN = 'check!="public",check!="provider"'
 CHECKS_PASS = f"group by (target_site) (fresh(site_check_up{{{_OWN}}}) == 1)"
+# A good response proves nothing: the last one of a lost site's own exporter remains until its next scrape has timed out.
+RESPONDS_WITH_ERROR = '(site_http_status_code{check="public"} unless site_check_up == 1)'
 LINK_DOWN = 'ALERTS{alertname="SiteLinkDown"}'
 # The sites at which no check gets a connection. Unlike SiteLost, this includes a standby site. An exporter may never reach
 # the public address of its own site.
@@ -172,7 +174,7 @@ def page_awaited(service: str, label: str, sites: str, site_page: str, *other_pa
                 {sites} and on (target_site) {service}:site_up:fresh == 0
                 unless on (target_site) (
                   {overdue}
-                  or site_http_status_code{{check="public"}} unless on (target_site) ALERTS{{alertname="SiteLost"}})
+                  or {RESPONDS_WITH_ERROR} unless on (target_site) ALERTS{{alertname="SiteLost"}})
                 or label_join(ALERTS{{alertname="SiteLost"}} and on () ALERTS{{alertname="SitesDown"}}, "scope", "", "{label}")
                 or {service}:newly_seen_outage
               ) unless on (scope) ALERTS{{alertname=~"{pages}",target_site=""}}

@@ -134,8 +134,8 @@ RULES: list[Rule] = [
     define(
         "postgres:leader_up:fresh",
         expr="""
-            max by (pg_cluster) (label_replace(
-              fresh(ha_service_up{service="postgres"}), "pg_cluster", "$1", "scope", "(.+)"))"""),
+            max by (pg_cluster) (label_join(
+              fresh(ha_service_up{service="postgres"}), "pg_cluster", "", "scope"))"""),
     *open_outage("postgres", 'service=~"postgres.*"'),
     record(
         "postgres:promotion_patience_seconds",
@@ -508,7 +508,7 @@ RULES: list[Rule] = [
         "postgres:leader_out_of_reach",
         why="No exporter sees the leader or anything else on its site, so it is unknown how far a standby is behind.",
         expr=f"""
-            group by (pg_cluster) (label_replace({SILENT_LEADERS}, "pg_cluster", "$1", "scope", "(.+)"))
+            group by (pg_cluster) (label_join({SILENT_LEADERS}, "pg_cluster", "", "scope"))
             unless on (pg_cluster) postgres:leader_up:fresh == 1"""),
     record(
         "postgres:delayed_on_purpose",
@@ -721,8 +721,8 @@ RULES: list[Rule] = [
     define(
         "postgres:rpo_objective_seconds",
         expr="""
-            max by (pg_cluster) (label_replace(
-              ha_rpo_objective_seconds{service="postgres"}, "pg_cluster", "$1", "scope", "(.+)"))"""),
+            max by (pg_cluster) (label_join(
+              ha_rpo_objective_seconds{service="postgres"}, "pg_cluster", "", "scope"))"""),
     record("postgres:sites_with_unknown_loss",
            f"group by (pg_cluster, target_site) {only_out_of_reach('PostgresRpoAtRisk')} or postgres:former_leader_sites",
            why="The sites with a member that only the exporter cannot reach, and the site of a former leader."),

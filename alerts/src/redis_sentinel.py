@@ -1,7 +1,7 @@
 """The rules of alerts/redis-sentinel.yml."""
 from dataclasses import replace
 
-from between_sites import CHECKS_PASS, LINK_DOWN, SERVERS_RESPOND, behind_link, failover_awaited, page_awaited
+from between_sites import CHECKS_PASS, LINK_DOWN, RESPONDS_WITH_ERROR, SERVERS_RESPOND, behind_link, failover_awaited, page_awaited
 from common import (AT, IS, about_to_fire, all_causes, cause_query, causes, certificate_expiring, event_window, exporter_down,
                     exporter_faults, freshness, labels_renamed, last_outage, name_conflict, no_exporter, nothing_shared, one_cause,
                     open_outage, rto_missed, weakened, with_failed_machine, young_exporters)
@@ -119,8 +119,8 @@ RULES: list[Rule] = [
     define(
         "redis:master_up:fresh",
         expr="""
-            max by (master_name) (label_replace(
-              redis:service_up:fresh, "master_name", "$1", "scope", "(.+)"))"""),
+            max by (master_name) (label_join(
+              redis:service_up:fresh, "master_name", "", "scope"))"""),
     *open_outage("redis", 'service="redis"'),
     define("redis:rto_objective_seconds", 'max by (service, scope) (ha_rto_objective_seconds{service="redis"})', recorded=True),
     define(
@@ -156,7 +156,7 @@ RULES: list[Rule] = [
             and on (target_site) redis:site_up:fresh == 0
             and on () (redis:site_up:fresh == 1 or ha_cause_info{{cause="dependency_down"}})
             unless on (scope) redis:service_up:fresh == 1
-            unless on (target_site) site_http_status_code{{check="public"}}
+            unless on (target_site) {RESPONDS_WITH_ERROR}
             unless on (scope, target_site) (
               group by (scope, target_site) (ha_holder_info{{service="redis"}})
               and on (target_site) ({SERVERS_RESPOND} or {CHECKS_PASS})
@@ -168,7 +168,7 @@ RULES: list[Rule] = [
         expr="""
             group by (master_name, deployment) (redis_sentinel_deployment_info)
             * on (master_name) group_left (target_site)
-            label_replace(redis:lost_with_its_site, "master_name", "$1", "scope", "(.+)")""",
+            label_join(redis:lost_with_its_site, "master_name", "", "scope")""",
         summary="{{ $labels.master_name }}: all its nodes are on site {{ $labels.target_site }}, which is down",
         description="The alerts on this master and its Sentinels are held back. The alert on the site reports the loss.",
         dashboard=FAILOVER, of="master_name"),
@@ -256,8 +256,8 @@ RULES: list[Rule] = [
         expr="""
             max by (service, scope) (
               ha_split_brain_seconds_total{service="redis"} - redis:split_brain_baseline
-              unless on (job, instance, scope) label_replace(
-                redis_sentinel_split_brain_longest_seconds <= scalar(redis:demotion_seconds), "scope", "$1", "master_name", "(.+)")
+              unless on (job, instance, scope) label_join(
+                redis_sentinel_split_brain_longest_seconds <= scalar(redis:demotion_seconds), "scope", "", "master_name")
             )
             > scalar(redis:demotion_seconds)""",
         summary="""

@@ -217,10 +217,10 @@ RULES: list[Rule] = [
               or
               site_check_last_success_timestamp_seconds
               > on (job, instance, target_site) group_left ()
-              label_replace(
+              label_join(
                 ha_open_outage_start_timestamp_seconds{service="site",scope!="all"}
                   + scalar(site:outage_start_error_seconds),
-                "target_site", "$1", "scope", "(.+)")
+                "target_site", "", "scope")
             )"""),
     define(
         "site:responding:fresh",

@@ -16,10 +16,10 @@ def _unreported_faults(file: RuleFile, name: str, label: str, services: str, by_
         f"{file.prefix}:active_alerts",
         why="An alert that begins to wait again and again may never fire, so it does not count.",
         expr=f"""
-            group by (scope, cause_alert, alertstate, severity) (label_replace(label_replace(
+            group by (scope, cause_alert, alertstate, severity) (label_join(label_replace(
               ALERTS{{{ours}}} unless ignoring (alertstate) changes(ALERTS_FOR_STATE{{{ours}}}[8m]) > 0
               or ALERTS{{{ours},alertstate="firing"}},
-              "scope", "$1", "{label}", "(.+)"), "cause_alert", "$1", "alertname", "(.+)"))""")
+              "scope", "$1", "{label}", "(.+)"), "cause_alert", "", "alertname"))""")
     exempt = f"{name}|{TUNED_ALERTS}"
     blind = f'ha_cause_level_info{{service=~"{services}",cause_alert=~".+(NobodyLooking|NotMonitored)"}}'
     unreported = define(
@@ -64,7 +64,7 @@ def needs_attention(file: RuleFile, begin: str, label: str, covered_by: str = ""
         alerts = f'ALERTS{{component="{file.component}",alertstate="firing",{matcher}}}'
         return f'label_replace({alerts}, "scope", "$1", "{label}", "(.+)")'
 
-    reported = f"""label_replace({firing(f'alertname!="{name}"')}, "cause_alert", "$1", "alertname", "(.+)")"""
+    reported = f"""label_join({firing(f'alertname!="{name}"')}, "cause_alert", "", "alertname")"""
     alternating = define(
         f"{file.prefix}:alternating_faults",
         why="A service that alternates between faults always has one, but each ends before its own alert fires.",

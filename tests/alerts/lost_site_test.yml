@@ -396,3 +396,78 @@ tests:
         expr: 'count by (env, alertname, target_site) (ALERTS{alertname=~"SiteDown|PostgresPromoteByHand",alertstate="firing"})'
         exp_samples:
           - {labels: '{env="a",alertname="PostgresPromoteByHand"}', value: 1}
+
+  - name: "A short break raises no page while the last good response to the site's own exporter remains"
+    interval: 15s
+    input_series:
+      - {series: 'site_down_objective_seconds{env="a"}', values: 90x60}
+      - {series: 'ha_active{service="site",scope="all",holder="home",env="a"}', values: 1x60}
+      - {series: 'ha_service_up{service="site",scope="cloud",env="a"}', values: 1x60}
+      - {series: 'ha_service_up{service="site",scope="home",env="a"}', values: 0x4 1x56}
+      - {series: 'ha_open_outage_seconds{service="site",scope="home",env="a"}', values: 0+15x4 stale}
+      - {series: 'ha_service_up{service="postgres",scope="db",env="a"}', values: 0x4 1x56}
+      - {series: 'ha_open_outage_seconds{service="postgres",scope="db",env="a"}', values: 0+15x4 stale}
+      - {series: 'ha_rto_objective_seconds{service="postgres",scope="db",env="a"}', values: 120x60}
+      - {series: 'postgres_ha_member_up{pg_cluster="db",target_site="home",env="a"}', values: 0x4 1x56}
+      - {series: 'ha_cause_info{service="postgres",scope="db",who="pgc1",cause="only_by_hand",env="a"}', values: 1x4 stale}
+      - {series: 'ha_service_up{service="redis",scope="m",env="a"}', values: 0x4 1x56}
+      - {series: 'ha_open_outage_seconds{service="redis",scope="m",env="a"}', values: 0+15x4 stale}
+      - {series: 'ha_rto_objective_seconds{service="redis",scope="m",env="a"}', values: 10x60}
+      - {series: 'ha_active{service="redis",scope="m",holder="1",env="a"}', values: 1x60}
+      - {series: 'ha_holder_info{service="redis",scope="m",holder="1",target_site="home",env="a"}', values: 1x60}
+      - {series: 'ha_holder_info{service="redis",scope="m",holder="2",target_site="cloud",env="a"}', values: 1x60}
+      - {series: 'site_observer_info{target_site="home",instance="home",env="a"}', values: 1x4 stale}
+      - {series: 'site_http_status_code{check="public",target_site="home",instance="home",env="a"}', values: 200x4 stale}
+      - {series: 'site_check_up{check="public",target_site="home",instance="home",env="a"}', values: 1x4 stale}
+    promql_expr_test:
+      - eval_time: 1m
+        expr: 'count by (env, alertname) (ALERTS{alertname=~"PostgresPromoteByHand|RedisNoMaster",alertstate="firing"})'
+
+  - name: "The databases do not wait for SiteDown if the site responds to its own exporter with an error"
+    interval: 15s
+    input_series:
+      - {series: 'site_down_objective_seconds{env="a"}', values: 90x60}
+      - {series: 'ha_active{service="site",scope="all",holder="home",env="a"}', values: 1x60}
+      - {series: 'ha_service_up{service="site",scope="cloud",env="a"}', values: 1x60}
+      - {series: 'ha_service_up{service="site",scope="home",env="a"}', values: 0x4 1x56}
+      - {series: 'ha_open_outage_seconds{service="site",scope="home",env="a"}', values: 0+15x4 stale}
+      - {series: 'ha_service_up{service="postgres",scope="db",env="a"}', values: 0x4 1x56}
+      - {series: 'ha_open_outage_seconds{service="postgres",scope="db",env="a"}', values: 0+15x4 stale}
+      - {series: 'ha_rto_objective_seconds{service="postgres",scope="db",env="a"}', values: 120x60}
+      - {series: 'postgres_ha_member_up{pg_cluster="db",target_site="home",env="a"}', values: 0x4 1x56}
+      - {series: 'ha_cause_info{service="postgres",scope="db",who="pgc1",cause="only_by_hand",env="a"}', values: 1x4 stale}
+      - {series: 'ha_service_up{service="redis",scope="m",env="a"}', values: 0x4 1x56}
+      - {series: 'ha_open_outage_seconds{service="redis",scope="m",env="a"}', values: 0+15x4 stale}
+      - {series: 'ha_rto_objective_seconds{service="redis",scope="m",env="a"}', values: 10x60}
+      - {series: 'ha_active{service="redis",scope="m",holder="1",env="a"}', values: 1x60}
+      - {series: 'ha_holder_info{service="redis",scope="m",holder="1",target_site="home",env="a"}', values: 1x60}
+      - {series: 'ha_holder_info{service="redis",scope="m",holder="2",target_site="cloud",env="a"}', values: 1x60}
+      - {series: 'site_observer_info{target_site="home",instance="home",env="a"}', values: 1x4 stale}
+      - {series: 'site_http_status_code{check="public",target_site="home",instance="home",env="a"}', values: 503x4 stale}
+      - {series: 'site_check_up{check="public",target_site="home",instance="home",env="a"}', values: 0x4 stale}
+    promql_expr_test:
+      - eval_time: 1m
+        expr: 'count by (env, alertname) (ALERTS{alertname=~"PostgresPromoteByHand|RedisNoMaster",alertstate="firing"})'
+        exp_samples:
+          - {labels: '{env="a",alertname="PostgresPromoteByHand"}', value: 1}
+          - {labels: '{env="a",alertname="RedisNoMaster"}', value: 1}
+
+  - name: "RedisNoMaster: a Redis that is lost with its only site raises no page while that good response remains"
+    interval: 15s
+    input_series:
+      - {series: 'site_down_objective_seconds{env="a"}', values: 15x60}
+      - {series: 'ha_active{service="site",scope="all",holder="home",env="a"}', values: 1x60}
+      - {series: 'ha_service_up{service="site",scope="cloud",env="a"}', values: 1x60}
+      - {series: 'ha_service_up{service="site",scope="home",env="a"}', values: 0x4 1x56}
+      - {series: 'ha_open_outage_seconds{service="site",scope="home",env="a"}', values: 0+15x4 stale}
+      - {series: 'ha_service_up{service="redis",scope="m",env="a"}', values: 0x4 1x56}
+      - {series: 'ha_open_outage_seconds{service="redis",scope="m",env="a"}', values: 0+15x4 stale}
+      - {series: 'ha_rto_objective_seconds{service="redis",scope="m",env="a"}', values: 10x60}
+      - {series: 'ha_active{service="redis",scope="m",holder="1",env="a"}', values: 1x60}
+      - {series: 'ha_holder_info{service="redis",scope="m",holder="1",target_site="home",env="a"}', values: 1x60}
+      - {series: 'site_observer_info{target_site="home",instance="home",env="a"}', values: 1x4 stale}
+      - {series: 'site_http_status_code{check="public",target_site="home",instance="home",env="a"}', values: 200x4 stale}
+      - {series: 'site_check_up{check="public",target_site="home",instance="home",env="a"}', values: 1x4 stale}
+    promql_expr_test:
+      - eval_time: 1m
+        expr: 'count by (env, alertname) (ALERTS{alertname=~"PostgresPromoteByHand|RedisNoMaster",alertstate="firing"})'

@@ -937,6 +937,9 @@
 - {rule: "site:active_down:fresh", alert: SiteDown, name: forgotten in a restart, old: 'cause_alert="SiteDown"', new: 'cause_alert="SiteSlow"'}
 - {rule: "postgres:page_awaited", alert: PostgresPromoteByHand, name: during a short break, old: "site_up:fresh == 0", new: "site_up:fresh < 0"}
 - {rule: "postgres:page_awaited", alert: PostgresPromoteByHand, name: waits for a site that responds, old: 'check="public"', new: 'check="none"'}
+- {rule: "postgres:page_awaited", alert: PostgresPromoteByHand, name: trusts an old response, old: " unless site_check_up == 1", new: ""}
+- {rule: "redis:page_awaited", alert: RedisNoMaster, name: trusts an old response, old: " unless site_check_up == 1", new: ""}
+- {rule: "redis:lost_with_its_site", alert: RedisNoMaster, name: trusts an old response, old: " unless site_check_up == 1", new: ""}
 - {rule: PostgresPromoteByHand, name: joins an earlier evaluation of SiteDown, old: "> time() - 1", new: "> 0"}
 - {rule: "postgres:down_with_site", alert: PostgresPromoteByHand, name: with any site, old: "on (target_site) ALERTS", new: "on () ALERTS"}
 - {rule: "postgres:down_with_site", alert: PostgresPromoteByHand, name: with a site that has returned, old: "fresh == 0", new: "fresh"}
