@@ -357,7 +357,7 @@ groups:
                   (redis_sentinel_node_up and present_over_time(redis_sentinel_node_up[89s])) == 1
                 )
               )
-              or (site_check_up{check!="public",check!="provider"} and present_over_time(site_check_up[89s])) == 1
+              or (site_check_up{check!="provider"} and present_over_time(site_check_up[89s])) == 1
             )
             and on (namespace, env, environment, team, scope) (
               ha_open_outage_seconds{service="redis",exported_service=""} > 45

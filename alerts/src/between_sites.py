@@ -21,8 +21,9 @@ SILENT_LEADERS = """group by (scope, target_site) (label_join(
 SITES_WITHOUT_MEMBER = 'label_join(max by (pg_cluster, target_site) (postgres_ha_member_up) == 0, "scope", "", "pg_cluster")'
 # The user's own checks of a site usually go through the link.
 _OWN = 'check!="public",check!="provider"'
-CHECKS_PASS = f"group by (target_site) (fresh(site_check_up{{{_OWN}}}) == 1)"
-# A good response proves nothing: the last one of a lost site's own exporter remains until its next scrape has timed out.
+# The public check counts, because a site that is down from outside may still pass it for its own exporter.
+CHECKS_PASS = 'group by (target_site) (fresh(site_check_up{check!="provider"}) == 1)'
+# A good response may be old: the last one of a lost site's own exporter remains until its next scrape has timed out.
 RESPONDS_WITH_ERROR = '(site_http_status_code{check="public"} unless site_check_up == 1)'
 LINK_DOWN = 'ALERTS{alertname="SiteLinkDown"}'
 # The sites at which no check gets a connection. Unlike SiteLost, this includes a standby site. An exporter may never reach

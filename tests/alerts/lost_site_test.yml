@@ -465,9 +465,31 @@ tests:
       - {series: 'ha_rto_objective_seconds{service="redis",scope="m",env="a"}', values: 10x60}
       - {series: 'ha_active{service="redis",scope="m",holder="1",env="a"}', values: 1x60}
       - {series: 'ha_holder_info{service="redis",scope="m",holder="1",target_site="home",env="a"}', values: 1x60}
-      - {series: 'site_observer_info{target_site="home",instance="home",env="a"}', values: 1x4 stale}
-      - {series: 'site_http_status_code{check="public",target_site="home",instance="home",env="a"}', values: 200x4 stale}
-      - {series: 'site_check_up{check="public",target_site="home",instance="home",env="a"}', values: 1x4 stale}
+      - {series: 'site_observer_info{target_site="home",instance="home",env="a"}', values: 1x3 stale}
+      - {series: 'site_http_status_code{check="public",target_site="home",instance="home",env="a"}', values: 200x3 stale}
+      - {series: 'site_check_up{check="public",target_site="home",instance="home",env="a"}', values: 1x3 stale}
     promql_expr_test:
       - eval_time: 1m
-        expr: 'count by (env, alertname) (ALERTS{alertname=~"PostgresPromoteByHand|RedisNoMaster",alertstate="firing"})'
+        expr: 'count_over_time(ALERTS{alertname="RedisNoMaster",alertstate="firing"}[2m])'
+
+  - name: "RedisNoMaster pages if its only site is down from outside, but keeps passing its own exporter's check"
+    interval: 15s
+    input_series:
+      - {series: 'site_down_objective_seconds{env="a"}', values: 90x60}
+      - {series: 'ha_active{service="site",scope="all",holder="home",env="a"}', values: 1x60}
+      - {series: 'ha_service_up{service="site",scope="cloud",env="a"}', values: 1x60}
+      - {series: 'ha_service_up{service="site",scope="home",env="a"}', values: 0x60}
+      - {series: 'ha_open_outage_seconds{service="site",scope="home",env="a"}', values: 0+15x60}
+      - {series: 'ha_service_up{service="redis",scope="m",env="a"}', values: 0x60}
+      - {series: 'ha_open_outage_seconds{service="redis",scope="m",env="a"}', values: 0+15x60}
+      - {series: 'ha_rto_objective_seconds{service="redis",scope="m",env="a"}', values: 10x60}
+      - {series: 'ha_active{service="redis",scope="m",holder="1",env="a"}', values: 1x60}
+      - {series: 'ha_holder_info{service="redis",scope="m",holder="1",target_site="home",env="a"}', values: 1x60}
+      - {series: 'site_observer_info{target_site="home",instance="home",env="a"}', values: 1x60}
+      - {series: 'site_http_status_code{check="public",target_site="home",instance="home",env="a"}', values: 200x60}
+      - {series: 'site_check_up{check="public",target_site="home",instance="home",env="a"}', values: 1x60}
+    promql_expr_test:
+      - eval_time: 2m
+        expr: 'count by (env, alertname) (ALERTS{alertname="RedisNoMaster",alertstate="firing"})'
+        exp_samples:
+          - {labels: '{env="a",alertname="RedisNoMaster"}', value: 1}

@@ -940,6 +940,8 @@
 - {rule: "postgres:page_awaited", alert: PostgresPromoteByHand, name: trusts an old response, old: " unless site_check_up == 1", new: ""}
 - {rule: "redis:page_awaited", alert: RedisNoMaster, name: trusts an old response, old: " unless site_check_up == 1", new: ""}
 - {rule: "redis:lost_with_its_site", alert: RedisNoMaster, name: trusts an old response, old: " unless site_check_up == 1", new: ""}
+- {rule: "redis:lost_with_its_site", alert: RedisNoMaster, name: ignores a public check that keeps passing,
+   old: 'check!="provider"', new: 'check!="public"'}
 - {rule: PostgresPromoteByHand, name: joins an earlier evaluation of SiteDown, old: "> time() - 1", new: "> 0"}
 - {rule: "postgres:down_with_site", alert: PostgresPromoteByHand, name: with any site, old: "on (target_site) ALERTS", new: "on () ALERTS"}
 - {rule: "postgres:down_with_site", alert: PostgresPromoteByHand, name: with a site that has returned, old: "fresh == 0", new: "fresh"}
