@@ -147,7 +147,8 @@ checks(dashboards_demo release COMMAND ${tests}/dashboards/demo_test ${PROJECT_B
 set_tests_properties(dashboards_demo PROPERTIES RUN_SERIAL ON TIMEOUT 1800)
 checks(entry_point basic COMMAND ${tests}/packaging/entry_point_test)
 checks(install packaging CMakeLists.txt COMMAND ${tests}/packaging/install_test ${PROJECT_BINARY_DIR})
-checks(quickstart servers packaging/QUICKSTART.md alerts/src/patching.py alerts/src/wiring.py tests/packaging/quickstart_test
+checks(quickstart servers packaging/QUICKSTART.md alerts/src/insertion.py alerts/src/patching.py alerts/src/wiring.py
+  tests/packaging/quickstart_test
   COMMAND ${tests}/packaging/quickstart_test ${PROJECT_BINARY_DIR})
 checks(demo servers packaging/demo packaging/demo.d COMMAND ${tests}/packaging/demo_test ${PROJECT_BINARY_DIR})
 checks(demo_all release COMMAND ${tests}/packaging/demo_test ${PROJECT_BINARY_DIR} --all)

@@ -4,42 +4,31 @@ Neither Alertmanager nor Prometheus 2.42 can include another file. The entries s
 replaces them. All other lines stay as they are.
 """
 import difflib
-import json
 import pathlib
 import re
-import textwrap
 from collections.abc import Sequence
-from typing import Any, Optional
+from typing import Any
 
 import yaml  # type: ignore[import]
 
 import suite
 from inhibitions import inhibit_entries
+from insertion import BEGIN, END, Keys, readable, with_entries
 from preflight import matched_files, warnings
 from settings import Settings, SettingsError
 from wiring import DISCARD, alertmanagers, route, scrape_jobs
 
-# The next patch finds its entries by these comments, so their wording must not change.
-BEGIN = "# Begin of the entries of sentinel-rules. Its next patch replaces them."
-END = "# End of the entries of sentinel-rules."
 RULES_FOLDER = "sentinel"  # Beside prometheus.yml.
 LARGEST_FILE_BYTES = 16 << 20
 PROMETHEUS_KEYS = {"global", "alerting", "rule_files", "scrape_configs", "scrape_config_files", "remote_write"}
-
-Keys = tuple[str, ...]  # The path to a list, such as ("route", "routes").
 
 
 class CannotPatch(Exception):
     """Its text says why, and what to do instead."""
 
 
-def _readable(text: str) -> str:
-    """PyYAML refuses a tab after a value, which Prometheus accepts. Blanks in its place keep all positions."""
-    return re.sub(r"(?<=\S)[ \t]+", lambda gap: " " * len(gap[0]), text)
-
-
 def _load(text: str) -> Any:
-    return yaml.safe_load(_readable(text))
+    return yaml.safe_load(readable(text))
 
 
 def _at(config: Any, keys: Keys) -> list[Any]:
@@ -99,53 +88,6 @@ def _without_entries(text: str) -> str:
     return text
 
 
-def _entry(mapping: yaml.Node, name: str) -> Optional[tuple[yaml.Node, yaml.Node]]:
-    return next(((key, value) for key, value in mapping.value if key.value == name), None)
-
-
-def _inserted(text: str, index: int, addition: str) -> str:
-    return text[:index] + addition + text[index:]
-
-
-def _below(text: str, key: yaml.Node, lines: str, indent: int) -> str:
-    return _inserted(text, text.index("\n", key.end_mark.index) + 1, textwrap.indent(lines, " " * indent))
-
-
-def _with_entries(text: str, keys: Keys, entries: str) -> str:
-    """Puts the entries first in their list, in the style and at the indentation of that list."""
-    parent_key, mapping = None, yaml.compose(_readable(text), yaml.SafeLoader)
-    name, empty = keys[-1], "[]"
-    if len(keys) > 1:
-        parent_key, mapping = _entry(mapping, keys[0]) or (None, mapping)
-        if not parent_key:
-            name, empty = keys[0], "{}"
-        elif isinstance(mapping, yaml.ScalarNode):
-            text = text[:mapping.start_mark.index] + text[mapping.end_mark.index:]
-            return _with_entries(_below(text, parent_key, f"{name}:\n", parent_key.start_mark.column + 2), keys, entries)
-    found = _entry(mapping, name)
-    if not found:
-        if mapping.flow_style:
-            text = _inserted(text, text.index("{", mapping.start_mark.index) + 1, f"{name}: {empty}, ")
-        elif parent_key:
-            text = _below(text, parent_key, f"{name}:\n", mapping.value[0][0].start_mark.column)
-        else:
-            # The mapping ends before a closing "...", and may be indented as a whole.
-            text = _inserted(text, mapping.end_mark.index, " " * mapping.start_mark.column + f"{name}:\n")
-        return _with_entries(text, keys, entries)
-    key, value = found
-    if value.tag.endswith(":null") and value.value:
-        text = text[:value.start_mark.index].rstrip(" ") + text[value.end_mark.index:]
-        return _with_entries(text, keys, entries)
-    if isinstance(value, yaml.SequenceNode) and value.flow_style:
-        start = text.index("[", value.start_mark.index) + 1
-        lines = "".join(f"{json.dumps(one, ensure_ascii=False)},\n" for one in yaml.safe_load(entries))
-        indent = " " * (key.start_mark.column + 2)
-        rest = text[start + 1:] if text[start] == "\n" else indent + text[start:]
-        return text[:start] + "\n" + textwrap.indent(f"{BEGIN}\n{lines}{END}\n", indent) + rest
-    first_dash = re.compile(r"^ *(?=-\s)", re.M).search(text, key.end_mark.index) if value.value else None
-    return _below(text, key, f"{BEGIN}\n{entries}{END}\n", len(first_dash[0]) if first_dash else key.start_mark.column + 2)
-
-
 def _with_first(config: Any, keys: Keys, entries: Sequence[Any]) -> Any:
     if not keys:
         return [*entries, *(config or [])]
@@ -172,7 +114,7 @@ def patched(text: str, folder: pathlib.Path, settings: Settings) -> str:
         config = _with_first(config, keys, yaml.safe_load(entries))
         # An alias or a merge key can give an inserted line another meaning, so the result is read back.
         try:
-            text = _with_entries(text, keys, entries)
+            text = with_entries(text, keys, entries)
             is_right = _load(text) == config
         except (yaml.YAMLError, ValueError, RecursionError):
             is_right = False
