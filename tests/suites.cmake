@@ -213,6 +213,8 @@ endforeach()
 checks(sites_faults servers tests/packaging/compose/two-sites COMMAND ${tests}/packaging/compose/two-sites/faults)
 checks(sites_ended_pages servers packaging/compose alerts/src/wiring.py tests/packaging/compose/two-sites
   COMMAND ${tests}/packaging/compose/two-sites/ended-pages)
+checks(sites_returning_link servers packaging/compose alerts/src/wiring.py tests/packaging/compose/two-sites
+  COMMAND ${tests}/packaging/compose/two-sites/returning-link)
 checks(compose_example programs COMMAND ${tests}/packaging/compose/reference-design/example_test ${PROJECT_BINARY_DIR})
 
 # The release gate leaves these out, because lint_all, alerts_all, incidents_everywhere, incidents_restarts and dashboards_all_versions

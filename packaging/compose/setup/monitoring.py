@@ -2,14 +2,27 @@
 import json
 import pathlib
 import re
-import shutil
 import string
 import subprocess
+import sys
 import tempfile
 
 import yaml  # type: ignore[import]
 
 from env import EXAMPLE, SWITCHES, Env, Refusal, read_template
+
+GENERATOR = EXAMPLE / "../../alerts/src"
+sys.path.append(str(GENERATOR))
+
+from insertion import with_entries  # noqa: E402
+
+# As the tunnel returns, the other host's alert can arrive before its Alertmanager's notification log, and would page again.
+# This host's own alert reports the same break, and fires until well after the Alertmanagers have reconnected.
+_LINK_INHIBIT_RULE = """\
+- source_matchers: ['alertname="SiteLinkDown"', 'target_site!="{site}"']
+  target_matchers: ['alertname="SiteLinkDown"', 'target_site="{site}"']
+  equal: [namespace, env, environment, team]
+"""
 
 
 def _run(*command: object, stdin: bytes = b"") -> bytes:
@@ -51,18 +64,21 @@ def write_files(env: Env, etc: pathlib.Path, may_patch: bool) -> None:
     with tempfile.TemporaryDirectory() as scratch:
         settings, alertmanager = pathlib.Path(scratch, "sentinel-rules.yml"), pathlib.Path(scratch, "alertmanager.yml")
         settings.write_text(_settings(env))
-        rules = [EXAMPLE / "../../alerts/src/sentinel-rules", "--settings", settings]
+        rules = [GENERATOR / "sentinel-rules", "--settings", settings]
 
         # Only the variables that are set are replaced, so that those of Alertmanager's templates stay.
         alertmanager.write_text(string.Template((EXAMPLE / "config/alertmanager.yml").read_text()).safe_substitute(env.values))
         _run("patch", "--quiet", alertmanager, stdin=_run(*rules, "patch", alertmanager))
+        routing = alertmanager.read_text()
+        if env["CLOUD_ADDRESS"] and env[SWITCHES["site-probe"]]:
+            routing = with_entries(routing, ("inhibit_rules",), _LINK_INHIBIT_RULE.format(site=env["SITE"]))
 
         prometheus = etc / "prometheus" / env["PROMETHEUS_FILE"]
         if not env["PROMETHEUS_DIRECTORY"]:
             prometheus.write_text(yaml.safe_dump(read_template("prometheus.yml", env), sort_keys=False))
         _run(*rules, "rules", etc / "prometheus/sentinel")
         _run(*rules, "dashboards", etc / "dashboards")
-        shutil.copyfile(alertmanager, etc / "alertmanager/alertmanager.yml")
+        (etc / "alertmanager/alertmanager.yml").write_text(routing)
         patch = _run(*rules, "patch", prometheus)
 
     if not env["PROMETHEUS_DIRECTORY"]:
