@@ -305,14 +305,16 @@ def router_restart(episode):
     disconnect_home(episode, 50)
 
 
+# Four of these interrupt the users, and outages within an hour add up (alerts/METHOD.md), which those of a real month would not.
+# This order keeps the four within 40 minutes, and the last one ten minutes behind the long ones.
 SCENARIOS = [
+    Scenario(cloud_off, page=r"SiteStandbyNotReady: cloud: [^|]*does not respond[^|]*", stops_standby=True),
     Scenario(stack_update, events=("RedisRtoMissed",)),
-    Scenario(cloud_reboot, stops_standby=True),
     Scenario(internet_drop, page=r".*SiteDown: on-premise.*", may_move_users=True),
     # Only here the leader itself is off for longer than its objective.
     Scenario(home_reboot, events=("PostgresRtoMissed", "RedisRtoMissed"), may_move_users=True),
     Scenario(monitoring_upgrade),
-    Scenario(cloud_off, page=r"SiteStandbyNotReady: cloud: [^|]*does not respond[^|]*", stops_standby=True),
+    Scenario(cloud_reboot, stops_standby=True),
     Scenario(backup_fails_once, page=r"BackupFailed: postgres: [^|]*"),
     Scenario(router_restart),
 ]
