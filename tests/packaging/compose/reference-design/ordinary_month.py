@@ -26,7 +26,7 @@ SECONDS_AFTER_FAULT = 120
 # A page keeps firing for a few minutes after its fault. The end of a ticket waits up to five more in Alertmanager.
 SECONDS_TO_RESOLVE = {"page": 240, "ticket": 540}
 DNS_TICKET = "SiteProviderCheckMisleads"
-BLAME_OF_STANDBY = re.compile(r"(?i)site cloud is down|repair (site )?cloud|because cloud still passes")
+BLAME_OF_STANDBY = re.compile(r"(?i)(?<!link to )site cloud is down|repair (site )?cloud|because cloud still passes")
 
 
 @dataclass
