@@ -118,6 +118,7 @@ checks(replacing_exposure ${lab} ${drop_ins} packaging/healthy tests/compatibili
   COMMAND ${tests}/compatibility/drop-in/exposure ${PROJECT_BINARY_DIR})
 checks(replacing_graphs ${lab} exporters/postgres-ha exporters/redis-sentinel tests/compatibility/drop-in
   COMMAND ${tests}/compatibility/drop-in/graphs ${PROJECT_BINARY_DIR} PROPERTIES COST 100 PROCESSORS ${lab_slots})
+checks(released_pages always COMMAND ${tests}/compatibility/pages/pages_test)
 checks(released_chart release COMMAND ${tests}/compatibility/releases/chart)
 checks(gate always COMMAND ${tests}/tools/gate_test)
 checks(docs programs COMMAND ${tests}/packaging/docs/check ${PROJECT_BINARY_DIR})
