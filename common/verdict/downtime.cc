@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 #include <functional>
+#include <iterator>
 #include <limits>
 #include <utility>
 #include <vector>
@@ -36,6 +37,7 @@ constexpr double kLastingRatio = 0.05;
 constexpr int kLastingWindows = 2;
 constexpr int kWindowsIfFewOutages = 4;
 constexpr double kEndsAtPartOfRatio = 0.5;
+constexpr double kOrdinaryPartOfWindow = 0.15;  // The outages of a series vary, so none of up to 90 s is left out.
 
 constexpr Duration kShortestRecovery = std::chrono::minutes(1);
 constexpr int kPausesPerRecovery = 3;
@@ -78,7 +80,8 @@ void DowntimeWindow::Add(Instant begin, Instant end, double failed_ratio) {
   last_ = {begin, end, failed_ratio};
 
   while (!episodes_.empty() && end - episodes_.front().end > kRememberedWindows * window_) episodes_.pop_front();
-  const Frequency frequency = Judge(end);
+  // A fault that is only presumed during an outage must not outlast it.
+  const Frequency frequency = failed_ratio == 1 ? std::min(Judge(end), frequency_) : Judge(end);
   if (std::exchange(frequency_, frequency) != frequency) ++revision_;
 }
 
@@ -91,18 +94,20 @@ void DowntimeWindow::BeginOutage(Instant at) {
   if (episodes_.size() >= kOutagesIfOften) ++revision_;  // A few failures are not worth a write to the disk.
 }
 
-// With `typical_rank`, no outage counts for more than twice the one that has this rank by length. So a long outage is
-// not turned into a series by a few short ones.
+// Returns twice the length of the outage that has this rank by length. There must be that many outages.
+double DowntimeWindow::LongestOrdinarySeconds(std::size_t typical_rank) const {
+  std::vector<double> lengths;
+  for (const Episode& episode : episodes_) lengths.push_back(episode.failed_seconds);
+  const auto typical = lengths.begin() + static_cast<std::ptrdiff_t>(typical_rank - 1);
+  std::ranges::nth_element(lengths, typical, std::greater());
+  return 2 * *typical;
+}
+
+// With `typical_rank`, no outage counts for more than an ordinary one can, so that two long ones are no series.
 double DowntimeWindow::FailedRatio(Instant now, Duration span, std::optional<std::size_t> typical_rank) const {
-  double most_seconds = std::numeric_limits<double>::infinity();
-  if (typical_rank) {
-    if (episodes_.size() < *typical_rank) return 0;
-    std::vector<double> lengths;
-    for (const Episode& episode : episodes_) lengths.push_back(episode.failed_seconds);
-    const auto typical = lengths.begin() + static_cast<std::ptrdiff_t>(*typical_rank - 1);
-    std::ranges::nth_element(lengths, typical, std::greater());
-    most_seconds = 2 * *typical;
-  }
+  if (typical_rank && episodes_.size() < *typical_rank) return 0;
+  const double most_seconds =
+      typical_rank ? LongestOrdinarySeconds(*typical_rank) : std::numeric_limits<double>::infinity();
   double seconds = 0;
   for (const Episode& episode : episodes_) {
     const double inside_seconds = Seconds(span - (now - episode.end));
@@ -135,8 +140,7 @@ bool DowntimeWindow::IsOver(Instant now) const {
   return now - episodes_.back().end > recovery;
 }
 
-Frequency DowntimeWindow::Judge(Instant now) const {
-  if (episodes_.size() < kOutagesIfOften || IsOver(now)) return Frequency::kRare;
+Frequency DowntimeWindow::JudgeShare(Instant now) const {
   const auto ratio_of = [&](Duration span) { return FailedRatio(now, span, kOutagesIfOften); };
   const Duration by_chance = DowntimeByChance();
   // A share that one window cannot prove may show in several.
@@ -153,6 +157,24 @@ Frequency DowntimeWindow::Judge(Instant now) const {
   if (frequency_ == Frequency::kRare) return Frequency::kRare;
   const double ratio = std::max(ratio_of(kLastingWindows * window_), ratio_of(kRememberedWindows * window_));
   return ratio > kLastingRatio * kEndsAtPartOfRatio ? Frequency::kLasting : Frequency::kRare;
+}
+
+// A long outage has an alert of its own, so the newest one counts neither in the number of outages nor in their share.
+Frequency DowntimeWindow::Judge(Instant now) const {
+  if (episodes_.size() < kOutagesIfOften || IsOver(now)) return Frequency::kRare;
+  const double ordinary_seconds =
+      std::max(LongestOrdinarySeconds(kOutagesIfOften), kOrdinaryPartOfWindow * Seconds(window_));
+  const auto is_long = [&](const Episode& episode) { return episode.failed_seconds > ordinary_seconds; };
+  DowntimeWindow series = *this;
+  const auto long_outage = std::find_if(series.episodes_.rbegin(), series.episodes_.rend(), is_long);
+  if (long_outage != series.episodes_.rend()) series.episodes_.erase(std::prev(long_outage.base()));
+  const Frequency frequency = series.JudgeShare(now);
+  if (is_long(episodes_.back())) return std::min(frequency, frequency_);
+  if (last_->failed_ratio < 1) return frequency;
+
+  // This outage may still turn out to be long. Among single failed polls, it is far more likely to be one more of them.
+  const Frequency presumed = DowntimeByChance() > Duration::zero() ? Frequency::kLasting : Frequency::kRare;
+  return std::min(frequency, std::max(frequency_, presumed));
 }
 
 Downtime DowntimeWindow::At(Instant now) const {

@@ -61,9 +61,11 @@ class DowntimeWindow {
   };
 
   void BeginOutage(Instant at);
+  double LongestOrdinarySeconds(std::size_t typical_rank) const;
   double FailedRatio(Instant now, Duration span, std::optional<std::size_t> typical_rank) const;
   Duration DowntimeByChance() const;
   bool IsOver(Instant now) const;
+  Frequency JudgeShare(Instant now) const;
   Frequency Judge(Instant now) const;
 
   Duration window_ = std::chrono::minutes(10);

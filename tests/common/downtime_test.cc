@@ -3,8 +3,10 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <cmath>
 #include <random>
+#include <vector>
 
 #include "common/verdict/service.h"
 #include "tests/common/seconds.h"
@@ -113,6 +115,108 @@ TEST(Downtime, ALongOutageBesideShortOnesIsNoSeries) {
   EXPECT_NEAR(poller.Until(1010, Never).ratio.value_or(0), 0.68, 0.01);
   poller.Until(2000, Never);
   EXPECT_EQ(poller.changes, 0);
+}
+
+struct Span {
+  double begin, seconds;
+};
+
+std::function<double(double)> DownDuring(const std::vector<Span>& outages) {
+  return [=](double at) {
+    return std::ranges::any_of(outages, [&](Span each) { return at >= each.begin && at < each.begin + each.seconds; });
+  };
+}
+
+// Returns the highest frequency at any poll. The exporter restarts with its state at `restart_at`.
+Frequency HighestFrequency(const std::vector<Span>& outages, double interval, std::optional<double> restart_at = {}) {
+  const auto is_down = DownDuring(outages);
+  Poller poller(interval);
+  Frequency highest = Frequency::kRare;
+  while (poller.at < outages.back().begin + outages.back().seconds + 1200) {
+    highest = std::max(highest, poller.Until(poller.at + interval / 2, is_down).frequency);
+    if (!restart_at || poller.at < *restart_at) continue;
+    const auto saved = Json::Parse(poller.window.Save(At(poller.at), 100).text());
+    poller.window = Poller(interval).window;
+    poller.window.Restore(saved.value().view(), At(poller.at));
+    restart_at.reset();
+  }
+  return highest;
+}
+
+// A restart, a switchover, a deployment, a router's restart and a reboot precede the loss of the Internet connection.
+TEST(Downtime, ALongOutageAfterABusyHalfHourIsNoSeries) {
+  const std::vector<Span> of_users = {{1, 34}, {409, 8}, {528, 42}, {991, 48}, {1255, 82}, {1708, 356}};
+  // The other site also sees a break of the tunnel, but does not wait for DNS.
+  const std::vector<Span> of_other_site = {{1, 34}, {409, 8}, {658, 100}, {991, 50}, {1255, 84}, {1708, 241}};
+  for (const auto& outages : {of_users, of_other_site}) {
+    for (const double interval : {1, 2, 5}) {
+      EXPECT_EQ(HighestFrequency(outages, interval), Frequency::kRare) << interval;
+      for (const double restart_at : {1500, 1750, 1900, 2100})
+        EXPECT_EQ(HighestFrequency(outages, interval, restart_at), Frequency::kRare) << interval << " " << restart_at;
+    }
+  }
+}
+
+// The long outage comes first, last or between the others, and the edge of the window passes through it.
+TEST(Downtime, OneLongOutageRaisesNothingThatTheOthersDoNot) {
+  int quiet_series = 0;
+  for (unsigned seed = 0; seed < 300; ++seed) {
+    std::mt19937 random(seed);
+    const auto between = [&](double low, double high) { return std::uniform_real_distribution(low, high)(random); };
+    const unsigned short_count = 3 + seed % 3;
+    const auto place_of_long = random() % (short_count + 1);
+    std::vector<Span> all, short_ones;
+    double at = 0;
+    for (unsigned i = 0; i <= short_count; ++i) {
+      all.push_back({at + between(20, 300), i == place_of_long ? between(140, 1200) : between(10, 60)});
+      if (i != place_of_long) short_ones.push_back(all.back());
+      at = all.back().begin + all.back().seconds;
+    }
+    const Frequency of_short_ones = HighestFrequency(short_ones, 5);
+    quiet_series += of_short_ones == Frequency::kRare;
+    EXPECT_LE(HighestFrequency(all, 5), of_short_ones) << seed;
+    EXPECT_LE(HighestFrequency(all, 5, between(0, at)), of_short_ones) << seed;
+  }
+  EXPECT_GT(quiet_series, 200);
+}
+
+TEST(Downtime, ALongOutageAfterSingleFailedPollsLeavesNoTicket) {
+  const auto is_down = DownDuring({{60, 15}, {150, 15}, {240, 15}, {330, 15}, {420, 15}, {510, 600}});
+  Poller poller(15);
+  EXPECT_EQ(poller.Until(620, is_down).frequency, Frequency::kRare);
+  poller.changes = 0;
+  poller.Until(2400, is_down);
+  EXPECT_EQ(poller.changes, 0);
+}
+
+TEST(Downtime, ASeriesPagesWhenItsFourthOutageEnds) {
+  for (auto [down, period] : {std::pair(45, 120), {70, 90}, {100, 240}, {110, 420}, {300, 400}}) {
+    Poller poller(1);
+    EXPECT_EQ(poller.Until(3 * period + down + 1, DownFor(down, period)).frequency, Frequency::kOften) << down;
+  }
+}
+
+TEST(Downtime, ALongOutageDoesNotHideASeries) {
+  Poller poller(1);
+  poller.Until(900, [](double) { return 1; });
+  poller.Until(1000, Never);
+  EXPECT_EQ(poller.Until(1080 + 3 * 120 + 46, DownFor(45, 120)).frequency, Frequency::kOften);
+}
+
+TEST(Downtime, ALongerOutageWithinASeriesDoesNotEndIt) {
+  Poller poller(1);
+  ASSERT_EQ(poller.Until(1200, DownFor(45, 120)).frequency, Frequency::kOften);
+  poller.changes = 0;
+  poller.Until(1440, [](double) { return 1; });
+  poller.Until(3000, DownFor(45, 120));
+  EXPECT_EQ(poller.changes, 0);
+}
+
+TEST(Downtime, ALongOutageDoesNotKeepAPastSeriesPaging) {
+  Poller poller(1);
+  ASSERT_EQ(poller.Until(1200, DownFor(45, 120)).frequency, Frequency::kOften);
+  EXPECT_LT(poller.Until(1800, [](double) { return 1; }).frequency, Frequency::kOften);
+  EXPECT_LT(poller.Until(1810, Never).frequency, Frequency::kOften);
 }
 
 TEST(Downtime, FasterPollsDuringAFailureDoNotRaiseTheShare) {

@@ -43,7 +43,13 @@ inline OutagePattern PatternOf(unsigned seed, double shortest_seconds = 10) {
     }
     case 2: {
       const double down = between(160, 500);
-      return {named("one outage", down, down), repeated(down, down, 1), 0, Frequency::kRare, 0, start + down + 120};
+      if (seed % 10 == 2)
+        return {named("one outage", down, down), repeated(down, down, 1), 0, Frequency::kRare, 0, start + down + 120};
+      const double period = between(90, 130), long_start = start + 3 * period;
+      const auto is_down = [=, restarts = repeated(between(35, 45), period, 3)](double at) {
+        return restarts(at) || (at >= long_start && at < long_start + down);
+      };
+      return {named("one outage after three", down, down), is_down, 0, Frequency::kRare, 0, long_start + down + 120};
     }
     case 3: {
       const double down = between(20, 45), period = between(90, 180);
