@@ -73,7 +73,15 @@ int FailureWindow::Count(Instant now, Kind kind) const {
 }
 
 double FailureWindow::LowerBound(Instant now) const {
+  // A long outage takes the place of successes. Without its attempts, a few other failures would be a large share.
+  int run = 0;
+  int longest_run = 0;
+  for (const Trial& trial : trials_) {
+    const bool continues_outage = trial.kind == Kind::kFurtherFailure && now - trial.end <= window_;
+    run = continues_outage ? run + 1 : 0;
+    longest_run = std::max(longest_run, run);
+  }
   const int episodes = Episodes(now);
-  const int trials = episodes + Count(now, Kind::kSuccess);
+  const int trials = episodes + Count(now, Kind::kSuccess) + longest_run;
   return episodes < kMinEpisodes || trials < kMinTrials ? 0 : WilsonLowerBound(episodes, trials);
 }

@@ -42,6 +42,26 @@ TEST(FailureWindow, IgnoresOutagesAndOldFailures) {
   EXPECT_EQ(ratio.LowerBound(At(800)), 0);
 }
 
+TEST(FailureWindow, ALongOutageDoesNotRaiseTheShareOfAFewFailures) {
+  FailureWindow ratio;
+  for (int at = 0; at < 900; at += 5) {
+    const bool is_single_failure = at >= 300 && at < 380 && at % 20 == 0;
+    const bool is_long_outage = at >= 400 && at < 580;
+    ratio.Add(Request(at, !is_single_failure && !is_long_outage));
+    EXPECT_LT(ratio.LowerBound(At(at + 1)), 0.05) << at;
+  }
+}
+
+TEST(FailureWindow, ALongOutageDoesNotHideOneBrokenServerOfFour) {
+  FailureWindow ratio;
+  for (int at = 0; at < 900; at += 5) {
+    const bool is_long_outage = at >= 400 && at < 520;
+    ratio.Add(Request(at, at % 20 != 0 && !is_long_outage));
+    if (at < 300) continue;
+    EXPECT_GT(ratio.LowerBound(At(at + 1)), 0.05) << at;
+  }
+}
+
 TEST(FailureWindow, TracksEpisodesForEachSource) {
   FailureWindow half, dead;
   for (int i = 0; i < 60; ++i) {
