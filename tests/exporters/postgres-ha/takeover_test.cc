@@ -299,6 +299,30 @@ TEST(Takeover, FormerLeaderMustStayStoppedWhateverTheExporterRemembers) {
   }
 }
 
+TEST(Takeover, DeathOfThePromotedMemberIsAnOutageWhileTheFormerSiteIsLost) {
+  enum class Restart { kNone, kWithState, kWithoutState };
+  for (const DataSetOptions& options : {WithPatroni(), WithDiscovery()}) {
+    for (const Answer answer : {Answer::kRefused, Answer::kNoHandshake}) {
+      for (const Restart restart : {Restart::kNone, Restart::kWithState, Restart::kWithoutState}) {
+        SCOPED_TRACE(testing::Message() << static_cast<int>(answer) << " " << static_cast<int>(restart));
+        Sites sites(options);
+        sites.Run(10);
+        sites.LoseFirstSite(answer);
+        sites.Run(30);
+        sites.PromoteCloud();
+        sites.Run(600);
+        if (restart != Restart::kNone) sites.RestartExporter(options, restart == Restart::kWithState);
+        sites.Run(60);
+        ASSERT_NE(sites.Page().now.grade, Grade::kDown);
+        sites.Stop("pgc1", answer);
+        sites.Run(15);
+        EXPECT_EQ(sites.Page().now.grade, Grade::kDown);
+        EXPECT_EQ(sites.Page().now.runbook, "PostgresNoLeader");
+      }
+    }
+  }
+}
+
 TEST(Takeover, IsNoOlderCopyForTheExporterThatWasLostWithTheLeader) {
   Sites sites;
   sites["pg1"].sql = Primary(50'000'000);
