@@ -14,7 +14,7 @@ from rig import ROOT, receiver
 from rig.compose_example import ADDRESSES, Example
 from rig.distance import Distance
 from rig.host import Host
-from rig.name_servers import PUBLIC_NAME, add_dns_provider, add_dnsmasq, add_knot, resolve
+from rig.name_servers import PUBLIC_NAME, PUBLIC_ZONE, add_dns_provider, add_dnsmasq, add_knot, resolve
 from rig.piholes import Pihole
 from rig.waiting import http, repeat, until
 
@@ -194,6 +194,13 @@ class World:
                 if resolve(server, PUBLIC_NAME) == PUBLIC_ADDRESSES[site.name]:
                     return True
         return False
+
+    def set_record(self, address):
+        """Changes the public name as the owner would. The provider leaves that alone until the health of a site changes."""
+        record = (PUBLIC_ZONE, PUBLIC_NAME + ".")
+        for words in (("zone-begin", PUBLIC_ZONE), ("zone-unset", *record, "A"), ("zone-set", *record, "60", "A", address),
+                      ("zone-commit", PUBLIC_ZONE)):
+            self.provider.run("knotc", "-s", self.provider.path("knot.sock"), *words)
 
     def connect_hosts(self):
         for own, other in (self.sites, reversed(self.sites)):
