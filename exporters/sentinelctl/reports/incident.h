@@ -104,7 +104,7 @@ bool IsAbout(const Alert& alert, const Outage& outage);
 
 Document ReportOf(const Incident& incident);
 
-// Describes a change of the active server as a clause: "pg2 took over from pg1 automatically".
+// Describes a change of the active server as a clause: "pg2 took over from pg1".
 std::string ChangeText(const Change& change);
 
 // Whether the alert reports an event that is over. It keeps firing only so that an operator notices it.

@@ -214,15 +214,7 @@ absl::Status AddLostSite(const Prometheus& prometheus, Incident& incident) {
   const auto presences = during("service, exported_service, scope, gone", R"(ha_without{by="site"})");
   if (!presences.ok()) return presences.status();
   incident.lost_site = {.name = site->scope, .begin = site->start, .end = site->end, .ongoing = site->ongoing};
-  for (Outage& outage : incident.outages) {
-    BlameLostSite(*incident.lost_site, *presences, outage);
-    // The exporter calls every unplanned change a failover, which the report would describe as automatic.
-    const bool was_manual = std::ranges::any_of(incident.alerts, [&](auto& alert) {
-      return alert.name == "PostgresPromoteByHand" && alert.subject == outage.scope;
-    });
-    if (outage.service == "postgres" && outage.change.kind == "failover" && was_manual)
-      outage.change.kind = "promotion";
-  }
+  for (Outage& outage : incident.outages) BlameLostSite(*incident.lost_site, *presences, outage);
   return absl::OkStatus();
 }
 

@@ -111,7 +111,7 @@ std::string ChangeText(const Change& change) {
   if (change.to.empty()) return "the data went back to an earlier state without a change of leader";
   if (change.from == change.to) return change.to + " became active again";
   const std::string text = change.to + " took over from " + (change.from.empty() ? "an unknown server" : change.from);
-  if (change.kind == "failover") return text + " automatically";
+  // The exporters call every unplanned change a failover, and cannot tell whether an operator made it.
   if (change.kind == "switchover") return text + " in a planned switchover";
   return change.kind == "unseen" ? text + " while no exporter was watching" : text;
 }

@@ -21,10 +21,10 @@ class Quiet(NamedTuple):
 
 CHANGED = "ha_last_failover"
 INCIDENTS = (
-    Quiet(60, ("# Redis main: 10.6 s of writes was lost (10.4 s to 11.1 s) on", "r2 took over from r1 automatically. No outage was observed.",
+    Quiet(60, ("# Redis main: 10.6 s of writes was lost (10.4 s to 11.1 s) on", "r2 took over from r1. No outage was observed.",
                "Some writes may exist only on r1"),
           change='service="redis",scope="main",from="r1",to="r2",kind="failover"'),
-    Quiet(52, ("# PostgreSQL orders: 10.6 s of writes was lost", "pg2 took over from pg1 automatically. No outage was observed."),
+    Quiet(52, ("# PostgreSQL orders: 10.6 s of writes was lost", "pg2 took over from pg1. No outage was observed."),
           'alertname="PostgresDataLost",priority="P1",component="postgres",pg_cluster="orders"',
           change='service="postgres",scope="orders",from="pg1",to="pg2",kind="failover"'),
     Quiet(44, ("BackupNoneLeft (orders)", "fired from", ", 2 h.", "No service was down"),

@@ -66,7 +66,7 @@ TEST(Incident, ReportsDowntimeDataLossAndTimeline) {
                         "ended at 03:06:29 UTC.\n"));
   EXPECT_THAT(text,
               HasSubstr("- PostgreSQL orders: writes were unavailable from 03:06:02 to 03:06:29 UTC, 27.1 s (26.9 s "
-                        "to 27.4 s). pg2 took over from pg1 automatically. "
+                        "to 27.4 s). pg2 took over from pg1. "
                         "Nothing was lost. Cause: pg1: it is dead.\n"));
   EXPECT_THAT(text, HasSubstr("| PostgreSQL orders, downtime | 27.1 s (26.9 s to 27.4 s) | at most 2 min: met |"));
   EXPECT_THAT(text, HasSubstr("| ... during the outage: detect | 22.0 s |"));
@@ -140,9 +140,8 @@ TEST(Incident, IncludesDataLossWithoutAnOutage) {
   const std::string text = MarkdownOf({outages, {}});
   EXPECT_THAT(text,
               HasSubstr("# PostgreSQL orders: 10.6 s of writes was lost (10.4 s to 11.1 s) on 24 December 2025\n"));
-  EXPECT_THAT(text,
-              HasSubstr("- PostgreSQL orders: at 03:06:28 UTC pg2 took over from pg1 automatically. No outage was "
-                        "observed. 10.6 s of writes was lost (10.4 s to 11.1 s).\n"));
+  EXPECT_THAT(text, HasSubstr("- PostgreSQL orders: at 03:06:28 UTC pg2 took over from pg1. No outage was "
+                              "observed. 10.6 s of writes was lost (10.4 s to 11.1 s).\n"));
   EXPECT_THAT(text, HasSubstr("- Some writes may exist only on pg1"));
   EXPECT_THAT(text, HasSubstr("| PostgreSQL orders, data loss | 10.6 s of writes was lost (10.4 s to 11.1 s) | at "
                               "most 5.00 s: **missed** |"));
@@ -341,8 +340,17 @@ TEST(Incident, FindsTheFailoverBehindALaterSwitchover) {
   all.push_back(Of("ha_change_lost_low_seconds", 2, {{"seq", "1"}}));
   const auto outages = OutagesIn(all);
   EXPECT_EQ(outages.at(0).change.kind, "failover");
-  EXPECT_THAT(MarkdownOf({{outages[0]}, {}}),
-              HasSubstr("pg2 took over from pg1 automatically. At least 2.00 s of writes was lost."));
+  EXPECT_THAT(MarkdownOf({{outages[0]}, {}}), HasSubstr("pg2 took over from pg1. At least 2.00 s of writes was lost."));
+}
+
+// At a failback, no site is lost and no alert asks for a promotion, but the exporter reports a failover.
+TEST(Incident, DoesNotCallAManualFailbackAutomatic) {
+  std::vector<Series> all = Failover("a:1", 27.4);
+  std::erase_if(all, [](const Series& series) { return series.Label("__name__") == "ha_last_failover_info"; });
+  all.push_back(Of("ha_last_failover_info", 1, {{"from", "cloud/pg"}, {"to", "home/pg"}, {"kind", "failover"}}));
+  const std::string text = MarkdownOf({OutagesIn(all), {}});
+  EXPECT_THAT(text, HasSubstr("home/pg took over from cloud/pg."));
+  EXPECT_THAT(text, Not(HasSubstr("automatic")));
 }
 
 TEST(Incident, ReportsAnOngoingOutage) {
