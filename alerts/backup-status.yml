@@ -223,12 +223,24 @@ groups:
               and min by (namespace, env, environment, team, backup) (backup_wal_unarchived_segments) > 2
             )
           )
-          unless on (namespace, env, environment, team) (
+          unless (
             (
-              ALERTS{alertname=~"Postgres(NoLeader|PromoteByHand|ArchiverFailing)",alertstate="firing"}
-              or ALERTS{alertname="SiteLost",others="unknown"}
+              abs(
+                time() - (time() - max by (namespace, env, environment, team, backup) (backup_wal_newest_timestamp_seconds))
+                - on (namespace, env, environment, team) group_left () max by (namespace, env, environment, team) (
+                  (
+                    min_over_time(ALERTS_FOR_STATE{alertname=~"Postgres(NoLeader|PromoteByHand|ArchiverFailing)"}[10m])
+                    and ignoring (alertstate)
+                      ALERTS{alertname=~"Postgres(NoLeader|PromoteByHand|ArchiverFailing)",alertstate="firing"}
+                  )
+                  or (
+                    min_over_time(ALERTS_FOR_STATE{alertname="SiteLost",others="unknown"}[10m])
+                    and ignoring (alertstate) ALERTS{alertname="SiteLost",others="unknown"}
+                  )
+                )
+              ) < 240
             )
-            unless on (namespace, env, environment, team) ALERTS{alertname="BackupWalOld",alertstate="firing"}
+            unless on (namespace, env, environment, team, backup) ALERTS{alertname="BackupWalOld",alertstate="firing"}
           )
         for: 2m
         keep_firing_for: 1m
@@ -705,7 +717,7 @@ groups:
       # environments have used that address at once. Thresholds: backup:shared_address_seconds = 900.
       - alert: BackupNoExporter
         expr: >-
-          (
+          label_replace(
             (
               group by (namespace, env, environment, team) (
                 (
@@ -750,11 +762,15 @@ groups:
                 last_over_time(backup_retention_objective_seconds[1d])
                 or last_over_time(backup_drill_age_objective_seconds[1d])
               )
-            )
+            ),
+            "job", "backup-status", "", ""
           )
           unless (
-            sum by (namespace, env, environment, team) (backup:exporters_out_of_reach)
-            == count by (namespace, env, environment, team) (up{job="backup-status"})
+            (
+              count by (namespace, env, environment, team, job) (backup:exporters_out_of_reach)
+              == count by (namespace, env, environment, team, job) (up{job="backup-status"})
+            )
+            unless on (namespace, env, environment, team, job) ALERTS{alertname="BackupNoExporter",alertstate="firing"}
           )
         for: 15m
         keep_firing_for: 2m
@@ -795,9 +811,29 @@ groups:
             )
           )
 
+      # When the fault began, also if its alert is held back.
+      - record: backup:cause_since_timestamp_seconds
+        expr: >-
+          (
+            last_over_time(backup:cause_since_timestamp_seconds[2m])
+            and group by (namespace, env, environment, team, scope, cause_alert) (
+              ha_cause_level_info{service=~"backup",cause_level!="note",exported_service=""}
+            )
+          )
+          or (
+            time()
+            + (
+              0
+              * group by (namespace, env, environment, team, scope, cause_alert) (
+                ha_cause_level_info{service=~"backup",cause_level!="note",exported_service=""}
+              )
+            )
+          )
+
       # A service that alternates between faults always has one, but each ends before its own alert fires. Any other fault
       # counts if neither its own alert is on its way, nor another one of its service fires. An outage within its objective
-      # is no fault yet, nor is a blind exporter beside one that sees the service.
+      # is no fault yet, nor is a blind exporter beside one that sees the service. A fault that began together with a page on
+      # a whole site or exporter belongs to that page.
       - alert: BackupNeedsAttention
         expr: >-
           label_replace(
@@ -844,11 +880,34 @@ groups:
                 and present_over_time(ha_cause_level_info[89s])
                 unless (
                   ha_cause_level_info{cause_alert=~"BackupCopiesLate|BackupPlaceUnreadable",exported_service=""}
-                  and on (namespace, env, environment, team) backup:silent_sites
+                  and on (namespace, env, environment, team, scope) label_join(
+                    backup_place_state
+                    and on (namespace, env, environment, team, target_site) (
+                      backup:silent_sites or ALERTS{alertname=~"SiteLost|SiteLinkDown"}
+                    ),
+                    "scope", "", "backup"
+                  )
                 )
                 unless on (namespace, env, environment, team, cause_alert) backup:active_alerts{scope=""}
                 unless on (namespace, env, environment, team, scope, cause_alert) (
                   backup:active_alerts
+                  or (
+                    abs(
+                      backup:cause_since_timestamp_seconds
+                      - on (namespace, env, environment, team) group_left () max by (namespace, env, environment, team) (
+                        (
+                          min_over_time(ALERTS_FOR_STATE{alertname=~"SiteDown|SitesDown|SiteLost|SiteLinkDown"}[10m])
+                          and ignoring (alertstate)
+                            ALERTS{alertname=~"SiteDown|SitesDown|SiteLost|SiteLinkDown",alertstate="firing"}
+                        )
+                        or (
+                          min_over_time(ALERTS_FOR_STATE{component="backup",severity="critical",backup=""}[10m])
+                          and ignoring (alertstate)
+                            ALERTS{component="backup",severity="critical",backup="",alertstate="firing"}
+                        )
+                      )
+                    ) < 240
+                  )
                   or (
                     ha_cause_level_info{service=~"backup",cause_alert=~".+(NobodyLooking|NotMonitored)",exported_service=""}
                     and on (namespace, env, environment, team, scope) (
@@ -868,10 +927,6 @@ groups:
                     "scope", "$1", "backup", "(.+)"
                   )
                 )
-              )
-              unless on (namespace, env, environment, team) (
-                backup:active_alerts{alertstate="firing",severity="critical",scope=""}
-                or ALERTS{alertname=~"SiteDown|SitesDown|SiteLost|SiteLinkDown",alertstate="firing"}
               )
             ),
             "backup", "$1", "scope", "(.+)"

@@ -535,8 +535,16 @@ groups:
             )
             > month:budget_seconds
           )
+          unless on (namespace, env, environment, team, service, scope) (
+            label_replace(
+              label_join(ALERTS{alertname="RedisLostWithSite"}, "scope", "", "master_name"),
+              "service", "redis", "", ""
+            )
+            unless on (namespace, env, environment, team, service, scope)
+              ALERTS{alertname="MonthBudgetBurning",alertstate="firing"}
+          )
         for: 15m
-        keep_firing_for: 1m
+        keep_firing_for: 2m
         labels:
           severity: warning
           priority: P2

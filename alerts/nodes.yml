@@ -157,7 +157,7 @@ groups:
           )
           and on () sentinel_exporter_build_info
         for: 15m
-        keep_firing_for: 1m
+        keep_firing_for: 2m
         labels:
           severity: info
           priority: P3
@@ -252,7 +252,7 @@ groups:
             )
           )
         for: 15m
-        keep_firing_for: 1m
+        keep_firing_for: 2m
         labels:
           severity: warning
           priority: P2

@@ -35,6 +35,66 @@ groups:
             pihole_route_dns_up and present_over_time(pihole_route_dns_up[89s])
           ) == 0
 
+      # When the fault began, also if its alert is held back.
+      - record: pihole:since_timestamp_seconds:piholes_down
+        expr: >-
+          (
+            last_over_time(pihole:since_timestamp_seconds:piholes_down[2m])
+            and (
+              (
+                count by (namespace, env, environment, team) (
+                  pihole:not_resolving and present_over_time(pihole:not_resolving[89s])
+                ) > 1
+              )
+              or (
+                (
+                  count by (namespace, env, environment, team) (
+                    pihole:not_resolving and present_over_time(pihole:not_resolving[89s])
+                  )
+                  == count by (namespace, env, environment, team) (
+                    max by (namespace, env, environment, team, pihole) (
+                      pihole_dns_up and present_over_time(pihole_dns_up[89s])
+                    )
+                  )
+                )
+                unless max by (namespace, env, environment, team) (pihole_configured) > 1
+              )
+              or
+                count by (namespace, env, environment, team) (
+                  pihole:route_down and present_over_time(pihole:route_down[89s])
+                )
+            )
+          )
+          or (
+            time()
+            + (
+              0
+              * (
+                (
+                  count by (namespace, env, environment, team) (
+                    pihole:not_resolving and present_over_time(pihole:not_resolving[89s])
+                  ) > 1
+                )
+                or (
+                  (
+                    count by (namespace, env, environment, team) (
+                      pihole:not_resolving and present_over_time(pihole:not_resolving[89s])
+                    )
+                    == count by (namespace, env, environment, team) (
+                      max by (namespace, env, environment, team, pihole) (
+                        pihole_dns_up and present_over_time(pihole_dns_up[89s])
+                      )
+                    )
+                  )
+                  unless max by (namespace, env, environment, team) (pihole_configured) > 1
+                )
+                or count by (namespace, env, environment, team) (
+                  pihole:route_down and present_over_time(pihole:route_down[89s])
+                )
+              )
+            )
+          )
+
       # One Pi-hole that is down does no harm, but clients often know only two. PiholeNobodyLooking reports one that is down
       # beside others whose state is unknown.
       - alert: PiholesDown
@@ -60,8 +120,16 @@ groups:
             )
             or count by (namespace, env, environment, team) (pihole:route_down and present_over_time(pihole:route_down[89s]))
           )
-          unless on (namespace, env, environment, team) (
-            ALERTS{alertname="SiteLost",others="unknown"}
+          unless (
+            (
+              abs(
+                pihole:since_timestamp_seconds:piholes_down
+                - on (namespace, env, environment, team) group_left () max by (namespace, env, environment, team) (
+                  min_over_time(ALERTS_FOR_STATE{alertname="SiteLost",others="unknown"}[10m])
+                  and ignoring (alertstate) ALERTS{alertname="SiteLost",others="unknown"}
+                )
+              ) < 240
+            )
             unless on (namespace, env, environment, team) ALERTS{alertname="PiholesDown",alertstate="firing"}
           )
         for: 90s
@@ -124,7 +192,22 @@ groups:
             )
           )
           unless on (namespace, env, environment, team) (
-            ALERTS{alertname="PiholesDown",alertstate="firing"}
+            (
+              abs(
+                time()
+                - min by (namespace, env, environment, team) (
+                  ha_open_outage_seconds{service=~"dns|dns_route|dns_redundancy",exported_service=""}
+                  or (
+                    ha_since_last_failure_seconds{service=~"dns|dns_route|dns_redundancy",exported_service=""}
+                    + (ha_last_outage_seconds{exported_service=""} or 0 * ha_since_last_failure_seconds{exported_service=""})
+                  )
+                )
+                - max by (namespace, env, environment, team) (
+                  min_over_time(ALERTS_FOR_STATE{alertname="PiholesDown"}[10m])
+                  and ignoring (alertstate) ALERTS{alertname="PiholesDown",alertstate="firing"}
+                )
+              ) < 240
+            )
             unless on (namespace, env, environment, team) ALERTS{alertname="PiholesOftenDown",alertstate="firing"}
           )
         keep_firing_for: 2m
@@ -154,6 +237,49 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
+      # When the fault began, also if its alert is held back. Thresholds: pihole:fails_often_ratio = 0.025.
+      - record: pihole:since_timestamp_seconds:service_fails_often
+        expr: >-
+          (
+            last_over_time(pihole:since_timestamp_seconds:service_fails_often[2m])
+            and label_join(
+              max by (namespace, env, environment, team, scope) (
+                min by (namespace, env, environment, team, service, scope) (
+                  ha_downtime_ratio{service=~"dns|dns_route|dns_redundancy",exported_service=""}
+                  and present_over_time(ha_downtime_ratio[89s])
+                  and on (namespace, env, environment, team, job, instance, service, scope)
+                    ha_cause_level_info{cause_alert="ServiceFailsOften",exported_service=""}
+                )
+                and on (namespace, env, environment, team, scope) (
+                  (pihole:failing_again and present_over_time(pihole:failing_again[89s])) > 0.025
+                  or ALERTS{alertname="ServiceFailsOften",component="dns"}
+                )
+              ),
+              "pihole", "", "scope"
+            )
+          )
+          or (
+            time()
+            + (
+              0
+              * label_join(
+                max by (namespace, env, environment, team, scope) (
+                  min by (namespace, env, environment, team, service, scope) (
+                    ha_downtime_ratio{service=~"dns|dns_route|dns_redundancy",exported_service=""}
+                    and present_over_time(ha_downtime_ratio[89s])
+                    and on (namespace, env, environment, team, job, instance, service, scope)
+                      ha_cause_level_info{cause_alert="ServiceFailsOften",exported_service=""}
+                  )
+                  and on (namespace, env, environment, team, scope) (
+                    (pihole:failing_again and present_over_time(pihole:failing_again[89s])) > 0.025
+                    or ALERTS{alertname="ServiceFailsOften",component="dns"}
+                  )
+                ),
+                "pihole", "", "scope"
+              )
+            )
+          )
+
       # Thresholds: pihole:fails_often_ratio = 0.025.
       - alert: ServiceFailsOften
         expr: >-
@@ -173,7 +299,34 @@ groups:
             "pihole", "", "scope"
           )
           unless on (namespace, env, environment, team) (
-            ALERTS{alertname=~"PiholesDown|PiholesOftenDown",alertstate="firing"}
+            (
+              abs(
+                time()
+                - min by (namespace, env, environment, team) (
+                  ha_open_outage_seconds{service=~"dns|dns_route|dns_redundancy",exported_service=""}
+                  or (
+                    ha_since_last_failure_seconds{service=~"dns|dns_route|dns_redundancy",exported_service=""}
+                    + (ha_last_outage_seconds{exported_service=""} or 0 * ha_since_last_failure_seconds{exported_service=""})
+                  )
+                )
+                - max by (namespace, env, environment, team) (
+                  min_over_time(ALERTS_FOR_STATE{alertname="PiholesDown"}[10m])
+                  and ignoring (alertstate) ALERTS{alertname="PiholesDown",alertstate="firing"}
+                )
+              ) < 240
+            )
+            unless on (namespace, env, environment, team) ALERTS{alertname="ServiceFailsOften",alertstate="firing"}
+          )
+          unless (
+            (
+              abs(
+                pihole:since_timestamp_seconds:service_fails_often
+                - on (namespace, env, environment, team) group_left () max by (namespace, env, environment, team) (
+                  min_over_time(ALERTS_FOR_STATE{alertname="PiholesOftenDown"}[10m])
+                  and ignoring (alertstate) ALERTS{alertname="PiholesOftenDown",alertstate="firing"}
+                )
+              ) < 240
+            )
             unless on (namespace, env, environment, team) ALERTS{alertname="ServiceFailsOften",alertstate="firing"}
           )
           unless on (namespace, env, environment, team, pihole) (
@@ -233,7 +386,7 @@ groups:
               pihole_state{state="blocking_off"} and present_over_time(pihole_state[89s])
             ) == 1
           )
-        keep_firing_for: 1m
+        keep_firing_for: 2m
         labels:
           severity: warning
           priority: P2
@@ -272,7 +425,7 @@ groups:
           )
           > on (namespace, env, environment, team) group_left ()
             max by (namespace, env, environment, team) (pihole_drift_objective_seconds)
-        keep_firing_for: 1m
+        keep_firing_for: 2m
         labels:
           severity: warning
           priority: P2
@@ -343,18 +496,38 @@ groups:
             and on (namespace, env, environment, team) (pihole_dns_up and present_over_time(pihole_dns_up[89s]))
           )
 
+      # When the fault began, also if its alert is held back.
+      - record: pihole:since_timestamp_seconds:pihole_nobody_looking
+        expr: >-
+          (
+            last_over_time(pihole:since_timestamp_seconds:pihole_nobody_looking[2m])
+            and (pihole:without_verdict and present_over_time(pihole:without_verdict[89s]))
+          )
+          or time() + 0 * (pihole:without_verdict and present_over_time(pihole:without_verdict[89s]))
+
       # An outage would go unnoticed. PiholeBlockingUnknown covers a Pi-hole that is known to resolve.
       - alert: PiholeNobodyLooking
         expr: >-
           pihole:without_verdict and present_over_time(pihole:without_verdict[89s])
-          unless on (namespace, env, environment, team) (
+          unless (
             (
-              ALERTS{alertname="PiholesDown",alertstate="firing"}
-              or (
-                ALERTS_FOR_STATE{alertname="PiholesDown"} > time() - 180
-                unless changes(ALERTS_FOR_STATE{alertname="PiholesDown"}[8m]) > 0
-              )
-              or ALERTS{alertname="SiteLost",others="unknown"}
+              abs(
+                pihole:since_timestamp_seconds:pihole_nobody_looking
+                - on (namespace, env, environment, team) group_left () max by (namespace, env, environment, team) (
+                  (
+                    min_over_time(ALERTS_FOR_STATE{alertname="PiholesDown"}[10m])
+                    and ignoring (alertstate) ALERTS{alertname="PiholesDown",alertstate="firing"}
+                  )
+                  or (
+                    ALERTS_FOR_STATE{alertname="PiholesDown"} > time() - 180
+                    unless changes(ALERTS_FOR_STATE{alertname="PiholesDown"}[8m]) > 0
+                  )
+                  or (
+                    min_over_time(ALERTS_FOR_STATE{alertname="SiteLost",others="unknown"}[10m])
+                    and ignoring (alertstate) ALERTS{alertname="SiteLost",others="unknown"}
+                  )
+                )
+              ) < 240
             )
             unless on (namespace, env, environment, team) ALERTS{alertname="PiholeNobodyLooking",alertstate="firing"}
           )
@@ -407,7 +580,7 @@ groups:
       # pihole:shared_address_seconds = 900.
       - alert: PiholeNoExporter
         expr: >-
-          (
+          label_replace(
             (
               group by (namespace, env, environment, team) (
                 last_over_time(pihole_drift_objective_seconds[1d])
@@ -439,11 +612,15 @@ groups:
               group by (namespace, env, environment, team) (up{job="pihole"})
               unless on (namespace, env, environment, team) (up{job="pihole"} == 1 or pihole_drift_objective_seconds)
             )
-            or (absent(up{job="pihole"}) unless on () last_over_time(pihole_drift_objective_seconds[1d]))
+            or (absent(up{job="pihole"}) unless on () last_over_time(pihole_drift_objective_seconds[1d])),
+            "job", "pihole", "", ""
           )
           unless (
-            sum by (namespace, env, environment, team) (pihole:exporters_out_of_reach)
-            == count by (namespace, env, environment, team) (up{job="pihole"})
+            (
+              count by (namespace, env, environment, team, job) (pihole:exporters_out_of_reach)
+              == count by (namespace, env, environment, team, job) (up{job="pihole"})
+            )
+            unless on (namespace, env, environment, team, job) ALERTS{alertname="PiholeNoExporter",alertstate="firing"}
           )
         for: 90s
         keep_firing_for: 2m
@@ -757,6 +934,30 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
+      # When the fault began, also if its alert is held back. A state counts if every exporter that sees the Pi-hole reports
+      # it.
+      - record: pihole:since_timestamp_seconds:pihole_upstream_dead
+        expr: >-
+          (
+            last_over_time(pihole:since_timestamp_seconds:pihole_upstream_dead[2m])
+            and (
+              min by (namespace, env, environment, team, pihole, state) (
+                pihole_state{state="upstream_dead"} and present_over_time(pihole_state[89s])
+              ) == 1
+            )
+          )
+          or (
+            time()
+            + (
+              0
+              * (
+                min by (namespace, env, environment, team, pihole, state) (
+                  pihole_state{state="upstream_dead"} and present_over_time(pihole_state[89s])
+                ) == 1
+              )
+            )
+          )
+
       # A state counts if every exporter that sees the Pi-hole reports it.
       - alert: PiholeUpstreamDead
         expr: >-
@@ -765,8 +966,16 @@ groups:
               pihole_state{state="upstream_dead"} and present_over_time(pihole_state[89s])
             ) == 1
           )
-          unless on (namespace, env, environment, team) (
-            ALERTS{alertname="SiteLost",others="unknown"}
+          unless (
+            (
+              abs(
+                pihole:since_timestamp_seconds:pihole_upstream_dead
+                - on (namespace, env, environment, team) group_left () max by (namespace, env, environment, team) (
+                  min_over_time(ALERTS_FOR_STATE{alertname="SiteLost",others="unknown"}[10m])
+                  and ignoring (alertstate) ALERTS{alertname="SiteLost",others="unknown"}
+                )
+              ) < 240
+            )
             unless on (namespace, env, environment, team) ALERTS{alertname="PiholeUpstreamDead",alertstate="firing"}
           )
         for: 2m
@@ -830,7 +1039,7 @@ groups:
           max by (namespace, env, environment, team, job, instance) (sentinel_exporter_config_last_reload_successful) == 0
           and on (namespace, env, environment, team, job, instance) pihole_drift_objective_seconds
         for: 1m
-        keep_firing_for: 1m
+        keep_firing_for: 2m
         labels:
           severity: warning
           priority: P2
@@ -961,7 +1170,7 @@ groups:
               ALERTS{alertname="PiholeFilteringBroken",alertstate="firing"}
           )
         for: 15m
-        keep_firing_for: 1m
+        keep_firing_for: 2m
         labels:
           severity: warning
           priority: P2
@@ -1006,7 +1215,7 @@ groups:
             )
           )
         for: 5m
-        keep_firing_for: 1m
+        keep_firing_for: 2m
         labels:
           severity: warning
           priority: P2
@@ -1038,7 +1247,7 @@ groups:
             pihole_state{state="api_denied"} and present_over_time(pihole_state[89s])
           ) == 1
         for: 15m
-        keep_firing_for: 1m
+        keep_firing_for: 2m
         labels:
           severity: warning
           priority: P2
@@ -1102,7 +1311,7 @@ groups:
       - alert: PiholeGravityUnreadable
         expr: max by (namespace, env, environment, team, pihole) (pihole_gravity_up) == 0
         for: 5m
-        keep_firing_for: 1m
+        keep_firing_for: 2m
         labels:
           severity: warning
           priority: P2
@@ -1129,7 +1338,7 @@ groups:
           > on (namespace, env, environment, team) group_left ()
             max by (namespace, env, environment, team) (pihole_gravity_age_objective_seconds)
         for: 1h
-        keep_firing_for: 1m
+        keep_firing_for: 2m
         labels:
           severity: warning
           priority: P2
@@ -1152,7 +1361,7 @@ groups:
             sum without (type, exported_type, status) (last_over_time(pihole_lists{enabled="true",status=~"failed.*"}[30m]))
           ) > 0
         for: 2d
-        keep_firing_for: 1m
+        keep_firing_for: 2m
         labels:
           severity: warning
           priority: P2
@@ -1178,7 +1387,7 @@ groups:
               max by (namespace, env, environment, team) (pihole_seats_objective_ratio)
           )
         for: 30m
-        keep_firing_for: 1m
+        keep_firing_for: 2m
         labels:
           severity: warning
           priority: P2
@@ -1206,7 +1415,7 @@ groups:
             "pihole", "$1", "scope", "(.+)"
           )
         for: 1h
-        keep_firing_for: 1m
+        keep_firing_for: 2m
         labels:
           severity: warning
           priority: P2
@@ -1252,7 +1461,7 @@ groups:
           )
           unless pihole:exporters_out_of_reach
         for: 5m
-        keep_firing_for: 1m
+        keep_firing_for: 2m
         labels:
           severity: warning
           priority: P2
@@ -1287,9 +1496,29 @@ groups:
             )
           )
 
+      # When the fault began, also if its alert is held back.
+      - record: pihole:cause_since_timestamp_seconds
+        expr: >-
+          (
+            last_over_time(pihole:cause_since_timestamp_seconds[2m])
+            and group by (namespace, env, environment, team, scope, cause_alert) (
+              ha_cause_level_info{service=~"dns|dns_route|dns_redundancy",cause_level!="note",exported_service=""}
+            )
+          )
+          or (
+            time()
+            + (
+              0
+              * group by (namespace, env, environment, team, scope, cause_alert) (
+                ha_cause_level_info{service=~"dns|dns_route|dns_redundancy",cause_level!="note",exported_service=""}
+              )
+            )
+          )
+
       # A service that alternates between faults always has one, but each ends before its own alert fires. Any other fault
       # counts if neither its own alert is on its way, nor another one of its service fires. An outage within its objective
-      # is no fault yet, nor is a blind exporter beside one that sees the service.
+      # is no fault yet, nor is a blind exporter beside one that sees the service. A fault that began together with a page on
+      # a whole site or exporter belongs to that page.
       - alert: PiholeNeedsAttention
         expr: >-
           label_replace(
@@ -1345,6 +1574,22 @@ groups:
                 unless on (namespace, env, environment, team, scope, cause_alert) (
                   pihole:active_alerts
                   or (
+                    abs(
+                      pihole:cause_since_timestamp_seconds
+                      - on (namespace, env, environment, team) group_left () max by (namespace, env, environment, team) (
+                        (
+                          min_over_time(ALERTS_FOR_STATE{alertname=~"SiteDown|SitesDown|SiteLost|SiteLinkDown"}[10m])
+                          and ignoring (alertstate)
+                            ALERTS{alertname=~"SiteDown|SitesDown|SiteLost|SiteLinkDown",alertstate="firing"}
+                        )
+                        or (
+                          min_over_time(ALERTS_FOR_STATE{component="dns",severity="critical",pihole=""}[10m])
+                          and ignoring (alertstate) ALERTS{component="dns",severity="critical",pihole="",alertstate="firing"}
+                        )
+                      )
+                    ) < 240
+                  )
+                  or (
                     ha_cause_level_info{service=~"dns|dns_route|dns_redundancy",cause_alert=~".+(NobodyLooking|NotMonitored)",exported_service=""}
                     and on (namespace, env, environment, team, scope) (
                       ha_service_up{service=~"dns|dns_route|dns_redundancy",exported_service=""}
@@ -1366,10 +1611,6 @@ groups:
                     "scope", "$1", "pihole", "(.+)"
                   )
                 )
-              )
-              unless on (namespace, env, environment, team) (
-                pihole:active_alerts{alertstate="firing",severity="critical",scope=""}
-                or ALERTS{alertname=~"SiteDown|SitesDown|SiteLost|SiteLinkDown",alertstate="firing"}
               )
             ),
             "pihole", "$1", "scope", "(.+)"
@@ -1509,6 +1750,16 @@ groups:
             label_join(
               ha_last_outage_low_seconds{exported_service=~"dns|dns_route|dns_redundancy"}
               and present_over_time(ha_last_outage_low_seconds{exported_service!=""}[89s]),
+              "service", "", "exported_service"
+            )
+          )
+
+      - record: ha_last_outage_seconds
+        expr: >-
+          max without (exported_service) (
+            label_join(
+              ha_last_outage_seconds{exported_service=~"dns|dns_route|dns_redundancy"}
+              and present_over_time(ha_last_outage_seconds{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
           )

@@ -317,55 +317,70 @@ groups:
           )
           or (
             last_over_time(postgres:behind_link[1m]) > time() - 45
-            and on (namespace, env, environment, team) ALERTS{alertname="SiteLinkDown"}
-            unless on (namespace, env, environment, team, scope) (
-              postgres:silent_leaders and present_over_time(postgres:silent_leaders[89s])
+            and on (namespace, env, environment, team, scope) (
+              label_join(postgres_ha_member_up, "scope", "", "pg_cluster")
+              and on (namespace, env, environment, team, target_site) ALERTS{alertname="SiteLinkDown"}
             )
           )
 
       # The service has failed with a site that no longer responds, and SiteDown decides whether that is more than a short
-      # break. Or all sites are lost, which SitesDown reports. Or a host has just returned, and its servers are starting. Or
-      # the outage has paged together with SiteDown. An outage that began while this Prometheus could not see it. The host
-      # has just returned, and its servers get 55 s to start. Thresholds: postgres:unseen_outage_seconds = 65.
+      # break. Or it was lost together with its sites while no other one is up, which SitesDown reports. Or a host has just
+      # returned, and its servers are starting. Or the outage has paged together with SiteDown. An outage that began while
+      # this Prometheus could not see it. The host has just returned, and its servers get 55 s to start. Thresholds:
+      # postgres:unseen_outage_seconds = 65.
       - record: postgres:page_awaited
         expr: >-
           group by (namespace, env, environment, team, scope) (
             (
-              (
-                (
-                  label_join(
-                    max by (namespace, env, environment, team, pg_cluster, target_site) (postgres_ha_member_up) == 0,
-                    "scope", "", "pg_cluster"
+              label_join(
+                max by (namespace, env, environment, team, pg_cluster, target_site) (postgres_ha_member_up) == 0,
+                "scope", "", "pg_cluster"
+              )
+              and on (namespace, env, environment, team, target_site) (
+                (postgres:site_up:fresh and present_over_time(postgres:site_up:fresh[89s])) == 0
+              )
+              unless on (namespace, env, environment, team, target_site) (
+                label_join(
+                  min by (namespace, env, environment, team, scope) (
+                    ha_open_outage_seconds{service="site",exported_service=""} offset 10s
                   )
-                  and on (namespace, env, environment, team, target_site) (
-                    (postgres:site_up:fresh and present_over_time(postgres:site_up:fresh[89s])) == 0
-                  )
-                  unless on (namespace, env, environment, team, target_site) (
-                    label_join(
-                      min by (namespace, env, environment, team, scope) (
-                        ha_open_outage_seconds{service="site",exported_service=""} offset 10s
-                      )
-                      > on (namespace, env, environment, team) group_left ()
-                        max by (namespace, env, environment, team) (site_down_objective_seconds),
-                      "target_site", "", "scope"
-                    )
-                    or (
-                      site_http_status_code{check="public"} unless site_check_up == 1
-                      unless on (namespace, env, environment, team, target_site) ALERTS{alertname="SiteLost"}
-                    )
-                  )
-                )
-                or label_join(
-                  ALERTS{alertname="SiteLost"} and on (namespace, env, environment, team) ALERTS{alertname="SitesDown"},
-                  "scope", "", "pg_cluster"
+                  > on (namespace, env, environment, team) group_left ()
+                    max by (namespace, env, environment, team) (site_down_objective_seconds),
+                  "target_site", "", "scope"
                 )
                 or (
-                  min_over_time(ha_open_outage_seconds{service="postgres",exported_service=""}[90s]) > 65
-                  unless ha_open_outage_seconds{exported_service=""} offset 55s > 65
+                  site_http_status_code{check="public"} unless site_check_up == 1
+                  unless on (namespace, env, environment, team, target_site) ALERTS{alertname="SiteLost"}
                 )
               )
-              unless on (namespace, env, environment, team, scope)
-                ALERTS{alertname=~"PostgresNoLeader|PostgresPromoteByHand",target_site=""}
+            )
+            or (
+              (
+                count by (namespace, env, environment, team, scope) (
+                  label_join(postgres_ha_member_up, "scope", "", "pg_cluster")
+                  and on (namespace, env, environment, team, target_site) ALERTS{alertname="SiteLost",others="fail"}
+                )
+                == count by (namespace, env, environment, team, scope) (
+                  label_join(postgres_ha_member_up, "scope", "", "pg_cluster")
+                )
+              )
+              and on (namespace, env, environment, team, scope) (
+                abs(
+                  time() - ha_open_outage_seconds{service="postgres",exported_service=""}
+                  - on (namespace, env, environment, team, scope) group_left ()
+                    max by (namespace, env, environment, team, scope) (
+                      time() - 0 * label_join(postgres_ha_member_up, "scope", "", "pg_cluster")
+                      - on (namespace, env, environment, team, target_site) group_left ()
+                        min by (namespace, env, environment, team, target_site) (
+                          label_join(ha_open_outage_seconds{service="site",exported_service=""}, "target_site", "", "scope")
+                        )
+                    )
+                ) < 240
+              )
+            )
+            or (
+              min_over_time(ha_open_outage_seconds{service="postgres",exported_service=""}[90s]) > 65
+              unless ha_open_outage_seconds{exported_service=""} offset 55s > 65
             )
             or ALERTS{alertname="PostgresPromoteByHand",target_site!="",alertstate="firing"}
           )
@@ -397,7 +412,6 @@ groups:
           and on (namespace, env, environment, team, scope) ha_cause_info{cause="only_by_hand",exported_service=""}
           unless on (namespace, env, environment, team, scope) (
             ha_cause_info{cause=~"about_to_take_over|not_taken_over",exported_service=""}
-            or (postgres:behind_link and present_over_time(postgres:behind_link[89s]))
             or (
               (postgres:planned_outage and present_over_time(postgres:planned_outage[89s])) >= time()
               unless on (namespace, env, environment, team, scope) (
@@ -411,7 +425,14 @@ groups:
                 )
               )
             )
-            or (postgres:page_awaited and present_over_time(postgres:page_awaited[89s]))
+            or (
+              (
+                (postgres:behind_link and present_over_time(postgres:behind_link[89s]))
+                or (postgres:page_awaited and present_over_time(postgres:page_awaited[89s]))
+              )
+              unless on (namespace, env, environment, team, scope)
+                ALERTS{alertname="PostgresPromoteByHand",alertstate="firing",target_site=""}
+            )
           )
         keep_firing_for: 150s
         labels:
@@ -475,11 +496,14 @@ groups:
           )
           unless on (namespace, env, environment, team, scope) (
             (postgres:planned_outage and present_over_time(postgres:planned_outage[89s])) >= time()
-            or (postgres:behind_link and present_over_time(postgres:behind_link[89s]))
-            or (postgres:page_awaited and present_over_time(postgres:page_awaited[89s]))
             or (
-              ALERTS{alertname="PostgresPromoteByHand",alertstate="firing"}
-              unless on (namespace, env, environment, team, scope) ALERTS{alertname="PostgresNoLeader",alertstate="firing"}
+              (
+                ALERTS{alertname="PostgresPromoteByHand",alertstate="firing"}
+                or (postgres:behind_link and present_over_time(postgres:behind_link[89s]))
+                or (postgres:page_awaited and present_over_time(postgres:page_awaited[89s]))
+              )
+              unless on (namespace, env, environment, team, scope)
+                ALERTS{alertname="PostgresNoLeader",alertstate="firing",target_site=""}
             )
           )
         keep_firing_for: 2m
@@ -692,12 +716,26 @@ groups:
             ) > 30
           )
           unless on (namespace, env, environment, team, scope) (
-            postgres:write_route_wrong_role_seconds:increase3m
-            and present_over_time(postgres:write_route_wrong_role_seconds:increase3m[89s])
-          )
-          unless on (namespace, env, environment, team) (
-            ALERTS{alertname="SiteFailoverAwaited",alertstate="firing"}
-            unless on (namespace, env, environment, team) ALERTS{alertname="PostgresWriteRouteDown",alertstate="firing"}
+            (
+              postgres:write_route_wrong_role_seconds:increase3m
+              and present_over_time(postgres:write_route_wrong_role_seconds:increase3m[89s])
+            )
+            or (
+              (
+                abs(
+                  time()
+                  - min by (namespace, env, environment, team, scope) (
+                    ha_open_outage_seconds{service="postgres_rw",exported_service=""}
+                  )
+                  - on (namespace, env, environment, team) group_left () max by (namespace, env, environment, team) (
+                    min_over_time(ALERTS_FOR_STATE{alertname="SiteFailoverAwaited"}[10m])
+                    and ignoring (alertstate) ALERTS{alertname="SiteFailoverAwaited",alertstate="firing"}
+                  )
+                ) < 240
+              )
+              unless on (namespace, env, environment, team, scope)
+                ALERTS{alertname="PostgresWriteRouteDown",alertstate="firing",target_site=""}
+            )
           )
         keep_firing_for: 2m
         labels:
@@ -881,7 +919,7 @@ groups:
           unless on (namespace, env, environment, team, pg_cluster) (
             ALERTS{alertname=~"Postgres(NoLeader|PromoteByHand|WriteRouteDown|WriteRouteReadOnly|ClientsBlocked)",alertstate="firing"}
             unless on (namespace, env, environment, team, pg_cluster)
-              ALERTS{alertname="PostgresOftenDown",alertstate="firing"}
+              ALERTS{alertname="PostgresOftenDown",alertstate="firing",target_site=""}
           )
         keep_firing_for: 2m
         labels:
@@ -919,7 +957,7 @@ groups:
           unless on (namespace, env, environment, team, pg_cluster) (
             ALERTS{alertname=~"Postgres(NoLeader|PromoteByHand|WriteRouteDown)",alertstate="firing"}
             unless on (namespace, env, environment, team, pg_cluster)
-              ALERTS{alertname="PostgresClientsBlocked",alertstate="firing"}
+              ALERTS{alertname="PostgresClientsBlocked",alertstate="firing",target_site=""}
           )
         keep_firing_for: 2m
         labels:
@@ -1251,7 +1289,7 @@ groups:
           unless on (namespace, env, environment, team, pg_cluster) (
             postgres:leader_out_of_reach
             or (
-              ALERTS{alertname=~"Postgres(NoLeader|PromoteByHand|WriteRouteDown|WriteRouteReadOnly|SplitBrain)",alertstate="firing"}
+              ALERTS{alertname=~"Postgres(NoLeader|PromoteByHand|SplitBrain)",alertstate="firing"}
               unless on (namespace, env, environment, team, pg_cluster)
                 ALERTS{alertname="PostgresReplicationLag",alertstate="firing"}
             )
@@ -1359,7 +1397,7 @@ groups:
           unless on (namespace, env, environment, team, pg_cluster) (
             postgres:leader_out_of_reach
             or (
-              ALERTS{alertname=~"Postgres(NoLeader|PromoteByHand|WriteRouteDown|WriteRouteReadOnly|SplitBrain)",alertstate="firing"}
+              ALERTS{alertname=~"Postgres(NoLeader|PromoteByHand|SplitBrain)",alertstate="firing"}
               unless on (namespace, env, environment, team, pg_cluster)
                 ALERTS{alertname="PostgresRpoAtRisk",alertstate="firing"}
             )
@@ -1371,11 +1409,24 @@ groups:
           )
           unless on (namespace, env, environment, team, pg_cluster, target_site) (
             (
-              ALERTS{alertname=~"Postgres(SiteWithoutStandby|ReplicationLag|MemberDiverged|NoFailoverCandidate)",alertstate="firing"}
+              ALERTS{alertname=~"Postgres(SiteWithoutStandby|NoFailoverCandidate)",alertstate="firing"}
               or (
                 ALERTS_FOR_STATE{alertname="PostgresSiteWithoutStandby"} > time() - 180
                 unless changes(ALERTS_FOR_STATE{alertname="PostgresSiteWithoutStandby"}[8m]) > 0
               )
+            )
+            unless on (namespace, env, environment, team, pg_cluster, target_site)
+              ALERTS{alertname="PostgresRpoAtRisk",alertstate="firing"}
+          )
+          unless (
+            (
+              abs(
+                time() - postgres:site_prospective_loss_seconds:fresh
+                - max by (namespace, env, environment, team, pg_cluster, target_site) (
+                  min_over_time(ALERTS_FOR_STATE{alertname=~"Postgres(ReplicationLag|MemberDiverged)"}[10m])
+                  and ignoring (alertstate) ALERTS{alertname=~"Postgres(ReplicationLag|MemberDiverged)",alertstate="firing"}
+                )
+              ) < 240
             )
             unless on (namespace, env, environment, team, pg_cluster, target_site)
               ALERTS{alertname="PostgresRpoAtRisk",alertstate="firing"}
@@ -1544,18 +1595,24 @@ groups:
             )
           )
 
-      # Another page reports why a standby is missing, or is about to: an outage, a split brain, a diverged member or lost
-      # data. PostgresMemberDiverged has begun to wait within three minutes. If it begins again and again, it may never fire,
-      # and does not count. PostgresDataLost fires. The failed leader is now a missing standby, and may hold the lost writes.
-      - record: postgres:missing_candidate_explained
+      # A page on a diverged member or on lost data has begun at this time, or is about to. That member is no standby.
+      # PostgresMemberDiverged has begun to wait within three minutes. If it begins again and again, it may never fire, and
+      # does not count. PostgresDataLost fires. The failed leader is now a missing standby, and may hold the lost writes.
+      - record: postgres:member_lost_timestamp_seconds
         expr: >-
-          group by (namespace, env, environment, team, pg_cluster) (
-            ALERTS{alertname=~"PostgresNoLeader|PostgresPromoteByHand|PostgresWriteRouteDown|PostgresWriteRouteReadOnly|PostgresSplitBrain|PostgresMemberDiverged",alertstate="firing"}
+          max by (namespace, env, environment, team, pg_cluster) (
+            (
+              min_over_time(ALERTS_FOR_STATE{alertname="PostgresMemberDiverged"}[10m])
+              and ignoring (alertstate) ALERTS{alertname="PostgresMemberDiverged",alertstate="firing"}
+            )
             or (
               ALERTS_FOR_STATE{alertname="PostgresMemberDiverged"} > time() - 180
               unless changes(ALERTS_FOR_STATE{alertname="PostgresMemberDiverged"}[8m]) > 0
             )
-            or ALERTS{alertname="PostgresDataLost",kind!="size_collapsed"}
+            or (
+              min_over_time(ALERTS_FOR_STATE{alertname="PostgresDataLost",kind!="size_collapsed"}[10m])
+              and ignoring (alertstate) ALERTS{alertname="PostgresDataLost",kind!="size_collapsed"}
+            )
           )
 
       # This only adds the label of a machine with which several services have failed.
@@ -1580,6 +1637,90 @@ groups:
               ) == 1
             ),
             "pg_cluster", "$1", "scope", "(.+)"
+          )
+
+      # When the fault began, also if its alert is held back. Candidates on the leader's site, if it should have more than
+      # one member or if members of other sites are eligible.
+      - record: postgres:since_timestamp_seconds:postgres_no_failover_candidate
+        expr: >-
+          (
+            last_over_time(postgres:since_timestamp_seconds:postgres_no_failover_candidate[2m])
+            and (
+              (
+                (
+                  max by (namespace, env, environment, team, pg_cluster, target_site) (
+                    postgres_ha_patroni_failover_candidates
+                    and present_over_time(postgres_ha_patroni_failover_candidates[89s])
+                  )
+                  and on (namespace, env, environment, team, pg_cluster, target_site) (
+                    (postgres_ha_member_writable and present_over_time(postgres_ha_member_writable[89s])) == 1
+                  )
+                  and on (namespace, env, environment, team, pg_cluster, target_site) (
+                    (postgres:sites_expecting_standby and present_over_time(postgres:sites_expecting_standby[89s]))
+                    or (
+                      postgres_ha_expected_members
+                      and on (namespace, env, environment, team, pg_cluster) (
+                        postgres:own_replicas and present_over_time(postgres:own_replicas[89s])
+                        unless on (namespace, env, environment, team, pg_cluster) (
+                          postgres:sites_without_standby and present_over_time(postgres:sites_without_standby[89s])
+                        )
+                      )
+                    )
+                  )
+                ) == 0
+              )
+              * on (namespace, env, environment, team, pg_cluster) group_left (failed_machine)
+                topk by (namespace, env, environment, team, pg_cluster) (
+                  1,
+                  (
+                    postgres:failed_machine:postgres_no_failover_candidate
+                    and present_over_time(postgres:failed_machine:postgres_no_failover_candidate[89s])
+                  )
+                  or on (namespace, env, environment, team, pg_cluster)
+                    group by (namespace, env, environment, team, pg_cluster) (postgres_ha_expected_members)
+                )
+            )
+          )
+          or (
+            time()
+            + (
+              0
+              * (
+                (
+                  (
+                    max by (namespace, env, environment, team, pg_cluster, target_site) (
+                      postgres_ha_patroni_failover_candidates
+                      and present_over_time(postgres_ha_patroni_failover_candidates[89s])
+                    )
+                    and on (namespace, env, environment, team, pg_cluster, target_site) (
+                      (postgres_ha_member_writable and present_over_time(postgres_ha_member_writable[89s])) == 1
+                    )
+                    and on (namespace, env, environment, team, pg_cluster, target_site) (
+                      (postgres:sites_expecting_standby and present_over_time(postgres:sites_expecting_standby[89s]))
+                      or (
+                        postgres_ha_expected_members
+                        and on (namespace, env, environment, team, pg_cluster) (
+                          postgres:own_replicas and present_over_time(postgres:own_replicas[89s])
+                          unless on (namespace, env, environment, team, pg_cluster) (
+                            postgres:sites_without_standby and present_over_time(postgres:sites_without_standby[89s])
+                          )
+                        )
+                      )
+                    )
+                  ) == 0
+                )
+                * on (namespace, env, environment, team, pg_cluster) group_left (failed_machine)
+                  topk by (namespace, env, environment, team, pg_cluster) (
+                    1,
+                    (
+                      postgres:failed_machine:postgres_no_failover_candidate
+                      and present_over_time(postgres:failed_machine:postgres_no_failover_candidate[89s])
+                    )
+                    or on (namespace, env, environment, team, pg_cluster)
+                      group by (namespace, env, environment, team, pg_cluster) (postgres_ha_expected_members)
+                  )
+              )
+            )
           )
 
       # The next failure of the leader would last until an operator repairs it. Candidates on the leader's site, if it should
@@ -1619,7 +1760,18 @@ groups:
               )
           )
           unless on (namespace, env, environment, team, pg_cluster) (
-            postgres:missing_candidate_explained
+            ALERTS{alertname=~"Postgres(NoLeader|PromoteByHand|SplitBrain)",alertstate="firing"}
+            unless on (namespace, env, environment, team, pg_cluster)
+              ALERTS{alertname="PostgresNoFailoverCandidate",alertstate="firing"}
+          )
+          unless (
+            (
+              abs(
+                postgres:since_timestamp_seconds:postgres_no_failover_candidate
+                - on (namespace, env, environment, team, pg_cluster) group_left ()
+                  max by (namespace, env, environment, team, pg_cluster) (postgres:member_lost_timestamp_seconds)
+              ) < 240
+            )
             unless on (namespace, env, environment, team, pg_cluster)
               ALERTS{alertname="PostgresNoFailoverCandidate",alertstate="firing"}
           )
@@ -1668,6 +1820,43 @@ groups:
             postgres_ha_member_up and present_over_time(postgres_ha_member_up[89s])
           )
 
+      # When the fault began, also if its alert is held back.
+      - record: postgres:since_timestamp_seconds:postgres_site_without_standby
+        expr: >-
+          (
+            last_over_time(postgres:since_timestamp_seconds:postgres_site_without_standby[2m])
+            and (
+              postgres:sites_without_standby and present_over_time(postgres:sites_without_standby[89s])
+              and on (namespace, env, environment, team, pg_cluster) (
+                max by (namespace, env, environment, team, pg_cluster) (
+                  label_join(
+                    ha_service_up{service="postgres",exported_service=""} and present_over_time(ha_service_up[89s]),
+                    "pg_cluster", "", "scope"
+                  )
+                ) == 1
+              )
+              unless (postgres:sites_never_polled and present_over_time(postgres:sites_never_polled[89s]))
+            )
+          )
+          or (
+            time()
+            + (
+              0
+              * (
+                postgres:sites_without_standby and present_over_time(postgres:sites_without_standby[89s])
+                and on (namespace, env, environment, team, pg_cluster) (
+                  max by (namespace, env, environment, team, pg_cluster) (
+                    label_join(
+                      ha_service_up{service="postgres",exported_service=""} and present_over_time(ha_service_up[89s]),
+                      "pg_cluster", "", "scope"
+                    )
+                  ) == 1
+                )
+                unless (postgres:sites_never_polled and present_over_time(postgres:sites_never_polled[89s]))
+              )
+            )
+          )
+
       # That site's copy grows older, so it could not replace the leader's site without losing data.
       - alert: PostgresSiteWithoutStandby
         expr: >-
@@ -1682,7 +1871,7 @@ groups:
           )
           unless postgres:sites_never_polled
           unless on (namespace, env, environment, team, pg_cluster) (
-            ALERTS{alertname=~"Postgres(NoLeader|PromoteByHand|WriteRouteDown|WriteRouteReadOnly|SplitBrain)",alertstate="firing"}
+            ALERTS{alertname=~"Postgres(NoLeader|PromoteByHand|SplitBrain)",alertstate="firing"}
             unless on (namespace, env, environment, team, pg_cluster)
               ALERTS{alertname="PostgresSiteWithoutStandby",alertstate="firing"}
           )
@@ -1691,13 +1880,22 @@ groups:
             unless on (namespace, env, environment, team, target_site)
               ALERTS{alertname="PostgresSiteWithoutStandby",alertstate="firing"}
           )
-          unless on (namespace, env, environment, team, pg_cluster, target_site) (
+          unless (
             (
-              ALERTS{alertname="PostgresMemberDiverged",alertstate="firing"}
-              or (
-                ALERTS_FOR_STATE{alertname="PostgresMemberDiverged"} > time() - 180
-                unless changes(ALERTS_FOR_STATE{alertname="PostgresMemberDiverged"}[8m]) > 0
-              )
+              abs(
+                postgres:since_timestamp_seconds:postgres_site_without_standby
+                - on (namespace, env, environment, team, pg_cluster, target_site) group_left ()
+                  max by (namespace, env, environment, team, pg_cluster, target_site) (
+                    (
+                      min_over_time(ALERTS_FOR_STATE{alertname="PostgresMemberDiverged"}[10m])
+                      and ignoring (alertstate) ALERTS{alertname="PostgresMemberDiverged",alertstate="firing"}
+                    )
+                    or (
+                      ALERTS_FOR_STATE{alertname="PostgresMemberDiverged"} > time() - 180
+                      unless changes(ALERTS_FOR_STATE{alertname="PostgresMemberDiverged"}[8m]) > 0
+                    )
+                  )
+              ) < 240
             )
             unless on (namespace, env, environment, team, pg_cluster, target_site)
               ALERTS{alertname="PostgresSiteWithoutStandby",alertstate="firing"}
@@ -1725,6 +1923,27 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
+      # When the fault began, also if its alert is held back.
+      - record: postgres:since_timestamp_seconds:postgres_member_diverged
+        expr: >-
+          (
+            last_over_time(postgres:since_timestamp_seconds:postgres_member_diverged[2m])
+            and max by (namespace, env, environment, team, pg_cluster, target_site, member) (
+              postgres_ha_member_ahead_bytes and present_over_time(postgres_ha_member_ahead_bytes[89s])
+              and postgres_ha_member_diverged == 1
+            )
+          )
+          or (
+            time()
+            + (
+              0
+              * max by (namespace, env, environment, team, pg_cluster, target_site, member) (
+                postgres_ha_member_ahead_bytes and present_over_time(postgres_ha_member_ahead_bytes[89s])
+                and postgres_ha_member_diverged == 1
+              )
+            )
+          )
+
       # That member cannot follow the leader, and may hold the only copy of some commits.
       - alert: PostgresMemberDiverged
         expr: >-
@@ -1733,9 +1952,20 @@ groups:
             and postgres_ha_member_diverged == 1
           )
           unless on (namespace, env, environment, team, pg_cluster) (
+            ALERTS{alertname=~"Postgres(NoLeader|PromoteByHand|SplitBrain)",alertstate="firing"}
+            unless on (namespace, env, environment, team, pg_cluster)
+              ALERTS{alertname="PostgresMemberDiverged",alertstate="firing"}
+          )
+          unless (
             (
-              ALERTS{alertname=~"Postgres(NoLeader|PromoteByHand|WriteRouteDown|WriteRouteReadOnly|SplitBrain)",alertstate="firing"}
-              or ALERTS{alertname="PostgresDataLost",kind!="size_collapsed"}
+              abs(
+                postgres:since_timestamp_seconds:postgres_member_diverged
+                - on (namespace, env, environment, team, pg_cluster) group_left ()
+                  max by (namespace, env, environment, team, pg_cluster) (
+                    min_over_time(ALERTS_FOR_STATE{alertname="PostgresDataLost",kind!="size_collapsed"}[10m])
+                    and ignoring (alertstate) ALERTS{alertname="PostgresDataLost",kind!="size_collapsed"}
+                  )
+              ) < 240
             )
             unless on (namespace, env, environment, team, pg_cluster)
               ALERTS{alertname="PostgresMemberDiverged",alertstate="firing"}
@@ -1902,7 +2132,7 @@ groups:
           )
           unless on (namespace, env, environment, team, pg_cluster) (
             (
-              ALERTS{alertname=~"Postgres(NoLeader|PromoteByHand|WriteRouteDown|WriteRouteReadOnly|SplitBrain)",alertstate="firing"}
+              ALERTS{alertname=~"Postgres(NoLeader|PromoteByHand|SplitBrain)",alertstate="firing"}
               or label_join(
                 ha_open_outage_seconds{service="postgres",exported_service=""}
                 < ha_rto_objective_seconds{exported_service=""} + 90,
@@ -1962,7 +2192,7 @@ groups:
           and on (namespace, env, environment, team, pg_cluster, target_site) postgres_ha_etcd_alarms > 0
           unless on (namespace, env, environment, team, pg_cluster) (
             (
-              ALERTS{alertname=~"Postgres(NoLeader|PromoteByHand|WriteRouteDown|WriteRouteReadOnly|SplitBrain)",alertstate="firing"}
+              ALERTS{alertname=~"Postgres(NoLeader|PromoteByHand|SplitBrain)",alertstate="firing"}
               or label_join(
                 ha_open_outage_seconds{service="postgres",exported_service=""}
                 < ha_rto_objective_seconds{exported_service=""} + 90,
@@ -1999,6 +2229,9 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
+  - name: postgres-ha-normal-3
+    interval: 15s
+    rules:
       - record: postgres:slow_archivers
         expr: >-
           group by (namespace, env, environment, team, pg_cluster, member) (
@@ -2059,6 +2292,37 @@ groups:
             )
           )
 
+      # When the fault began, also if its alert is held back.
+      - record: postgres:since_timestamp_seconds:postgres_archiver_failing
+        expr: >-
+          (
+            last_over_time(postgres:since_timestamp_seconds:postgres_archiver_failing[2m])
+            and (
+              postgres:unarchived_seconds and present_over_time(postgres:unarchived_seconds[89s])
+              and on (namespace, env, environment, team, pg_cluster, target_site, member) postgres_ha_archiver_enabled == 1
+              and (
+                max by (namespace, env, environment, team, pg_cluster, target_site, member) (
+                  postgres_ha_member_writable and present_over_time(postgres_ha_member_writable[89s])
+                ) == 1
+              )
+            )
+          )
+          or (
+            time()
+            + (
+              0
+              * (
+                postgres:unarchived_seconds and present_over_time(postgres:unarchived_seconds[89s])
+                and on (namespace, env, environment, team, pg_cluster, target_site, member) postgres_ha_archiver_enabled == 1
+                and (
+                  max by (namespace, env, environment, team, pg_cluster, target_site, member) (
+                    postgres_ha_member_writable and present_over_time(postgres_ha_member_writable[89s])
+                  ) == 1
+                )
+              )
+            )
+          )
+
       # WAL that is not archived cannot be restored, and fills the disk. Only the leader counts, because a former leader
       # keeps reporting its last failure.
       - alert: PostgresArchiverFailing
@@ -2071,12 +2335,20 @@ groups:
             ) == 1
           )
           unless on (namespace, env, environment, team, pg_cluster) (
-            ALERTS{alertname=~"Postgres(NoLeader|PromoteByHand|WriteRouteDown|WriteRouteReadOnly|SplitBrain)",alertstate="firing"}
+            ALERTS{alertname=~"Postgres(NoLeader|PromoteByHand|SplitBrain)",alertstate="firing"}
             unless on (namespace, env, environment, team, pg_cluster)
               ALERTS{alertname="PostgresArchiverFailing",alertstate="firing"}
           )
-          unless on (namespace, env, environment, team) (
-            ALERTS{alertname="SiteLost",others="unknown"}
+          unless (
+            (
+              abs(
+                postgres:since_timestamp_seconds:postgres_archiver_failing
+                - on (namespace, env, environment, team) group_left () max by (namespace, env, environment, team) (
+                  min_over_time(ALERTS_FOR_STATE{alertname="SiteLost",others="unknown"}[10m])
+                  and ignoring (alertstate) ALERTS{alertname="SiteLost",others="unknown"}
+                )
+              ) < 240
+            )
             unless on (namespace, env, environment, team) ALERTS{alertname="PostgresArchiverFailing",alertstate="firing"}
           )
         for: 5m
@@ -2100,9 +2372,6 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-  - name: postgres-ha-normal-3
-    interval: 15s
-    rules:
       # Services that are monitored (ha_look_interval_seconds is always present) but whose state is unknown. A route that has
       # never admitted the exporter is a ticket. An exporter that monitors only standbys cannot judge writes. That is
       # expected as long as a standby responds.
@@ -2146,6 +2415,41 @@ groups:
             ) == 1
           )
 
+      # When the fault began, also if its alert is held back.
+      - record: postgres:since_timestamp_seconds:postgres_nobody_looking
+        expr: >-
+          (
+            last_over_time(postgres:since_timestamp_seconds:postgres_nobody_looking[2m])
+            and (
+              max by (namespace, env, environment, team, scope) (
+                postgres:without_verdict and present_over_time(postgres:without_verdict[89s])
+              )
+              unless on (namespace, env, environment, team, scope) (
+                ha_cause_level_info{cause_alert="PostgresDataLost",cause=~"role_gone|size_collapsed",exported_service=""}
+                and present_over_time(ha_cause_level_info[89s])
+                unless on (namespace, env, environment, team, scope)
+                  ha_cause_level_info{cause_alert="PostgresNobodyLooking",exported_service=""}
+              )
+            )
+          )
+          or (
+            time()
+            + (
+              0
+              * (
+                max by (namespace, env, environment, team, scope) (
+                  postgres:without_verdict and present_over_time(postgres:without_verdict[89s])
+                )
+                unless on (namespace, env, environment, team, scope) (
+                  ha_cause_level_info{cause_alert="PostgresDataLost",cause=~"role_gone|size_collapsed",exported_service=""}
+                  and present_over_time(ha_cause_level_info[89s])
+                  unless on (namespace, env, environment, team, scope)
+                    ha_cause_level_info{cause_alert="PostgresNobodyLooking",exported_service=""}
+                )
+              )
+            )
+          )
+
       # An outage would go unnoticed. PostgresDataLost reports a leader that has lost the exporter's database.
       - alert: PostgresNobodyLooking
         expr: >-
@@ -2154,13 +2458,6 @@ groups:
           )
           unless on (namespace, env, environment, team, scope) (
             (
-              label_join(
-                ha_cause_info{cause="site_silent",exported_service=""} and present_over_time(ha_cause_info[89s]),
-                "target_site", "", "who"
-              )
-              and on (namespace, env, environment, team, target_site) ALERTS{alertname="SiteLinkDown"}
-            )
-            or (
               ha_cause_level_info{cause_alert="PostgresDataLost",cause=~"role_gone|size_collapsed",exported_service=""}
               and present_over_time(ha_cause_level_info[89s])
               unless on (namespace, env, environment, team, scope)
@@ -2168,24 +2465,45 @@ groups:
             )
             or (
               label_join(
-                ALERTS{alertname=~"Postgres(NoLeader|PromoteByHand|WriteRouteDown|WriteRouteReadOnly|SplitBrain)",alertstate="firing"},
+                ALERTS{alertname=~"Postgres(NoLeader|PromoteByHand|SplitBrain)",alertstate="firing"},
                 "scope", "", "pg_cluster"
               )
               unless on (namespace, env, environment, team, scope)
                 ALERTS{alertname="PostgresNobodyLooking",alertstate="firing"}
             )
-          )
-          unless on (namespace, env, environment, team) (
-            (
-              ALERTS{alertname="SitesDown",alertstate="firing"}
-              or (
-                ALERTS{alertname="SiteFailoverAwaited"}
-                and on (namespace, env, environment, team) (
-                  ha_open_outage_seconds{service="site",exported_service=""}
-                  < ha_rto_objective_seconds{exported_service=""} - 30
-                )
+            or (
+              label_join(
+                ha_cause_info{cause="site_silent",exported_service=""} and present_over_time(ha_cause_info[89s]),
+                "target_site", "", "who"
               )
-              or ALERTS{alertname="SiteLost",others="unknown"}
+              and on (namespace, env, environment, team, target_site) ALERTS{alertname="SiteLinkDown"}
+              unless on (namespace, env, environment, team, scope)
+                ALERTS{alertname="PostgresNobodyLooking",alertstate="firing"}
+            )
+          )
+          unless (
+            (
+              abs(
+                postgres:since_timestamp_seconds:postgres_nobody_looking
+                - on (namespace, env, environment, team) group_left () max by (namespace, env, environment, team) (
+                  (
+                    min_over_time(ALERTS_FOR_STATE{alertname="SitesDown"}[10m])
+                    and ignoring (alertstate) ALERTS{alertname="SitesDown",alertstate="firing"}
+                  )
+                  or (
+                    min_over_time(ALERTS_FOR_STATE{alertname="SiteFailoverAwaited"}[10m])
+                    and ignoring (alertstate) ALERTS{alertname="SiteFailoverAwaited"}
+                    and on (namespace, env, environment, team) (
+                      ha_open_outage_seconds{service="site",exported_service=""}
+                      < ha_rto_objective_seconds{exported_service=""} - 30
+                    )
+                  )
+                  or (
+                    min_over_time(ALERTS_FOR_STATE{alertname="SiteLost",others="unknown"}[10m])
+                    and ignoring (alertstate) ALERTS{alertname="SiteLost",others="unknown"}
+                  )
+                )
+              ) < 240
             )
             unless on (namespace, env, environment, team) ALERTS{alertname="PostgresNobodyLooking",alertstate="firing"}
           )
@@ -2250,7 +2568,7 @@ groups:
             )
           )
           unless on (namespace, env, environment, team, pg_cluster) (
-            ALERTS{alertname=~"Postgres(NoLeader|PromoteByHand|WriteRouteDown|WriteRouteReadOnly|SplitBrain|NobodyLooking)",alertstate="firing"}
+            ALERTS{alertname=~"Postgres(NoLeader|PromoteByHand|SplitBrain|NobodyLooking)",alertstate="firing"}
             unless on (namespace, env, environment, team, pg_cluster)
               ALERTS{alertname="PostgresSiteNotMonitored",alertstate="firing"}
           )
@@ -2313,7 +2631,7 @@ groups:
       # Thresholds: postgres:shared_address_seconds = 900.
       - alert: PostgresNoExporter
         expr: >-
-          (
+          label_replace(
             (
               group by (namespace, env, environment, team) (
                 last_over_time(postgres_ha_replication_lag_objective_seconds[1d])
@@ -2347,11 +2665,15 @@ groups:
                 up{job="postgres-ha"} == 1 or postgres_ha_replication_lag_objective_seconds
               )
             )
-            or (absent(up{job="postgres-ha"}) unless on () last_over_time(postgres_ha_replication_lag_objective_seconds[1d]))
+            or (absent(up{job="postgres-ha"}) unless on () last_over_time(postgres_ha_replication_lag_objective_seconds[1d])),
+            "job", "postgres-ha", "", ""
           )
           unless (
-            sum by (namespace, env, environment, team) (postgres:exporters_out_of_reach)
-            == count by (namespace, env, environment, team) (up{job="postgres-ha"})
+            (
+              count by (namespace, env, environment, team, job) (postgres:exporters_out_of_reach)
+              == count by (namespace, env, environment, team, job) (up{job="postgres-ha"})
+            )
+            unless on (namespace, env, environment, team, job) ALERTS{alertname="PostgresNoExporter",alertstate="firing"}
           )
         for: 90s
         keep_firing_for: 2m
@@ -2595,6 +2917,9 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
+  - name: postgres-ha-normal-4
+    interval: 15s
+    rules:
       - record: postgres:end_timestamp_seconds
         expr: >-
           (
@@ -2689,7 +3014,6 @@ groups:
                   max by (namespace, env, environment, team, scope) (
                     (
                       max_over_time(postgres:behind_link[65m])
-                      and on (namespace, env, environment, team) last_over_time(postgres:unreached_sites[65m])
                       unless (
                         max_over_time(postgres:behind_link[65m])
                         < last_over_time(postgres:site_lost_timestamp_seconds[1m]) + 180
@@ -2812,9 +3136,6 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-  - name: postgres-ha-normal-4
-    interval: 15s
-    rules:
       # The proven loss of the last change of leader, or of a discarded history. The next change replaces it in the
       # exporter's series. Thresholds: postgres:event_window_seconds = 3600.
       - record: postgres:lost_bytes:low
@@ -3395,6 +3716,39 @@ groups:
             )
           )
 
+      # When the fault began, also if its alert is held back.
+      - record: postgres:since_timestamp_seconds:postgres_weakened
+        expr: >-
+          (
+            last_over_time(postgres:since_timestamp_seconds:postgres_weakened[2m])
+            and (
+              count by (namespace, env, environment, team, service, scope) (
+                postgres:new_weakness:fresh and present_over_time(postgres:new_weakness:fresh[89s])
+              )
+              and (
+                max by (namespace, env, environment, team, service, scope) (
+                  ha_service_up{service=~"postgres.*",exported_service=""} and present_over_time(ha_service_up[89s])
+                ) == 1
+              )
+            )
+          )
+          or (
+            time()
+            + (
+              0
+              * (
+                count by (namespace, env, environment, team, service, scope) (
+                  postgres:new_weakness:fresh and present_over_time(postgres:new_weakness:fresh[89s])
+                )
+                and (
+                  max by (namespace, env, environment, team, service, scope) (
+                    ha_service_up{service=~"postgres.*",exported_service=""} and present_over_time(ha_service_up[89s])
+                  ) == 1
+                )
+              )
+            )
+          )
+
       # Most causes have an alert of their own, which inhibits this one.
       - alert: PostgresWeakened
         expr: >-
@@ -3406,13 +3760,21 @@ groups:
           )
           unless on (namespace, env, environment, team, scope) (
             label_join(
-              ALERTS{alertname=~"Postgres(NoFailoverCandidate|StandbyMissing|SiteWithoutStandby|Dcs).+|SiteLost",alertstate="firing"},
+              ALERTS{alertname=~"Postgres(NoFailoverCandidate|StandbyMissing|SiteWithoutStandby|DcsWithoutQuorum|DcsAlarm|DcsMemberDown)|SiteLost",alertstate="firing"},
               "scope", "", "pg_cluster"
             )
             unless on (namespace, env, environment, team, scope) ALERTS{alertname="PostgresWeakened",alertstate="firing"}
           )
-          unless on (namespace, env, environment, team) (
-            ALERTS{alertname="SiteLinkDown",alertstate="firing"}
+          unless (
+            (
+              abs(
+                postgres:since_timestamp_seconds:postgres_weakened
+                - on (namespace, env, environment, team) group_left () max by (namespace, env, environment, team) (
+                  min_over_time(ALERTS_FOR_STATE{alertname="SiteLinkDown"}[10m])
+                  and ignoring (alertstate) ALERTS{alertname="SiteLinkDown",alertstate="firing"}
+                )
+              ) < 240
+            )
             unless on (namespace, env, environment, team) ALERTS{alertname="PostgresWeakened",alertstate="firing"}
           )
         for: 5m
@@ -3818,75 +4180,69 @@ groups:
           (
             (
               (
-                (
-                  min by (namespace, env, environment, team, collector, target) (
-                    sentinel_exporter_collector_doubted{collector=~"patroni|haproxy|etcd_watch"}
-                  ) == 1
-                )
-                or (
-                  max by (namespace, env, environment, team, collector, target) (sentinel_exporter_collector_success) == 0
-                  and on (namespace, env, environment, team, collector, target) (
-                    sentinel_exporter_collector_success
-                    and on (namespace, env, environment, team, job, instance, collector) label_replace(
-                      label_replace(
-                        label_replace(
-                          ha_cause_level_info{service="postgres",cause="target_silent",exported_service=""},
-                          "collector", "patroni", "who", "Patroni .+"
-                        ),
-                        "collector", "haproxy", "who", "HAProxy .+"
-                      ),
-                      "collector", "etcd_watch", "who", "etcd.+"
-                    )
-                  )
-                )
+                min by (namespace, env, environment, team, collector, target) (
+                  sentinel_exporter_collector_doubted{collector=~"patroni|haproxy|etcd_watch"}
+                ) == 1
               )
-              unless on (namespace, env, environment, team, collector, target) (
-                label_replace(
-                  label_join(
-                    max by (namespace, env, environment, team, pg_cluster, target_site, member) (
-                      postgres_ha_member_up and present_over_time(postgres_ha_member_up[89s])
-                    ) == 0,
-                    "target", "/", "pg_cluster", "member"
-                  ),
-                  "collector", "patroni", "", ""
-                )
-                or label_replace(
-                  label_join(postgres:etcd_healthy:count == 0, "target", "/", "pg_cluster", "target_site"),
-                  "collector", "etcd_watch", "", ""
-                )
-                or (
-                  label_replace(sentinel_exporter_collector_doubted, "pg_cluster", "$1", "target", "([^/]+)/.*")
-                  and on (namespace, env, environment, team, pg_cluster) (
-                    postgres_ha_expected_members > 0
-                    unless on (namespace, env, environment, team, pg_cluster, target_site) postgres_ha_member_up == 1
-                  )
-                  unless on (namespace, env, environment, team, pg_cluster, collector) (
-                    (
-                      label_replace(postgres_ha_haproxy_up == 0, "collector", "haproxy", "", "")
-                      or label_replace(postgres_ha_patroni_up == 0, "collector", "patroni", "", "")
-                    )
-                    and on (namespace, env, environment, team, pg_cluster, target_site) postgres_ha_member_up == 1
+              or (
+                max by (namespace, env, environment, team, collector, target) (sentinel_exporter_collector_success) == 0
+                and on (namespace, env, environment, team, collector, target) (
+                  sentinel_exporter_collector_success
+                  and on (namespace, env, environment, team, job, instance, collector) label_replace(
+                    label_replace(
+                      label_replace(
+                        ha_cause_level_info{service="postgres",cause="target_silent",exported_service=""},
+                        "collector", "patroni", "who", "Patroni .+"
+                      ),
+                      "collector", "haproxy", "who", "HAProxy .+"
+                    ),
+                    "collector", "etcd_watch", "who", "etcd.+"
                   )
                 )
               )
             )
-            or group by (namespace, env, environment, team, collector, target) (
+            unless on (namespace, env, environment, team, collector, target) (
               label_replace(
                 label_join(
-                  max by (namespace, env, environment, team, pg_cluster, pgbouncer) (postgres_ha_pgbouncer_up) == 0
-                  unless on (namespace, env, environment, team, pg_cluster) (
-                    postgres_ha_expected_members > 0
-                    unless on (namespace, env, environment, team, pg_cluster, target_site) postgres_ha_member_up == 1
-                  ),
-                  "target", "/", "pg_cluster", "pgbouncer"
+                  max by (namespace, env, environment, team, pg_cluster, target_site, member) (
+                    postgres_ha_member_up and present_over_time(postgres_ha_member_up[89s])
+                  ) == 0,
+                  "target", "/", "pg_cluster", "member"
                 ),
-                "collector", "pgbouncer", "", ""
+                "collector", "patroni", "", ""
+              )
+              or label_replace(
+                label_join(postgres:etcd_healthy:count == 0, "target", "/", "pg_cluster", "target_site"),
+                "collector", "etcd_watch", "", ""
+              )
+              or (
+                label_replace(sentinel_exporter_collector_doubted, "pg_cluster", "$1", "target", "([^/]+)/.*")
+                and on (namespace, env, environment, team, pg_cluster) (
+                  postgres_ha_expected_members > 0
+                  unless on (namespace, env, environment, team, pg_cluster, target_site) postgres_ha_member_up == 1
+                )
+                unless on (namespace, env, environment, team, pg_cluster, collector) (
+                  (
+                    label_replace(postgres_ha_haproxy_up == 0, "collector", "haproxy", "", "")
+                    or label_replace(postgres_ha_patroni_up == 0, "collector", "patroni", "", "")
+                  )
+                  and on (namespace, env, environment, team, pg_cluster, target_site) postgres_ha_member_up == 1
+                )
               )
             )
           )
-          unless on (namespace, env, environment, team) (
-            ALERTS{alertname="SiteLinkDown",alertstate="firing"}
-            unless on (namespace, env, environment, team) ALERTS{alertname="PostgresTargetSilent",alertstate="firing"}
+          or group by (namespace, env, environment, team, collector, target) (
+            label_replace(
+              label_join(
+                max by (namespace, env, environment, team, pg_cluster, pgbouncer) (postgres_ha_pgbouncer_up) == 0
+                unless on (namespace, env, environment, team, pg_cluster) (
+                  postgres_ha_expected_members > 0
+                  unless on (namespace, env, environment, team, pg_cluster, target_site) postgres_ha_member_up == 1
+                ),
+                "target", "/", "pg_cluster", "pgbouncer"
+              ),
+              "collector", "pgbouncer", "", ""
+            )
           )
         for: 5m
         keep_firing_for: 2m
@@ -3929,9 +4285,29 @@ groups:
             )
           )
 
+      # When the fault began, also if its alert is held back.
+      - record: postgres:cause_since_timestamp_seconds
+        expr: >-
+          (
+            last_over_time(postgres:cause_since_timestamp_seconds[2m])
+            and group by (namespace, env, environment, team, scope, cause_alert) (
+              ha_cause_level_info{service=~"postgres.*",cause_level!="note",exported_service=""}
+            )
+          )
+          or (
+            time()
+            + (
+              0
+              * group by (namespace, env, environment, team, scope, cause_alert) (
+                ha_cause_level_info{service=~"postgres.*",cause_level!="note",exported_service=""}
+              )
+            )
+          )
+
       # A service that alternates between faults always has one, but each ends before its own alert fires. Any other fault
       # counts if neither its own alert is on its way, nor another one of its service fires. An outage within its objective
-      # is no fault yet, nor is a blind exporter beside one that sees the service.
+      # is no fault yet, nor is a blind exporter beside one that sees the service. A fault that began together with a page on
+      # a whole site or exporter belongs to that page.
       - alert: PostgresNeedsAttention
         expr: >-
           label_replace(
@@ -3991,9 +4367,31 @@ groups:
               group by (namespace, env, environment, team, scope) (
                 ha_cause_level_info{service=~"postgres.*",cause_level!="note",cause_alert!~"PostgresNeedsAttention",exported_service=""}
                 and present_over_time(ha_cause_level_info[89s])
+                unless (
+                  ha_cause_level_info{cause_alert="PostgresRpoAtRisk",exported_service=""}
+                  and on (namespace, env, environment, team, who)
+                    label_replace(ALERTS{alertname=~"SiteLost|SiteLinkDown"}, "who", "site $1", "target_site", "(.+)")
+                )
                 unless on (namespace, env, environment, team, cause_alert) postgres:active_alerts{scope=""}
                 unless on (namespace, env, environment, team, scope, cause_alert) (
                   postgres:active_alerts
+                  or (
+                    abs(
+                      postgres:cause_since_timestamp_seconds
+                      - on (namespace, env, environment, team) group_left () max by (namespace, env, environment, team) (
+                        (
+                          min_over_time(ALERTS_FOR_STATE{alertname=~"SiteDown|SitesDown|SiteLost|SiteLinkDown"}[10m])
+                          and ignoring (alertstate)
+                            ALERTS{alertname=~"SiteDown|SitesDown|SiteLost|SiteLinkDown",alertstate="firing"}
+                        )
+                        or (
+                          min_over_time(ALERTS_FOR_STATE{component="postgres",severity="critical",pg_cluster=""}[10m])
+                          and ignoring (alertstate)
+                            ALERTS{component="postgres",severity="critical",pg_cluster="",alertstate="firing"}
+                        )
+                      )
+                    ) < 240
+                  )
                   or (
                     ha_cause_level_info{service=~"postgres.*",cause_alert=~".+(NobodyLooking|NotMonitored)",exported_service=""}
                     and on (namespace, env, environment, team, scope) (
@@ -4016,10 +4414,6 @@ groups:
                     "scope", "$1", "pg_cluster", "(.+)"
                   )
                 )
-              )
-              unless on (namespace, env, environment, team) (
-                postgres:active_alerts{alertstate="firing",severity="critical",scope=""}
-                or ALERTS{alertname=~"SiteDown|SitesDown|SiteLost|SiteLinkDown",alertstate="firing"}
               )
             ),
             "pg_cluster", "$1", "scope", "(.+)"
@@ -4048,6 +4442,9 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
+  - name: postgres-ha-slow-2
+    interval: 1m
+    rules:
       # The remaining time is that at the last handshake, so a connection that outlives a renewal raises no alert.
       # Thresholds: postgres:certificate_warning_seconds = 1209600, postgres:certificate_warning_ratio = 0.16.
       - alert: ServerCertificateExpiring
@@ -4118,9 +4515,6 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-  - name: postgres-ha-slow-2
-    interval: 1m
-    rules:
       # An exporter that monitors only standbys is not meant to know their lag.
       - alert: PostgresLagUnknown
         expr: >-
@@ -4146,10 +4540,6 @@ groups:
           unless on (namespace, env, environment, team, pg_cluster, target_site, member) (
             postgres_ha_member_up
             and on (namespace, env, environment, team, job, instance, pg_cluster) postgres_ha_leader_elsewhere == 1
-          )
-          unless on (namespace, env, environment, team) (
-            ALERTS{alertname="SiteLinkDown",alertstate="firing"}
-            unless on (namespace, env, environment, team) ALERTS{alertname="PostgresLagUnknown",alertstate="firing"}
           )
           unless on (namespace, env, environment, team, pg_cluster) (
             ALERTS{alertname="PostgresSiteNotMonitored",alertstate="firing"}

@@ -256,56 +256,65 @@ groups:
           )
           or (
             last_over_time(redis:behind_link[1m]) > time() - 45
-            and on (namespace, env, environment, team) ALERTS{alertname="SiteLinkDown"}
-            unless on (namespace, env, environment, team, scope) (
-              redis:master_site and present_over_time(redis:master_site[89s])
-              unless on (namespace, env, environment, team, scope, target_site) label_join(
-                redis_sentinel_node_site_info
-                and on (namespace, env, environment, team, job, instance, master_name, node) redis_sentinel_node_up == 1,
-                "scope", "", "master_name"
-              )
+            and on (namespace, env, environment, team, scope) (
+              ha_holder_info{service="redis",exported_service=""}
+              and on (namespace, env, environment, team, target_site) ALERTS{alertname="SiteLinkDown"}
             )
           )
 
       # The service has failed with a site that no longer responds, and SiteDown decides whether that is more than a short
-      # break. Or all sites are lost, which SitesDown reports. Or a host has just returned, and its servers are starting. Or
-      # the outage has paged together with SiteDown. An outage that began while this Prometheus could not see it. The host
-      # has just returned, and its servers get 55 s to start. Thresholds: redis:unseen_outage_seconds = 65.
+      # break. Or it was lost together with its sites while no other one is up, which SitesDown reports. Or a host has just
+      # returned, and its servers are starting. Or the outage has paged together with SiteDown. An outage that began while
+      # this Prometheus could not see it. The host has just returned, and its servers get 55 s to start. Thresholds:
+      # redis:unseen_outage_seconds = 65.
       - record: redis:page_awaited
         expr: >-
           group by (namespace, env, environment, team, scope) (
             (
-              (
-                (
-                  redis:master_site and present_over_time(redis:master_site[89s])
-                  and on (namespace, env, environment, team, target_site) (
-                    (redis:site_up:fresh and present_over_time(redis:site_up:fresh[89s])) == 0
+              redis:master_site and present_over_time(redis:master_site[89s])
+              and on (namespace, env, environment, team, target_site) (
+                (redis:site_up:fresh and present_over_time(redis:site_up:fresh[89s])) == 0
+              )
+              unless on (namespace, env, environment, team, target_site) (
+                label_join(
+                  min by (namespace, env, environment, team, scope) (
+                    ha_open_outage_seconds{service="site",exported_service=""} offset 10s
                   )
-                  unless on (namespace, env, environment, team, target_site) (
-                    label_join(
-                      min by (namespace, env, environment, team, scope) (
-                        ha_open_outage_seconds{service="site",exported_service=""} offset 10s
-                      )
-                      > on (namespace, env, environment, team) group_left ()
-                        max by (namespace, env, environment, team) (site_down_objective_seconds),
-                      "target_site", "", "scope"
-                    )
-                    or (
-                      site_http_status_code{check="public"} unless site_check_up == 1
-                      unless on (namespace, env, environment, team, target_site) ALERTS{alertname="SiteLost"}
-                    )
-                  )
-                )
-                or label_join(
-                  ALERTS{alertname="SiteLost"} and on (namespace, env, environment, team) ALERTS{alertname="SitesDown"},
-                  "scope", "", "master_name"
+                  > on (namespace, env, environment, team) group_left ()
+                    max by (namespace, env, environment, team) (site_down_objective_seconds),
+                  "target_site", "", "scope"
                 )
                 or (
-                  min_over_time(ha_open_outage_seconds{service="redis",exported_service=""}[90s]) > 65
-                  unless ha_open_outage_seconds{exported_service=""} offset 55s > 65
+                  site_http_status_code{check="public"} unless site_check_up == 1
+                  unless on (namespace, env, environment, team, target_site) ALERTS{alertname="SiteLost"}
                 )
               )
-              unless on (namespace, env, environment, team, scope) ALERTS{alertname=~"RedisNoMaster",target_site=""}
+            )
+            or (
+              (
+                count by (namespace, env, environment, team, scope) (
+                  ha_holder_info{service="redis",exported_service=""}
+                  and on (namespace, env, environment, team, target_site) ALERTS{alertname="SiteLost",others="fail"}
+                )
+                == count by (namespace, env, environment, team, scope) (ha_holder_info{service="redis",exported_service=""})
+              )
+              and on (namespace, env, environment, team, scope) (
+                abs(
+                  time() - ha_open_outage_seconds{service="redis",exported_service=""}
+                  - on (namespace, env, environment, team, scope) group_left ()
+                    max by (namespace, env, environment, team, scope) (
+                      time() - 0 * ha_holder_info{service="redis",exported_service=""}
+                      - on (namespace, env, environment, team, target_site) group_left ()
+                        min by (namespace, env, environment, team, target_site) (
+                          label_join(ha_open_outage_seconds{service="site",exported_service=""}, "target_site", "", "scope")
+                        )
+                    )
+                ) < 240
+              )
+            )
+            or (
+              min_over_time(ha_open_outage_seconds{service="redis",exported_service=""}[90s]) > 65
+              unless ha_open_outage_seconds{exported_service=""} offset 55s > 65
             )
             or ALERTS{alertname="RedisNoMaster",target_site!="",alertstate="firing"}
           )
@@ -447,9 +456,8 @@ groups:
             ) == 1
           )
 
-      # A failover within the objective needs no operator. A broken link and a lost site have their own alerts. This one
-      # waits 90 s after a lost site returns, because its web server may be seen before its Redis. The service is down if no
-      # exporter sees it up. The value is the shortest outage that one of them reports. Thresholds:
+      # A failover within the objective needs no operator. A broken link and a lost site have their own alerts. The service
+      # is down if no exporter sees it up. The value is the shortest outage that one of them reports. Thresholds:
       # redis:failover_margin_seconds = 15.
       - alert: RedisNoMaster
         expr: >-
@@ -475,7 +483,17 @@ groups:
                 ) + 15
               )
             )
-            unless on (namespace, env, environment, team, scope) (
+            * on (namespace, env, environment, team, scope) group_left (failed_machine)
+              topk by (namespace, env, environment, team, scope) (
+                1,
+                (redis:failed_machine:redis_no_master and present_over_time(redis:failed_machine:redis_no_master[89s]))
+                or on (namespace, env, environment, team, scope) group by (namespace, env, environment, team, scope) (
+                  ha_rto_objective_seconds{service="redis",exported_service=""}
+                )
+              )
+          )
+          unless on (namespace, env, environment, team, scope) (
+            (
               (redis:behind_link and present_over_time(redis:behind_link[89s]))
               or (redis:lost_with_its_site and present_over_time(redis:lost_with_its_site[89s]))
               or (redis:page_awaited and present_over_time(redis:page_awaited[89s]))
@@ -486,15 +504,9 @@ groups:
                 )
               )
             )
+            unless on (namespace, env, environment, team, scope)
+              ALERTS{alertname="RedisNoMaster",alertstate="firing",target_site=""}
           )
-          * on (namespace, env, environment, team, scope) group_left (failed_machine)
-            topk by (namespace, env, environment, team, scope) (
-              1,
-              (redis:failed_machine:redis_no_master and present_over_time(redis:failed_machine:redis_no_master[89s]))
-              or on (namespace, env, environment, team, scope) group by (namespace, env, environment, team, scope) (
-                ha_rto_objective_seconds{service="redis",exported_service=""}
-              )
-            )
         keep_firing_for: 2m
         labels:
           severity: critical
@@ -565,13 +577,27 @@ groups:
             ) == 0
           )
           unless on (namespace, env, environment, team, scope) (
-            max by (namespace, env, environment, team, service, scope) (
-              ha_service_up{service="redis",exported_service=""} and present_over_time(ha_service_up[89s])
-            ) == 0
-          )
-          unless on (namespace, env, environment, team) (
-            ALERTS{alertname="SiteFailoverAwaited",alertstate="firing"}
-            unless on (namespace, env, environment, team) ALERTS{alertname="RedisWriteRouteDown",alertstate="firing"}
+            (
+              max by (namespace, env, environment, team, service, scope) (
+                ha_service_up{service="redis",exported_service=""} and present_over_time(ha_service_up[89s])
+              ) == 0
+            )
+            or (
+              (
+                abs(
+                  time()
+                  - min by (namespace, env, environment, team, scope) (
+                    ha_open_outage_seconds{service="redis_rw",exported_service=""}
+                  )
+                  - on (namespace, env, environment, team) group_left () max by (namespace, env, environment, team) (
+                    min_over_time(ALERTS_FOR_STATE{alertname="SiteFailoverAwaited"}[10m])
+                    and ignoring (alertstate) ALERTS{alertname="SiteFailoverAwaited",alertstate="firing"}
+                  )
+                ) < 240
+              )
+              unless on (namespace, env, environment, team, scope)
+                ALERTS{alertname="RedisWriteRouteDown",alertstate="firing",target_site=""}
+            )
           )
         keep_firing_for: 2m
         labels:
@@ -724,8 +750,9 @@ groups:
             "master_name", "", "scope"
           )
           unless on (namespace, env, environment, team, master_name) (
-            ALERTS{alertname=~"Redis(NoMaster|WriteRouteDown|BehindLink|LostWithSite)",alertstate="firing"}
-            unless on (namespace, env, environment, team, master_name) ALERTS{alertname="RedisOftenDown",alertstate="firing"}
+            ALERTS{alertname=~"Redis(NoMaster|WriteRouteDown|LostWithSite)",alertstate="firing"}
+            unless on (namespace, env, environment, team, master_name)
+              ALERTS{alertname="RedisOftenDown",alertstate="firing",target_site=""}
           )
         keep_firing_for: 2m
         labels:
@@ -913,15 +940,6 @@ groups:
             )
           )
 
-      # The master has a node on a lost site. That explains nothing if the Sentinels could still fail over without it.
-      - record: redis:weakened_with_site
-        expr: >-
-          group by (namespace, env, environment, team, master_name) (ALERTS{alertname="SiteLost",master_name!=""})
-          unless on (namespace, env, environment, team, master_name) (
-            ALERTS{alertname="SiteLost"} offset 2m
-            and on (namespace, env, environment, team, master_name) redis_sentinel_failover_possible offset 2m == 1
-          )
-
       # This only adds the label of a machine with which several services have failed.
       - record: redis:failed_machine:redis_failover_not_possible
         expr: >-
@@ -944,6 +962,66 @@ groups:
               ) == 1
             ),
             "master_name", "$1", "scope", "(.+)"
+          )
+
+      # When the fault began, also if its alert is held back. Whether the Sentinels could fail over. The exporter that
+      # reaches more Sentinels takes precedence.
+      - record: redis:since_timestamp_seconds:redis_failover_not_possible
+        expr: >-
+          (
+            last_over_time(redis:since_timestamp_seconds:redis_failover_not_possible[2m])
+            and (
+              (
+                (
+                  max by (namespace, env, environment, team, master_name) (
+                    redis_sentinel_failover_possible and present_over_time(redis_sentinel_failover_possible[89s])
+                  ) == 0
+                )
+                unless (redis:alone and present_over_time(redis:alone[89s]))
+                unless on (namespace, env, environment, team, master_name) (
+                  redis:failover_blocked:fresh{reason="pause"} and present_over_time(redis:failover_blocked:fresh[89s])
+                )
+              )
+              * on (namespace, env, environment, team, master_name) group_left (failed_machine)
+                topk by (namespace, env, environment, team, master_name) (
+                  1,
+                  (
+                    redis:failed_machine:redis_failover_not_possible
+                    and present_over_time(redis:failed_machine:redis_failover_not_possible[89s])
+                  )
+                  or on (namespace, env, environment, team, master_name)
+                    group by (namespace, env, environment, team, master_name) (redis_sentinel_failover_possible)
+                )
+            )
+          )
+          or (
+            time()
+            + (
+              0
+              * (
+                (
+                  (
+                    max by (namespace, env, environment, team, master_name) (
+                      redis_sentinel_failover_possible and present_over_time(redis_sentinel_failover_possible[89s])
+                    ) == 0
+                  )
+                  unless (redis:alone and present_over_time(redis:alone[89s]))
+                  unless on (namespace, env, environment, team, master_name) (
+                    redis:failover_blocked:fresh{reason="pause"} and present_over_time(redis:failover_blocked:fresh[89s])
+                  )
+                )
+                * on (namespace, env, environment, team, master_name) group_left (failed_machine)
+                  topk by (namespace, env, environment, team, master_name) (
+                    1,
+                    (
+                      redis:failed_machine:redis_failover_not_possible
+                      and present_over_time(redis:failed_machine:redis_failover_not_possible[89s])
+                    )
+                    or on (namespace, env, environment, team, master_name)
+                      group by (namespace, env, environment, team, master_name) (redis_sentinel_failover_possible)
+                  )
+              )
+            )
           )
 
       # The next failure of the master would last until an operator repairs it. After a failed attempt the Sentinels pause
@@ -974,12 +1052,25 @@ groups:
           )
           unless on (namespace, env, environment, team, master_name) (
             (
-              ALERTS{alertname=~"Redis(NoMaster|WriteRouteDown|BehindLink|LostWithSite|SplitBrain|SentinelsDisagree)",alertstate="firing"}
+              ALERTS{alertname=~"Redis(NoMaster|SplitBrain|SentinelsDisagree|LostWithSite)",alertstate="firing"}
               or (
                 ALERTS_FOR_STATE{alertname="RedisSentinelsDisagree"} > time() - 180
                 unless changes(ALERTS_FOR_STATE{alertname="RedisSentinelsDisagree"}[8m]) > 0
               )
-              or redis:weakened_with_site
+            )
+            unless on (namespace, env, environment, team, master_name)
+              ALERTS{alertname="RedisFailoverNotPossible",alertstate="firing"}
+          )
+          unless (
+            (
+              abs(
+                redis:since_timestamp_seconds:redis_failover_not_possible
+                - on (namespace, env, environment, team, master_name) group_left ()
+                  max by (namespace, env, environment, team, master_name) (
+                    min_over_time(ALERTS_FOR_STATE{alertname=~"SiteLost|RedisBehindLink"}[10m])
+                    and ignoring (alertstate) ALERTS{alertname=~"SiteLost|RedisBehindLink",alertstate="firing"}
+                  )
+              ) < 240
             )
             unless on (namespace, env, environment, team, master_name)
               ALERTS{alertname="RedisFailoverNotPossible",alertstate="firing"}
@@ -1029,7 +1120,7 @@ groups:
             ) == 1
           )
           unless on (namespace, env, environment, team, master_name) (
-            ALERTS{alertname=~"Redis(NoMaster|WriteRouteDown|SplitBrain)",alertstate="firing"}
+            ALERTS{alertname=~"Redis(NoMaster|SplitBrain)",alertstate="firing"}
             unless on (namespace, env, environment, team, master_name)
               ALERTS{alertname="RedisReplicationLoop",alertstate="firing"}
           )
@@ -1673,27 +1764,61 @@ groups:
             "scope", "$1", "deployment", "(.+)"
           )
 
+      # When the fault began, also if its alert is held back.
+      - record: redis:since_timestamp_seconds:redis_nobody_looking
+        expr: >-
+          (
+            last_over_time(redis:since_timestamp_seconds:redis_nobody_looking[2m])
+            and (redis:without_verdict and present_over_time(redis:without_verdict[89s]))
+          )
+          or time() + 0 * (redis:without_verdict and present_over_time(redis:without_verdict[89s]))
+
       # An outage would go unnoticed.
       - alert: RedisNobodyLooking
         expr: >-
           redis:without_verdict and present_over_time(redis:without_verdict[89s])
           unless on (namespace, env, environment, team, scope) (
             label_join(
-              ALERTS{alertname=~"Redis(NoMaster|WriteRouteDown|BehindLink|LostWithSite|SplitBrain)",alertstate="firing"},
+              ALERTS{alertname=~"Redis(NoMaster|SplitBrain|LostWithSite)",alertstate="firing"},
               "scope", "", "master_name"
             )
             unless on (namespace, env, environment, team, scope) ALERTS{alertname="RedisNobodyLooking",alertstate="firing"}
           )
-          unless on (namespace, env, environment, team) (
+          unless (
             (
-              ALERTS{alertname="SitesDown",alertstate="firing"}
-              or (
-                ALERTS{alertname="SiteFailoverAwaited"}
-                and on (namespace, env, environment, team) (
-                  ha_open_outage_seconds{service="site",exported_service=""}
-                  < ha_rto_objective_seconds{exported_service=""} - 30
+              abs(
+                redis:since_timestamp_seconds:redis_nobody_looking
+                - on (namespace, env, environment, team, scope) group_left ()
+                  max by (namespace, env, environment, team, scope) (
+                    label_join(
+                      min_over_time(ALERTS_FOR_STATE{alertname="RedisBehindLink"}[10m])
+                      and ignoring (alertstate) ALERTS{alertname="RedisBehindLink",alertstate="firing"},
+                      "scope", "", "master_name"
+                    )
+                  )
+              ) < 240
+            )
+            unless on (namespace, env, environment, team, scope) ALERTS{alertname="RedisNobodyLooking",alertstate="firing"}
+          )
+          unless (
+            (
+              abs(
+                redis:since_timestamp_seconds:redis_nobody_looking
+                - on (namespace, env, environment, team) group_left () max by (namespace, env, environment, team) (
+                  (
+                    min_over_time(ALERTS_FOR_STATE{alertname="SitesDown"}[10m])
+                    and ignoring (alertstate) ALERTS{alertname="SitesDown",alertstate="firing"}
+                  )
+                  or (
+                    min_over_time(ALERTS_FOR_STATE{alertname="SiteFailoverAwaited"}[10m])
+                    and ignoring (alertstate) ALERTS{alertname="SiteFailoverAwaited"}
+                    and on (namespace, env, environment, team) (
+                      ha_open_outage_seconds{service="site",exported_service=""}
+                      < ha_rto_objective_seconds{exported_service=""} - 30
+                    )
+                  )
                 )
-              )
+              ) < 240
             )
             unless on (namespace, env, environment, team) ALERTS{alertname="RedisNobodyLooking",alertstate="firing"}
           )
@@ -1724,44 +1849,6 @@ groups:
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisNobodyLooking.md{{ end }}
           dashboard_url: >-
             {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-ha-overview?var-scope={{ $labels.scope }}{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
-      # After a start this may be the only alert, because the exporter learns the masters from the Sentinels. All exporters
-      # give a deployment the same name.
-      - alert: RedisNoSentinelAnswers
-        expr: >-
-          max by (namespace, env, environment, team, deployment) (redis_sentinel_answering_sentinels) == 0
-          unless on (namespace, env, environment, team, deployment) (
-            ALERTS{alertname=~"Redis(LostWithSite|BehindLink)",alertstate="firing"}
-            unless on (namespace, env, environment, team, deployment)
-              ALERTS{alertname="RedisNoSentinelAnswers",alertstate="firing"}
-          )
-          unless on (namespace, env, environment, team) (
-            ALERTS{alertname="SiteFailoverAwaited"}
-            and on (namespace, env, environment, team) (
-              ha_open_outage_seconds{service="site",exported_service=""} < ha_rto_objective_seconds{exported_service=""} - 30
-            )
-            unless on (namespace, env, environment, team) ALERTS{alertname="RedisNoSentinelAnswers",alertstate="firing"}
-          )
-        for: 90s
-        keep_firing_for: 1m
-        labels:
-          severity: critical
-          priority: P1
-          component: redis
-          site: all
-        annotations:
-          summary: "{{ $labels.deployment }}: no Sentinel responds to any exporter"
-          description: >-
-            The exporter runs, but every Sentinel of this deployment rejects it or does not respond. Masters, their addresses
-            and failovers are unknown. Either all Sentinels are down, or the exporter's password, its rights or the network
-            are wrong. Try a Sentinel from the exporter's host.{{ with query "sentinel:links{runbooks!=''}" }} {{ first . |
-            label "runbooks" }}runbooks/RedisNoSentinelAnswers.md{{ end }}
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisNoSentinelAnswers.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-ha-overview{{ end }}
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
@@ -1953,6 +2040,71 @@ groups:
   - name: redis-sentinel-normal-3
     interval: 15s
     rules:
+      # When the fault began, also if its alert is held back.
+      - record: redis:since_timestamp_seconds:redis_no_sentinel_answers
+        expr: >-
+          (
+            last_over_time(redis:since_timestamp_seconds:redis_no_sentinel_answers[2m])
+            and max by (namespace, env, environment, team, deployment) (redis_sentinel_answering_sentinels) == 0
+          )
+          or time() + 0 * (max by (namespace, env, environment, team, deployment) (redis_sentinel_answering_sentinels) == 0)
+
+      # After a start this may be the only alert, because the exporter learns the masters from the Sentinels. All exporters
+      # give a deployment the same name.
+      - alert: RedisNoSentinelAnswers
+        expr: >-
+          max by (namespace, env, environment, team, deployment) (redis_sentinel_answering_sentinels) == 0
+          unless (
+            (
+              abs(
+                redis:since_timestamp_seconds:redis_no_sentinel_answers
+                - on (namespace, env, environment, team, deployment) group_left ()
+                  max by (namespace, env, environment, team, deployment) (
+                    min_over_time(ALERTS_FOR_STATE{alertname=~"Redis(LostWithSite|BehindLink)"}[10m])
+                    and ignoring (alertstate) ALERTS{alertname=~"Redis(LostWithSite|BehindLink)",alertstate="firing"}
+                  )
+              ) < 240
+            )
+            unless on (namespace, env, environment, team, deployment)
+              ALERTS{alertname="RedisNoSentinelAnswers",alertstate="firing"}
+          )
+          unless (
+            (
+              abs(
+                redis:since_timestamp_seconds:redis_no_sentinel_answers
+                - on (namespace, env, environment, team) group_left () max by (namespace, env, environment, team) (
+                  min_over_time(ALERTS_FOR_STATE{alertname="SiteFailoverAwaited"}[10m])
+                  and ignoring (alertstate) ALERTS{alertname="SiteFailoverAwaited"}
+                  and on (namespace, env, environment, team) (
+                    ha_open_outage_seconds{service="site",exported_service=""}
+                    < ha_rto_objective_seconds{exported_service=""} - 30
+                  )
+                )
+              ) < 240
+            )
+            unless on (namespace, env, environment, team) ALERTS{alertname="RedisNoSentinelAnswers",alertstate="firing"}
+          )
+        for: 90s
+        keep_firing_for: 1m
+        labels:
+          severity: critical
+          priority: P1
+          component: redis
+          site: all
+        annotations:
+          summary: "{{ $labels.deployment }}: no Sentinel responds to any exporter"
+          description: >-
+            The exporter runs, but every Sentinel of this deployment rejects it or does not respond. Masters, their addresses
+            and failovers are unknown. Either all Sentinels are down, or the exporter's password, its rights or the network
+            are wrong. Try a Sentinel from the exporter's host.{{ with query "sentinel:links{runbooks!=''}" }} {{ first . |
+            label "runbooks" }}runbooks/RedisNoSentinelAnswers.md{{ end }}
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisNoSentinelAnswers.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-ha-overview{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
       # The exporters on a site that is lost or cut off. The alert on that site covers them for a day.
       - record: redis:exporters_out_of_reach
         expr: >-
@@ -1976,7 +2128,7 @@ groups:
       # several environments have used that address at once. Thresholds: redis:shared_address_seconds = 900.
       - alert: RedisNoExporter
         expr: >-
-          (
+          label_replace(
             (
               group by (namespace, env, environment, team) (
                 (
@@ -2022,11 +2174,15 @@ groups:
                 last_over_time(redis_sentinel_answering_sentinels[1d])
                 or last_over_time(redis_sentinel_replication_lag_objective_bytes[1d])
               )
-            )
+            ),
+            "job", "redis-sentinel", "", ""
           )
           unless (
-            sum by (namespace, env, environment, team) (redis:exporters_out_of_reach)
-            == count by (namespace, env, environment, team) (up{job="redis-sentinel"})
+            (
+              count by (namespace, env, environment, team, job) (redis:exporters_out_of_reach)
+              == count by (namespace, env, environment, team, job) (up{job="redis-sentinel"})
+            )
+            unless on (namespace, env, environment, team, job) ALERTS{alertname="RedisNoExporter",alertstate="firing"}
           )
         for: 90s
         keep_firing_for: 2m
@@ -2068,7 +2224,7 @@ groups:
             "master_name", "", "scope"
           )
           unless on (namespace, env, environment, team, master_name) (
-            ALERTS{alertname=~"Redis(NoMaster|WriteRouteDown|BehindLink|LostWithSite|OftenDown)",alertstate="firing"}
+            ALERTS{alertname=~"Redis(NoMaster|WriteRouteDown|LostWithSite|OftenDown|BehindLink)",alertstate="firing"}
             unless on (namespace, env, environment, team, master_name)
               ALERTS{alertname="ServiceFailsOften",alertstate="firing"}
           )
@@ -2206,6 +2362,9 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
+  - name: redis-sentinel-normal-4
+    interval: 15s
+    rules:
       # The last change of master that each exporter reports, with its names. The next rule remembers them for an hour,
       # because the next change replaces them.
       - record: redis:change_timestamp_seconds
@@ -2493,7 +2652,6 @@ groups:
                   max by (namespace, env, environment, team, scope) (
                     (
                       max_over_time(redis:behind_link[65m])
-                      and on (namespace, env, environment, team) last_over_time(redis:unreached_sites[65m])
                       unless (
                         max_over_time(redis:behind_link[65m]) < last_over_time(redis:site_lost_timestamp_seconds[1m]) + 180
                       )
@@ -2622,9 +2780,6 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-  - name: redis-sentinel-normal-4
-    interval: 15s
-    rules:
       # The counters of an exporter that has just started began at 0, so their first sample is new, too. Thresholds:
       # redis:counter_window_seconds = 300.
       - alert: RedisFailoverAborted
@@ -3588,9 +3743,29 @@ groups:
             )
           )
 
+      # When the fault began, also if its alert is held back.
+      - record: redis:cause_since_timestamp_seconds
+        expr: >-
+          (
+            last_over_time(redis:cause_since_timestamp_seconds[2m])
+            and group by (namespace, env, environment, team, scope, cause_alert) (
+              ha_cause_level_info{service=~"redis|redis_rw",cause_level!="note",exported_service=""}
+            )
+          )
+          or (
+            time()
+            + (
+              0
+              * group by (namespace, env, environment, team, scope, cause_alert) (
+                ha_cause_level_info{service=~"redis|redis_rw",cause_level!="note",exported_service=""}
+              )
+            )
+          )
+
       # A service that alternates between faults always has one, but each ends before its own alert fires. Any other fault
       # counts if neither its own alert is on its way, nor another one of its service fires. An outage within its objective
-      # is no fault yet, nor is a blind exporter beside one that sees the service.
+      # is no fault yet, nor is a blind exporter beside one that sees the service. A fault that began together with a page on
+      # a whole site or exporter belongs to that page.
       - alert: RedisNeedsAttention
         expr: >-
           label_replace(
@@ -3657,6 +3832,23 @@ groups:
                 unless on (namespace, env, environment, team, scope, cause_alert) (
                   redis:active_alerts
                   or (
+                    abs(
+                      redis:cause_since_timestamp_seconds
+                      - on (namespace, env, environment, team) group_left () max by (namespace, env, environment, team) (
+                        (
+                          min_over_time(ALERTS_FOR_STATE{alertname=~"SiteDown|SitesDown|SiteLost|SiteLinkDown"}[10m])
+                          and ignoring (alertstate)
+                            ALERTS{alertname=~"SiteDown|SitesDown|SiteLost|SiteLinkDown",alertstate="firing"}
+                        )
+                        or (
+                          min_over_time(ALERTS_FOR_STATE{component="redis",severity="critical",master_name=""}[10m])
+                          and ignoring (alertstate)
+                            ALERTS{component="redis",severity="critical",master_name="",alertstate="firing"}
+                        )
+                      )
+                    ) < 240
+                  )
+                  or (
                     ha_cause_level_info{service=~"redis|redis_rw",cause_alert=~".+(NobodyLooking|NotMonitored)",exported_service=""}
                     and on (namespace, env, environment, team, scope) (
                       ha_service_up{service=~"redis|redis_rw",exported_service=""}
@@ -3678,10 +3870,6 @@ groups:
                     "scope", "$1", "master_name", "(.+)"
                   )
                 )
-              )
-              unless on (namespace, env, environment, team) (
-                redis:active_alerts{alertstate="firing",severity="critical",scope=""}
-                or ALERTS{alertname=~"SiteDown|SitesDown|SiteLost|SiteLinkDown",alertstate="firing"}
               )
             ),
             "master_name", "$1", "scope", "(.+)"

@@ -3,6 +3,7 @@
 #
 # - `scope` of service "site" is a site, or "all" for all clients. `scope` of service "site_path" is a resolver.
 # - The active site is the one to which most resolvers send clients.
+# - No Redis holds back a page on a site, because each site may have one of its own, and no user needs that of the standby.
 #
 # sentinel-rules wrote this file. Change its settings instead of editing the file: see alerts/README.md.
 groups:
@@ -283,41 +284,35 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # Sites that have been down since a moment at which all sites were. All sites are known to be down. A site whose state
-      # is unknown may be serving the users. One that lacks a dependency may only await its promotion, which must not change
-      # the pages on the lost site.
-      - record: site:down_since_all_were:fresh
-        expr: >-
-          (
-            (site:up:fresh and present_over_time(site:up:fresh[89s])) == 0
-            and on (namespace, env, environment, team) (
-              max by (namespace, env, environment, team) (site:up:fresh and present_over_time(site:up:fresh[89s])) == 0
-              unless on (namespace, env, environment, team) (
-                (
-                  site_info
-                  unless on (namespace, env, environment, team, target_site) (
-                    site:up:fresh and present_over_time(site:up:fresh[89s])
-                  )
-                )
-                or ha_cause_info{cause="dependency_down",exported_service=""}
-              )
-            )
-          )
-          or (
-            (site:up:fresh and present_over_time(site:up:fresh[89s])) == 0
-            and last_over_time(site:down_since_all_were:fresh[2m])
-          )
-
-      # A restart or upgrade of a database may take as long as its RTO, and PostgresNoLeader pages if it takes longer. A site
-      # that responds with errors meanwhile has no page of its own, until its own RTO has passed. Nor does it have one while
-      # its database or Redis pages, because it recovers only after them. A page that was already older than the site's RTO
-      # when the site failed is about something else. The shortest outage that an exporter reports. Thresholds:
-      # site:database_margin_seconds = 30.
+      # The site responds with errors, and began to fail together with PostgreSQL. A restart or upgrade may take as long as
+      # its RTO, and the database pages if it takes longer. The value is the time at which the site failed. The shortest
+      # outage that an exporter reports. Thresholds: site:database_margin_seconds = 30.
       - record: site:database_awaited
         expr: >-
           (
-            (
-              min by (namespace, env, environment, team, target_site) (
+            time()
+            - min by (namespace, env, environment, team, target_site) (
+              label_join(
+                (
+                  ha_open_outage_seconds{service="site",scope!="all",exported_service=""}
+                  and present_over_time(ha_open_outage_seconds[89s])
+                )
+                or (
+                  timestamp(ha_open_outage_start_timestamp_seconds{service="site",scope!="all",exported_service=""})
+                  - (
+                    ha_open_outage_start_timestamp_seconds{exported_service=""}
+                    and present_over_time(ha_open_outage_start_timestamp_seconds[89s])
+                  )
+                ),
+                "target_site", "", "scope"
+              )
+            )
+          )
+          and (site:answering:fresh and present_over_time(site:answering:fresh[89s]))
+          and (
+            abs(
+              time()
+              - min by (namespace, env, environment, team, target_site) (
                 label_join(
                   (
                     ha_open_outage_seconds{service="site",scope!="all",exported_service=""}
@@ -333,118 +328,142 @@ groups:
                   "target_site", "", "scope"
                 )
               )
-              < on (namespace, env, environment, team) group_left ()
-                max by (namespace, env, environment, team) (ha_rto_objective_seconds{service="site",exported_service=""})
-            )
-            and on (namespace, env, environment, team) (
-              last_over_time(ha_open_outage_seconds{service="postgres",exported_service=""}[150s])
-              < on (namespace, env, environment, team, scope) group_left () (
-                max by (namespace, env, environment, team, scope) (
-                  ha_rto_objective_seconds{service="postgres",exported_service=""}
-                ) + 30
-              )
-            )
-          )
-          or (
-            min by (namespace, env, environment, team, target_site) (
-              label_join(
+              - on (namespace, env, environment, team) group_left () max by (namespace, env, environment, team) (
                 (
-                  ha_open_outage_seconds{service="site",scope!="all",exported_service=""}
-                  and present_over_time(ha_open_outage_seconds[89s])
+                  time()
+                  - (
+                    last_over_time(ha_open_outage_seconds{service="postgres",exported_service=""}[150s])
+                    < on (namespace, env, environment, team, scope) group_left () (
+                      max by (namespace, env, environment, team, scope) (
+                        ha_rto_objective_seconds{service="postgres",exported_service=""}
+                      ) + 30
+                    )
+                  )
                 )
                 or (
-                  timestamp(ha_open_outage_start_timestamp_seconds{service="site",scope!="all",exported_service=""})
-                  - (
-                    ha_open_outage_start_timestamp_seconds{exported_service=""}
-                    and present_over_time(ha_open_outage_start_timestamp_seconds[89s])
+                  min_over_time(
+                    ALERTS_FOR_STATE{alertname=~"Postgres(NoLeader|PromoteByHand|WriteRouteDown|WriteRouteReadOnly)"}[10m]
                   )
-                ),
-                "target_site", "", "scope"
-              )
-            )
-            > on (namespace, env, environment, team) group_left () (
-              time()
-              - max by (namespace, env, environment, team) (
-                ALERTS_FOR_STATE{alertname=~"PostgresNoLeader|PostgresPromoteByHand|PostgresWriteRouteDown|PostgresWriteRouteReadOnly|RedisNoMaster|RedisWriteRouteDown"}
-                and ignoring (alertstate) ALERTS{alertstate="firing"}
-              )
-              - max by (namespace, env, environment, team) (ha_rto_objective_seconds{service="site",exported_service=""})
-            )
-          )
-
-      # How long all sites may be down. They get more time if one still responds, because the database may be failing over.
-      # All sites are known to be down. A site whose state is unknown may be serving the users. One that lacks a dependency
-      # may only await its promotion, which must not change the pages on the lost site. An outage that began while this
-      # Prometheus could not see it. The host has just returned, and its servers get 55 s to start. Thresholds:
-      # site:unready_patience_seconds = 75, site:unseen_outage_seconds = 65.
-      - record: site:all_down_patience_seconds
-        expr: >-
-          (
-            label_replace(
-              max by (namespace, env, environment, team) (site_down_objective_seconds)
-              unless on (namespace, env, environment, team) (
-                site:answering:fresh and present_over_time(site:answering:fresh[89s])
-              ),
-              "answers", "no", "", ""
-            )
-            or on (namespace, env, environment, team) label_replace(
-              max by (namespace, env, environment, team) (site_down_objective_seconds) + 75
-              and on (namespace, env, environment, team) site:answering:fresh offset 75s
-              unless on (namespace, env, environment, team) (
-                site:database_awaited and present_over_time(site:database_awaited[89s])
-              ),
-              "answers", "yes", "", ""
-            )
-          )
-          and on (namespace, env, environment, team) (
-            max by (namespace, env, environment, team) (site:up:fresh and present_over_time(site:up:fresh[89s])) == 0
-            unless on (namespace, env, environment, team) (
-              (
-                site_info
-                unless on (namespace, env, environment, team, target_site) (
-                  site:up:fresh and present_over_time(site:up:fresh[89s])
+                  and ignoring (alertstate)
+                    ALERTS{alertname=~"Postgres(NoLeader|PromoteByHand|WriteRouteDown|WriteRouteReadOnly)",alertstate="firing"}
                 )
               )
-              or ha_cause_info{cause="dependency_down",exported_service=""}
-            )
-          )
-          unless on (namespace, env, environment, team) (
-            min_over_time(ha_open_outage_seconds{service="site",exported_service=""}[90s]) > 65
-            unless ha_open_outage_seconds{exported_service=""} offset 55s > 65
+            ) < 240
           )
 
-      # No user is served. The alert lasts until all of these sites are up again. `answers` keeps its first value, because
-      # another value would be another alert and another page. The shortest outage that an exporter reports.
+      # The outage of each site that has been down for too long. It gets more time if it still responds, because its database
+      # may be failing over. Once SiteDown fires, `answers` keeps its value, so that a slow recovery does not page again. The
+      # shortest outage that an exporter reports. The site's outage began while this Prometheus could not see it. A host has
+      # just returned, and its servers are starting. An outage that began while this Prometheus could not see it. The host
+      # has just returned, and its servers get 55 s to start. Thresholds: site:unready_patience_seconds = 75,
+      # site:unseen_outage_seconds = 65.
+      - record: site:overdue_seconds
+        expr: >-
+          min by (namespace, env, environment, team, target_site) (
+            label_join(
+              (
+                ha_open_outage_seconds{service="site",scope!="all",exported_service=""}
+                and present_over_time(ha_open_outage_seconds[89s])
+              )
+              or (
+                timestamp(ha_open_outage_start_timestamp_seconds{service="site",scope!="all",exported_service=""})
+                - (
+                  ha_open_outage_start_timestamp_seconds{exported_service=""}
+                  and present_over_time(ha_open_outage_start_timestamp_seconds[89s])
+                )
+              ),
+              "target_site", "", "scope"
+            )
+          )
+          > on (namespace, env, environment, team, target_site) group_left (answers)
+            topk by (namespace, env, environment, team, target_site) (
+              1,
+              0 * group by (namespace, env, environment, team, target_site, answers) (ALERTS{alertname="SiteDown"})
+              or on (namespace, env, environment, team, target_site) (
+                (
+                  label_replace(
+                    (
+                      ((site:up:fresh and present_over_time(site:up:fresh[89s])) == 0)
+                      + on (namespace, env, environment, team) group_left ()
+                        max by (namespace, env, environment, team) (site_down_objective_seconds)
+                    )
+                    unless (site:answering:fresh and present_over_time(site:answering:fresh[89s])),
+                    "answers", "no", "", ""
+                  )
+                  or on (namespace, env, environment, team, target_site) label_replace(
+                    (
+                      ((site:up:fresh and present_over_time(site:up:fresh[89s])) == 0)
+                      + on (namespace, env, environment, team) group_left ()
+                        max by (namespace, env, environment, team) (site_down_objective_seconds) + 75
+                    )
+                    and site:answering:fresh offset 75s,
+                    "answers", "yes", "", ""
+                  )
+                )
+                unless on (namespace, env, environment, team, target_site) label_join(
+                  min_over_time(ha_open_outage_seconds{service="site",exported_service=""}[90s]) > 65
+                  unless ha_open_outage_seconds{exported_service=""} offset 55s > 65,
+                  "target_site", "", "scope"
+                )
+              )
+            )
+
+      # No user is served. The alert ends once a site is up again. `answers` keeps its first value, because another value
+      # would be another alert and another page. All sites are known to be down. A site whose state is unknown may be serving
+      # the users. One that lacks a dependency may only await its promotion, which must not change the pages on the lost
+      # site.
       - alert: SitesDown
         expr: >-
           (
-            group by (namespace, env, environment, team) (
-              site:down_since_all_were:fresh and present_over_time(site:down_since_all_were:fresh[89s])
-            )
-            * on (namespace, env, environment, team) group_right ()
+            (
               group by (namespace, env, environment, team, answers) (ALERTS{alertname="SitesDown"})
-          )
-          or on (namespace, env, environment, team) (
-            min by (namespace, env, environment, team) (
-              label_join(
-                (
-                  ha_open_outage_seconds{service="site",scope!="all",exported_service=""}
-                  and present_over_time(ha_open_outage_seconds[89s])
-                )
-                or (
-                  timestamp(ha_open_outage_start_timestamp_seconds{service="site",scope!="all",exported_service=""})
-                  - (
-                    ha_open_outage_start_timestamp_seconds{exported_service=""}
-                    and present_over_time(ha_open_outage_start_timestamp_seconds[89s])
-                  )
-                ),
-                "target_site", "", "scope"
+              and on (namespace, env, environment, team) (
+                max by (namespace, env, environment, team) (site:up:fresh and present_over_time(site:up:fresh[89s])) == 0
               )
             )
-            > on (namespace, env, environment, team) group_left (answers) topk by (namespace, env, environment, team) (
-              1,
-              site:all_down_patience_seconds and present_over_time(site:all_down_patience_seconds[89s])
+            or on (namespace, env, environment, team) (
+              group by (namespace, env, environment, team, answers) (
+                (site:overdue_seconds{answers="yes"} and present_over_time(site:overdue_seconds[89s]))
+                or on (namespace, env, environment, team) (
+                  site:overdue_seconds and present_over_time(site:overdue_seconds[89s])
+                )
+              )
+              and on (namespace, env, environment, team) (
+                max by (namespace, env, environment, team) (site:up:fresh and present_over_time(site:up:fresh[89s])) == 0
+                unless on (namespace, env, environment, team) (
+                  (
+                    site_info
+                    unless on (namespace, env, environment, team, target_site) (
+                      site:up:fresh and present_over_time(site:up:fresh[89s])
+                    )
+                  )
+                  or ha_cause_info{cause="dependency_down",exported_service=""}
+                )
+              )
+              unless on (namespace, env, environment, team) (
+                (site:up:fresh and present_over_time(site:up:fresh[89s])) == 0
+                unless on (namespace, env, environment, team, target_site) (
+                  site:overdue_seconds and present_over_time(site:overdue_seconds[89s])
+                )
+              )
             )
+          )
+          unless (
+            (
+              abs(
+                time()
+                - label_replace(
+                  min by (namespace, env, environment, team) (
+                    site:overdue_seconds and present_over_time(site:overdue_seconds[89s])
+                  ),
+                  "answers", "yes", "", ""
+                )
+                - on (namespace, env, environment, team) group_left () max by (namespace, env, environment, team) (
+                  site:database_awaited and present_over_time(site:database_awaited[89s])
+                )
+              ) < 240
+            )
+            unless on (namespace, env, environment, team, answers) ALERTS{alertname="SitesDown",alertstate="firing"}
           )
         keep_firing_for: 2m
         labels:
@@ -455,22 +474,19 @@ groups:
           answers: "{{ $labels.answers }}"
         annotations:
           summary: >-
-            {{ if printf "site:up:fresh{namespace=%q,env=%q,environment=%q,team=%q} == 1" $labels.namespace $labels.env
-            $labels.environment $labels.team | query }}No site served the public name; still down:{{ else }}No site serves
-            the public name:{{ end }}{{ range $i, $site := printf "site:up:fresh{namespace=%q,env=%q,environment=%q,team=%q}
-            == 0" $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "target_site" }} {{
-            .Labels.target_site }}{{ if lt $i 2 }}{{ with printf
+            No site serves the public name:{{ range $i, $site := printf
+            "site:up:fresh{namespace=%q,env=%q,environment=%q,team=%q} == 0" $labels.namespace $labels.env
+            $labels.environment $labels.team | query | sortByLabel "target_site" }} {{ .Labels.target_site }}{{ if lt $i 2
+            }}{{ with printf
             "ha_cause_info{service='site',scope=%q,who!='',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}
             unless on (job, instance, scope)
             ha_cause_info{cause=~'never_seen_from_inside|behind_proxy|no_ipv6|own_network_fails',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}"
             .Labels.target_site $labels.namespace $labels.env $labels.environment $labels.team $labels.namespace $labels.env
             $labels.environment $labels.team | query }} ({{ first . | label "is" }}){{ end }}{{ end }}{{ end }}
           description: >-
-            {{ if printf "site:up:fresh{namespace=%q,env=%q,environment=%q,team=%q} == 1" $labels.namespace $labels.env
-            $labels.environment $labels.team | query }}Users are served again as soon as DNS sends them to the site that is
-            up. {{ else }}Every site fails, even at its own address. Users get errors, and DNS has nowhere to send them. {{
-            end }}If the sites failed together, check what they share: a deployment, a certificate, the database.{{ with
-            query "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks" }}runbooks/SitesDown.md{{ end }}
+            Every site fails, even at its own address. Users get errors, and DNS has nowhere to send them. If the sites
+            failed together, check what they share: a deployment, a certificate, the database.{{ with query
+            "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks" }}runbooks/SitesDown.md{{ end }}
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/SitesDown.md{{ end }}
           dashboard_url: >-
@@ -478,82 +494,15 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # How long a site may be down. It gets more time if it still responds, because its database may be failing over. Once
-      # SiteDown fires, `answers` keeps its value, so that a slow recovery does not page again. The site's outage began while
-      # this Prometheus could not see it. A host has just returned, and its servers are starting. An outage that began while
-      # this Prometheus could not see it. The host has just returned, and its servers get 55 s to start. Thresholds:
-      # site:unready_patience_seconds = 75, site:unseen_outage_seconds = 65.
-      - record: site:patience_seconds
-        expr: >-
-          0 * group by (namespace, env, environment, team, target_site, answers) (ALERTS{alertname="SiteDown"})
-          or on (namespace, env, environment, team, target_site) (
-            (
-              label_replace(
-                (
-                  ((site:up:fresh and present_over_time(site:up:fresh[89s])) == 0)
-                  + on (namespace, env, environment, team) group_left ()
-                    max by (namespace, env, environment, team) (site_down_objective_seconds)
-                )
-                unless (site:answering:fresh and present_over_time(site:answering:fresh[89s])),
-                "answers", "no", "", ""
-              )
-              or on (namespace, env, environment, team, target_site) label_replace(
-                (
-                  ((site:up:fresh and present_over_time(site:up:fresh[89s])) == 0)
-                  + on (namespace, env, environment, team) group_left ()
-                    max by (namespace, env, environment, team) (site_down_objective_seconds) + 75
-                )
-                and site:answering:fresh offset 75s
-                unless (site:database_awaited and present_over_time(site:database_awaited[89s])),
-                "answers", "yes", "", ""
-              )
-            )
-            unless on (namespace, env, environment, team, target_site) label_join(
-              min_over_time(ha_open_outage_seconds{service="site",exported_service=""}[90s]) > 65
-              unless ha_open_outage_seconds{exported_service=""} offset 55s > 65,
-              "target_site", "", "scope"
-            )
-          )
-
-      # Users are not served until DNS moves them, and the standby site may need an operator. At a failback, DNS returns the
-      # users shortly before the database follows. So a site that responds gets a minute from the users' arrival. The
-      # shortest outage that an exporter reports. All sites are known to be down. A site whose state is unknown may be
-      # serving the users. One that lacks a dependency may only await its promotion, which must not change the pages on the
-      # lost site.
-      - alert: SiteDown
+      # The site is one of those that SitesDown reports, or is about to. It may return a moment after the first of them. All
+      # sites are known to be down. A site whose state is unknown may be serving the users. One that lacks a dependency may
+      # only await its promotion, which must not change the pages on the lost site. The shortest outage that an exporter
+      # reports.
+      - record: site:down_with_all
         expr: >-
           (
-            min by (namespace, env, environment, team, target_site) (
-              label_join(
-                (
-                  ha_open_outage_seconds{service="site",scope!="all",exported_service=""}
-                  and present_over_time(ha_open_outage_seconds[89s])
-                )
-                or (
-                  timestamp(ha_open_outage_start_timestamp_seconds{service="site",scope!="all",exported_service=""})
-                  - (
-                    ha_open_outage_start_timestamp_seconds{exported_service=""}
-                    and present_over_time(ha_open_outage_start_timestamp_seconds[89s])
-                  )
-                ),
-                "target_site", "", "scope"
-              )
-            )
-            > on (namespace, env, environment, team, target_site) group_left (answers)
-              topk by (namespace, env, environment, team, target_site) (
-                1,
-                site:patience_seconds and present_over_time(site:patience_seconds[89s])
-              )
-          )
-          and on (namespace, env, environment, team, target_site) (
-            site:active_down:fresh and present_over_time(site:active_down:fresh[89s])
-          )
-          unless on (namespace, env, environment, team, target_site) (
-            (site:patience_seconds{answers="yes"} and present_over_time(site:patience_seconds[89s])) > 0
-            unless on (namespace, env, environment, team, target_site) site:active_down:fresh offset 1m
-          )
-          unless on (namespace, env, environment, team) (
-            (
+            (site:up:fresh and present_over_time(site:up:fresh[89s])) == 0
+            and on (namespace, env, environment, team) (
               max by (namespace, env, environment, team) (site:up:fresh and present_over_time(site:up:fresh[89s])) == 0
               unless on (namespace, env, environment, team) (
                 (
@@ -565,7 +514,55 @@ groups:
                 or ha_cause_info{cause="dependency_down",exported_service=""}
               )
             )
-            or ALERTS{alertname="SitesDown"}
+          )
+          or (
+            abs(
+              time()
+              - min by (namespace, env, environment, team, target_site) (
+                label_join(
+                  (
+                    ha_open_outage_seconds{service="site",scope!="all",exported_service=""}
+                    and present_over_time(ha_open_outage_seconds[89s])
+                  )
+                  or (
+                    timestamp(ha_open_outage_start_timestamp_seconds{service="site",scope!="all",exported_service=""})
+                    - (
+                      ha_open_outage_start_timestamp_seconds{exported_service=""}
+                      and present_over_time(ha_open_outage_start_timestamp_seconds[89s])
+                    )
+                  ),
+                  "target_site", "", "scope"
+                )
+              )
+              - on (namespace, env, environment, team) group_left () max by (namespace, env, environment, team) (
+                min_over_time(ALERTS_FOR_STATE{alertname="SitesDown"}[10m])
+                and ignoring (alertstate) ALERTS{alertname="SitesDown",alertstate="firing"}
+              )
+            ) < 240
+          )
+
+      # Users are not served until DNS moves them, and the standby site may need an operator. At a failback, DNS returns the
+      # users shortly before the database follows. So a site that responds gets a minute from the users' arrival.
+      - alert: SiteDown
+        expr: >-
+          site:overdue_seconds and present_over_time(site:overdue_seconds[89s])
+          and on (namespace, env, environment, team, target_site) (
+            site:active_down:fresh and present_over_time(site:active_down:fresh[89s])
+          )
+          unless on (namespace, env, environment, team, target_site) (
+            (
+              site:overdue_seconds{answers="yes"} and present_over_time(site:overdue_seconds[89s])
+              unless on (namespace, env, environment, team, target_site) (
+                site:active_down:fresh offset 1m or ALERTS{alertname="SiteDown"}
+              )
+            )
+            or (
+              (
+                (site:down_with_all and present_over_time(site:down_with_all[89s]))
+                or (site:database_awaited and present_over_time(site:database_awaited[89s]))
+              )
+              unless on (namespace, env, environment, team, target_site) ALERTS{alertname="SiteDown",alertstate="firing"}
+            )
           )
         keep_firing_for: 2m
         labels:
@@ -753,71 +750,76 @@ groups:
 
       # The sites that do not respond, or that have been down or failed the provider's check for three minutes. A standby
       # that awaits its promotion may fail a check that needs its database, so the exporter judges whether it has another
-      # reason. All sites are known to be down. A site whose state is unknown may be serving the users. One that lacks a
-      # dependency may only await its promotion, which must not change the pages on the lost site. Thresholds:
-      # site:often_down_ratio = 0.12.
+      # reason. Thresholds: site:often_down_ratio = 0.12.
       - record: site:unready_sites
         expr: >-
           (
-            (
-              (site:up:fresh and present_over_time(site:up:fresh[89s])) == 0
-              and on (namespace, env, environment, team, target_site) (
-                (
-                  site_check_failure_info{check="public",reason=~"connect_timeout|unreachable"}
-                  and on (namespace, env, environment, team, target_site) (
-                    max by (namespace, env, environment, team, target_site) (site_check_up) == 0
-                  )
-                  unless on (namespace, env, environment, team, job, instance, target_site) site_observer_info
-                )
-                or site:up:fresh offset 3m == 0
-              )
-            )
-            or (
-              max by (namespace, env, environment, team, target_site) (
-                label_replace(
-                  (
-                    min by (namespace, env, environment, team, scope) (
-                      ha_downtime_ratio{service="site_check",exported_service=""}
-                    ) > 0.12
-                  )
-                  and group by (namespace, env, environment, team, scope) (
-                    ha_cause_level_info{cause_alert="SiteStandbyNotReady",exported_service=""}
-                    and present_over_time(ha_cause_level_info[89s])
-                  ),
-                  "target_site", "$1", "scope", "(.+)/provider"
-                )
-              )
-              and on (namespace, env, environment, team, target_site) site_info
-            )
-            or (
+            (site:up:fresh and present_over_time(site:up:fresh[89s])) == 0
+            and on (namespace, env, environment, team, target_site) (
               (
-                max by (namespace, env, environment, team, target_site) (
-                  site_check_up{check="provider"} and present_over_time(site_check_up[89s])
-                ) == 0
-              )
-              and max by (namespace, env, environment, team, target_site) (site_check_up{check="provider"} offset 3m) == 0
-              unless on (namespace, env, environment, team, target_site) (
-                (site:active:fresh and present_over_time(site:active:fresh[89s]))
-                or label_join(
-                  ha_cause_info{cause="awaits_promotion",exported_service=""}
-                  unless on (namespace, env, environment, team, job, instance, who)
-                    ha_cause_level_info{cause_alert="SiteStandbyNotReady",exported_service=""},
-                  "target_site", "", "who"
+                site_check_failure_info{check="public",reason=~"connect_timeout|unreachable"}
+                and on (namespace, env, environment, team, target_site) (
+                  max by (namespace, env, environment, team, target_site) (site_check_up) == 0
                 )
+                unless on (namespace, env, environment, team, job, instance, target_site) site_observer_info
               )
-              and on (namespace, env, environment, team) (site:active:fresh and present_over_time(site:active:fresh[89s]))
+              or site:up:fresh offset 3m == 0
             )
           )
-          unless on (namespace, env, environment, team) (
-            max by (namespace, env, environment, team) (site:up:fresh and present_over_time(site:up:fresh[89s])) == 0
-            unless on (namespace, env, environment, team) (
-              (
-                site_info
-                unless on (namespace, env, environment, team, target_site) (
-                  site:up:fresh and present_over_time(site:up:fresh[89s])
+          or (
+            max by (namespace, env, environment, team, target_site) (
+              label_replace(
+                (
+                  min by (namespace, env, environment, team, scope) (
+                    ha_downtime_ratio{service="site_check",exported_service=""}
+                  ) > 0.12
                 )
+                and group by (namespace, env, environment, team, scope) (
+                  ha_cause_level_info{cause_alert="SiteStandbyNotReady",exported_service=""}
+                  and present_over_time(ha_cause_level_info[89s])
+                ),
+                "target_site", "$1", "scope", "(.+)/provider"
               )
-              or ha_cause_info{cause="dependency_down",exported_service=""}
+            )
+            and on (namespace, env, environment, team, target_site) site_info
+          )
+          or (
+            (
+              max by (namespace, env, environment, team, target_site) (
+                site_check_up{check="provider"} and present_over_time(site_check_up[89s])
+              ) == 0
+            )
+            and max by (namespace, env, environment, team, target_site) (site_check_up{check="provider"} offset 3m) == 0
+            unless on (namespace, env, environment, team, target_site) (
+              (site:active:fresh and present_over_time(site:active:fresh[89s]))
+              or label_join(
+                ha_cause_info{cause="awaits_promotion",exported_service=""}
+                unless on (namespace, env, environment, team, job, instance, who)
+                  ha_cause_level_info{cause_alert="SiteStandbyNotReady",exported_service=""},
+                "target_site", "", "who"
+              )
+            )
+            and on (namespace, env, environment, team) (site:active:fresh and present_over_time(site:active:fresh[89s]))
+          )
+
+      # When the fault began, also if its alert is held back.
+      - record: site:since_timestamp_seconds:site_standby_not_ready
+        expr: >-
+          (
+            last_over_time(site:since_timestamp_seconds:site_standby_not_ready[2m])
+            and (
+              site:unready_sites and present_over_time(site:unready_sites[89s])
+              unless (site:active_down:fresh and present_over_time(site:active_down:fresh[89s]))
+            )
+          )
+          or (
+            time()
+            + (
+              0
+              * (
+                site:unready_sites and present_over_time(site:unready_sites[89s])
+                unless (site:active_down:fresh and present_over_time(site:active_down:fresh[89s]))
+              )
             )
           )
 
@@ -825,15 +827,37 @@ groups:
       - alert: SiteStandbyNotReady
         expr: >-
           site:unready_sites and present_over_time(site:unready_sites[89s]) unless site:active_down:fresh
-          unless on (namespace, env, environment, team) (
-            ALERTS{alertname="SitesDown"}
-            or (
-              ALERTS{alertname=~"Postgres(NoLeader|PromoteByHand|WriteRouteDown|WriteRouteReadOnly)|Redis(NoMaster|WriteRouteDown)",alertstate="firing"}
-              unless on (namespace, env, environment, team) ALERTS{alertname="SiteStandbyNotReady",alertstate="firing"}
-            )
+          unless (
+            site:down_with_all
+            unless on (namespace, env, environment, team, target_site)
+              ALERTS{alertname="SiteStandbyNotReady",alertstate="firing"}
           )
-          unless on (namespace, env, environment, team, target_site) (
-            ALERTS{alertname="PostgresSiteWithoutStandby",alertstate="firing"}
+          unless (
+            (
+              abs(
+                site:since_timestamp_seconds:site_standby_not_ready
+                - on (namespace, env, environment, team) group_left () max by (namespace, env, environment, team) (
+                  min_over_time(
+                    ALERTS_FOR_STATE{alertname=~"Postgres(NoLeader|PromoteByHand|WriteRouteDown|WriteRouteReadOnly)"}[10m]
+                  )
+                  and ignoring (alertstate)
+                    ALERTS{alertname=~"Postgres(NoLeader|PromoteByHand|WriteRouteDown|WriteRouteReadOnly)",alertstate="firing"}
+                )
+              ) < 240
+            )
+            unless on (namespace, env, environment, team) ALERTS{alertname="SiteStandbyNotReady",alertstate="firing"}
+          )
+          unless (
+            (
+              abs(
+                site:since_timestamp_seconds:site_standby_not_ready
+                - on (namespace, env, environment, team, target_site) group_left ()
+                  max by (namespace, env, environment, team, target_site) (
+                    min_over_time(ALERTS_FOR_STATE{alertname="PostgresSiteWithoutStandby"}[10m])
+                    and ignoring (alertstate) ALERTS{alertname="PostgresSiteWithoutStandby",alertstate="firing"}
+                  )
+              ) < 240
+            )
             unless on (namespace, env, environment, team, target_site)
               ALERTS{alertname="SiteStandbyNotReady",alertstate="firing"}
           )
@@ -872,12 +896,61 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
+      # The beginning of an outage that has its own page, and for which the users are waiting: that of the site to which DNS
+      # sends them, that of PostgreSQL, or a promotion. A lost site that has taken them back without serving them does not
+      # count. The shortest outage that an exporter reports.
+      - record: site:users_wait_since_timestamp_seconds
+        expr: >-
+          max by (namespace, env, environment, team) (
+            (
+              (
+                time()
+                - min by (namespace, env, environment, team, target_site) (
+                  label_join(
+                    (
+                      ha_open_outage_seconds{service="site",scope!="all",exported_service=""}
+                      and present_over_time(ha_open_outage_seconds[89s])
+                    )
+                    or (
+                      timestamp(ha_open_outage_start_timestamp_seconds{service="site",scope!="all",exported_service=""})
+                      - (
+                        ha_open_outage_start_timestamp_seconds{exported_service=""}
+                        and present_over_time(ha_open_outage_start_timestamp_seconds[89s])
+                      )
+                    ),
+                    "target_site", "", "scope"
+                  )
+                )
+              )
+              and (site:up:fresh and present_over_time(site:up:fresh[89s])) == 0
+              and on (namespace, env, environment, team, target_site) (
+                (site:active:fresh and present_over_time(site:active:fresh[89s])) or site_dns_active == 1
+              )
+              unless on (namespace, env, environment, team) ha_cause_info{cause="sent_to_standby",exported_service=""}
+              unless on (namespace, env, environment, team, target_site) (
+                ALERTS{alertname="SiteDown",answers="no"}
+                and on (namespace, env, environment, team, target_site) site_http_status_code{check="public"}
+                and on (namespace, env, environment, team, target_site) site_check_up{check="provider"} == 1
+              )
+            )
+            or (
+              time() - ha_open_outage_seconds{service="postgres",exported_service=""}
+              and on (namespace, env, environment, team, scope) (
+                max by (namespace, env, environment, team, scope) (ha_service_up{service="postgres",exported_service=""})
+                == 0
+              )
+            )
+            or (
+              min_over_time(ALERTS_FOR_STATE{alertname="PostgresPromoteByHand"}[10m])
+              and ignoring (alertstate) ALERTS{alertname="PostgresPromoteByHand",alertstate="firing"}
+              and on (namespace, env, environment, team) ha_cause_info{cause="sent_to_standby",exported_service=""}
+            )
+          )
+
       # The name is missing, or points to a wrong address or to a standby that was not promoted. After a site has returned,
-      # DNS gets the time that it needs to follow. A site that is down has its own alerts, and so has a database. This alert
-      # still follows SiteDown if users fail on the standby, or if the lost site has taken them back without serving them.
-      # Each resolver has a series that shows whether its clients are served. All sites are known to be down. A site whose
-      # state is unknown may be serving the users. One that lacks a dependency may only await its promotion, which must not
-      # change the pages on the lost site.
+      # DNS gets the time that it needs to follow. Each resolver has a series that shows whether its clients are served. All
+      # sites are known to be down. A site whose state is unknown may be serving the users. One that lacks a dependency may
+      # only await its promotion, which must not change the pages on the lost site.
       - alert: SiteUnreachable
         expr: >-
           (
@@ -899,26 +972,28 @@ groups:
               )
             )
             or ha_cause_info{cause="dns_return_awaited",exported_service=""}
-            or (
-              site:active_down:fresh and present_over_time(site:active_down:fresh[89s])
-              unless on (namespace, env, environment, team) (
-                (
+          )
+          unless (
+            (
+              abs(
+                time()
+                -
+                  min by (namespace, env, environment, team) (
+                    ha_open_outage_seconds{service="site_path",exported_service=""}
+                  )
+                - max by (namespace, env, environment, team) (
                   (
-                    ha_cause_info{cause="sent_to_standby",exported_service=""}
-                    unless on (namespace, env, environment, team) ALERTS{alertname="PostgresPromoteByHand"}
+                    min_over_time(ALERTS_FOR_STATE{alertname="SitesDown"}[10m])
+                    and ignoring (alertstate) ALERTS{alertname="SitesDown",alertstate="firing"}
                   )
                   or (
-                    ALERTS{alertname="SiteDown",answers="no"}
-                    and on (namespace, env, environment, team, target_site) site_http_status_code{check="public"}
-                    and on (namespace, env, environment, team, target_site) site_check_up{check="provider"} == 1
+                    site:users_wait_since_timestamp_seconds
+                    and present_over_time(site:users_wait_since_timestamp_seconds[89s])
                   )
                 )
-                unless on (namespace, env, environment, team) (
-                  max by (namespace, env, environment, team, scope) (ha_service_up{service="postgres",exported_service=""})
-                  == 0
-                )
-              )
+              ) < 240
             )
+            unless on (namespace, env, environment, team) ALERTS{alertname="SiteUnreachable",alertstate="firing"}
           )
         for: 45s
         keep_firing_for: 2m
@@ -930,10 +1005,12 @@ groups:
         annotations:
           summary: >-
             No client reaches the public service{{ range printf "topk(1,
-            site:active_down:fresh{namespace=%q,env=%q,environment=%q,team=%q}) unless on ()
+            site:active_down:fresh{namespace=%q,env=%q,environment=%q,team=%q} and
+            site:active:fresh{namespace=%q,env=%q,environment=%q,team=%q}) unless on ()
             ha_cause_info{cause='sent_to_standby',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}"
             $labels.namespace $labels.env $labels.environment $labels.team $labels.namespace $labels.env $labels.environment
-            $labels.team | query }}. Users are sent to {{ .Labels.target_site }}, which is down{{ with printf
+            $labels.team $labels.namespace $labels.env $labels.environment $labels.team | query }}. Users are sent to {{
+            .Labels.target_site }}, which is down{{ with printf
             "ha_cause_info{service='site',scope=%q,who!='',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}
             unless on (job, instance, scope)
             ha_cause_info{cause=~'never_seen_from_inside|behind_proxy|no_ipv6|own_network_fails',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}"
@@ -951,71 +1028,6 @@ groups:
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/SiteUnreachable.md{{ end }}
           dashboard_url: >-
             {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-ha-overview{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
-      # These users have an outage while all others are served. A resolver that fails for every name has another alert. Each
-      # resolver has a series that shows whether its clients are served. Resolvers that time out or respond with an error.
-      # Their clients fall back to another one.
-      - alert: SiteClientsNotServed
-        expr: >-
-          (
-            (
-              (
-                max by (namespace, env, environment, team, scope) (
-                  ha_service_up{service="site_path",exported_service=""} and present_over_time(ha_service_up[89s])
-                ) == 0
-              )
-              unless max by (namespace, env, environment, team, scope) (
-                label_join(
-                  ha_cause_info{service="site",scope="all",cause=~"resolver_silent|name_error",exported_service=""}
-                  and present_over_time(ha_cause_info[89s]),
-                  "scope", "", "who"
-                )
-              )
-              unless on (namespace, env, environment, team) (
-                (
-                  max by (namespace, env, environment, team) (
-                    ha_service_up{service="site_path",exported_service=""} and present_over_time(ha_service_up[89s])
-                  ) == 0
-                )
-                or site:active_down:fresh
-                or ha_cause_info{cause="dns_return_awaited",exported_service=""}
-              )
-            )
-            or max by (namespace, env, environment, team, scope) (
-              label_replace(
-                ha_cause_info{cause=~"name_server_keeps_failed_site|name_server_lacks_name",exported_service=""}
-                and present_over_time(ha_cause_info[89s]),
-                "scope", "$1", "who", "(.+)"
-              )
-            )
-          )
-          unless on (namespace, env, environment, team) (
-            ALERTS{alertname=~"Postgres(NoLeader|PromoteByHand|WriteRouteDown|WriteRouteReadOnly)|Redis(NoMaster|WriteRouteDown)",alertstate="firing"}
-            unless on (namespace, env, environment, team) ALERTS{alertname="SiteClientsNotServed",alertstate="firing"}
-          )
-        for: 2m
-        keep_firing_for: 1m
-        labels:
-          severity: critical
-          priority: P1
-          component: site
-          site: all
-        annotations:
-          summary: >-
-            {{ $labels.scope }}: clients of this resolver are not served{{ with printf
-            "ha_cause_info{service='site',scope='all',who=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}"
-            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query }}: it {{ first . | label
-            "is" }}{{ end }}
-          description: >-
-            Clients of other resolvers are served. This resolver returns another address for the public name, or none, so its
-            clients cannot reach the service. Look for a local record or a blocklist entry, and empty its cache.{{ with query
-            "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks" }}runbooks/SiteClientsNotServed.md{{ end }}
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/SiteClientsNotServed.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover{{ end }}
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
@@ -1043,16 +1055,47 @@ groups:
           unless (site:up:fresh and present_over_time(site:up:fresh[89s])) == 1
           unless on (namespace, env, environment, team) (
             min_over_time(max by (namespace, env, environment, team) (site:up:fresh)[5m:15s]) == 0
-            or (
-              (
-                ALERTS{alertname=~"Postgres(NoLeader|PromoteByHand|WriteRouteDown|WriteRouteReadOnly)|Redis(NoMaster|WriteRouteDown)",alertstate="firing"}
-                or (
-                  min_over_time(ha_open_outage_seconds{service="site",exported_service=""}[90s]) > 65
-                  unless ha_open_outage_seconds{exported_service=""} offset 55s > 65
-                )
-              )
-              unless on (namespace, env, environment, team) ALERTS{alertname="SiteFailoverOverdue",alertstate="firing"}
+          )
+          unless on (namespace, env, environment, team, target_site) (
+            label_join(
+              min_over_time(ha_open_outage_seconds{service="site",exported_service=""}[90s]) > 65
+              unless ha_open_outage_seconds{exported_service=""} offset 55s > 65,
+              "target_site", "", "scope"
             )
+            unless on (namespace, env, environment, team, target_site)
+              ALERTS{alertname="SiteFailoverOverdue",alertstate="firing"}
+          )
+          unless (
+            (
+              abs(
+                time()
+                - min by (namespace, env, environment, team, target_site) (
+                  label_join(
+                    (
+                      ha_open_outage_seconds{service="site",scope!="all",exported_service=""}
+                      and present_over_time(ha_open_outage_seconds[89s])
+                    )
+                    or (
+                      timestamp(ha_open_outage_start_timestamp_seconds{service="site",scope!="all",exported_service=""})
+                      - (
+                        ha_open_outage_start_timestamp_seconds{exported_service=""}
+                        and present_over_time(ha_open_outage_start_timestamp_seconds[89s])
+                      )
+                    ),
+                    "target_site", "", "scope"
+                  )
+                )
+                - on (namespace, env, environment, team) group_left () max by (namespace, env, environment, team) (
+                  min_over_time(
+                    ALERTS_FOR_STATE{alertname=~"Postgres(NoLeader|PromoteByHand|WriteRouteDown|WriteRouteReadOnly)"}[10m]
+                  )
+                  and ignoring (alertstate)
+                    ALERTS{alertname=~"Postgres(NoLeader|PromoteByHand|WriteRouteDown|WriteRouteReadOnly)",alertstate="firing"}
+                )
+              ) < 240
+            )
+            unless on (namespace, env, environment, team, target_site)
+              ALERTS{alertname="SiteFailoverOverdue",alertstate="firing"}
           )
         keep_firing_for: 1m
         labels:
@@ -1081,6 +1124,114 @@ groups:
   - name: site-probe-2
     interval: 5s
     rules:
+      # When the site failed to which a resolver still sends its clients. Its cache has yet to expire. The shortest outage
+      # that an exporter reports.
+      - record: site:cached_site_down_timestamp_seconds
+        expr: >-
+          max by (namespace, env, environment, team, scope) (
+            label_join(
+              (site_dns_active == 1)
+              * on (namespace, env, environment, team, target_site) group_left () (
+                time()
+                - min by (namespace, env, environment, team, target_site) (
+                  label_join(
+                    (
+                      ha_open_outage_seconds{service="site",scope!="all",exported_service=""}
+                      and present_over_time(ha_open_outage_seconds[89s])
+                    )
+                    or (
+                      timestamp(ha_open_outage_start_timestamp_seconds{service="site",scope!="all",exported_service=""})
+                      - (
+                        ha_open_outage_start_timestamp_seconds{exported_service=""}
+                        and present_over_time(ha_open_outage_start_timestamp_seconds[89s])
+                      )
+                    ),
+                    "target_site", "", "scope"
+                  )
+                )
+              ),
+              "scope", "", "resolver"
+            )
+          )
+          unless max by (namespace, env, environment, team, scope) (
+            label_join(
+              ha_cause_info{cause=~"name_server_keeps_failed_site|name_server_lacks_name",exported_service=""}
+              and present_over_time(ha_cause_info[89s]),
+              "scope", "", "who"
+            )
+          )
+
+      # These users have an outage while all others are served. A resolver that fails for every name has another alert. Each
+      # resolver has a series that shows whether its clients are served. Resolvers that time out or respond with an error.
+      # Their clients fall back to another one.
+      - alert: SiteClientsNotServed
+        expr: >-
+          (
+            (
+              (
+                max by (namespace, env, environment, team, scope) (
+                  ha_service_up{service="site_path",exported_service=""} and present_over_time(ha_service_up[89s])
+                ) == 0
+              )
+              unless max by (namespace, env, environment, team, scope) (
+                label_join(
+                  ha_cause_info{service="site",scope="all",cause=~"resolver_silent|name_error",exported_service=""}
+                  and present_over_time(ha_cause_info[89s]),
+                  "scope", "", "who"
+                )
+              )
+              unless on (namespace, env, environment, team) (
+                max by (namespace, env, environment, team) (
+                  ha_service_up{service="site_path",exported_service=""} and present_over_time(ha_service_up[89s])
+                ) == 0
+              )
+              unless on (namespace, env, environment, team, scope)
+                label_join(ha_cause_info{cause="dns_return_awaited",exported_service=""}, "scope", "", "who")
+            )
+            or max by (namespace, env, environment, team, scope) (
+              label_join(
+                ha_cause_info{cause=~"name_server_keeps_failed_site|name_server_lacks_name",exported_service=""}
+                and present_over_time(ha_cause_info[89s]),
+                "scope", "", "who"
+              )
+            )
+          )
+          unless (
+            (
+              abs(
+                time()
+                - min by (namespace, env, environment, team, scope) (
+                  ha_open_outage_seconds{service="site_path",exported_service=""}
+                )
+                - max by (namespace, env, environment, team, scope) (site:cached_site_down_timestamp_seconds)
+              ) < 240
+            )
+            unless on (namespace, env, environment, team, scope) ALERTS{alertname="SiteClientsNotServed",alertstate="firing"}
+          )
+        for: 2m
+        keep_firing_for: 1m
+        labels:
+          severity: critical
+          priority: P1
+          component: site
+          site: all
+        annotations:
+          summary: >-
+            {{ $labels.scope }}: clients of this resolver are not served{{ with printf
+            "ha_cause_info{service='site',scope='all',who=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}"
+            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query }}: it {{ first . | label
+            "is" }}{{ end }}
+          description: >-
+            Clients of other resolvers are served. This resolver returns another address for the public name, or none, so its
+            clients cannot reach the service. Look for a local record or a blocklist entry, and empty its cache.{{ with query
+            "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks" }}runbooks/SiteClientsNotServed.md{{ end }}
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/SiteClientsNotServed.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
       # The lowest share of downtime if all exporters have just seen a failure, or else 0. One exporter may have a broken
       # network. Thresholds: site:recent_failure_seconds = 75.
       - record: site:public_name_failing_again
@@ -1132,9 +1283,27 @@ groups:
               or ALERTS{alertname="SiteOftenDown",component="site"}
             )
           )
-          unless on (namespace, env, environment, team) (
-            ALERTS{alertname=~"SiteDown|SitesDown|SiteUnreachable|Postgres(NoLeader|PromoteByHand|WriteRouteDown|WriteRouteReadOnly)|Redis(NoMaster|WriteRouteDown)|PostgresOftenDown|RedisOftenDown",alertstate="firing"}
-            unless on (namespace, env, environment, team) ALERTS{alertname="SiteOftenDown",alertstate="firing"}
+          unless (
+            (
+              abs(
+                time()
+                - min by (namespace, env, environment, team, scope) (
+                  ha_open_outage_seconds{service=~"site|site_path",exported_service=""}
+                  or (
+                    ha_since_last_failure_seconds{service=~"site|site_path",exported_service=""}
+                    + (ha_last_outage_seconds{exported_service=""} or 0 * ha_since_last_failure_seconds{exported_service=""})
+                  )
+                )
+                - on (namespace, env, environment, team) group_left () max by (namespace, env, environment, team) (
+                  min_over_time(
+                    ALERTS_FOR_STATE{alertname=~"SiteDown|SitesDown|SiteUnreachable|Postgres(NoLeader|PromoteByHand|WriteRouteDown|WriteRouteReadOnly)"}[10m]
+                  )
+                  and ignoring (alertstate)
+                    ALERTS{alertname=~"SiteDown|SitesDown|SiteUnreachable|Postgres(NoLeader|PromoteByHand|WriteRouteDown|WriteRouteReadOnly)",alertstate="firing"}
+                )
+              ) < 240
+            )
+            unless on (namespace, env, environment, team, scope) ALERTS{alertname="SiteOftenDown",alertstate="firing"}
           )
         keep_firing_for: 2m
         labels:
@@ -1197,6 +1366,701 @@ groups:
             )
           )
 
+      # The site is down, which has its own page. An exporter inside a site cannot see whether users reach it. It counts only
+      # while no exporter outside has a result.
+      - record: site:not_serving
+        expr: >-
+          (
+            max by (namespace, env, environment, team, target_site) (
+              label_join(
+                ha_service_up{service="site",scope!="all",exported_service=""} and present_over_time(ha_service_up[89s]),
+                "target_site", "", "scope"
+              )
+              unless on (namespace, env, environment, team, job, instance, target_site) site_observer_info
+            )
+            or max by (namespace, env, environment, team, target_site) (
+              label_join(
+                ha_service_up{service="site",scope!="all",exported_service=""} and present_over_time(ha_service_up[89s]),
+                "target_site", "", "scope"
+              )
+            )
+          ) == 0
+
+      # Some users of the site fail, while its other addresses keep it up.
+      - alert: SiteAddressDown
+        expr: >-
+          (
+            max by (namespace, env, environment, team, target_site, address) (
+              site_address_up and present_over_time(site_address_up[89s])
+            ) == 0
+          )
+          unless on (namespace, env, environment, team, target_site) site:not_serving
+        for: 2m
+        keep_firing_for: 1m
+        labels:
+          severity: critical
+          priority: P1
+          component: site
+          site: "{{ $labels.target_site }}"
+        annotations:
+          summary: >-
+            {{ $labels.target_site }}: its address {{ $labels.address }} does not serve users, and another one does{{ with
+            printf
+            "ha_cause_info{service='site',who=%q,cause!~'address_fails|some_requests_fail|slow',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}"
+            $labels.address $labels.namespace $labels.env $labels.environment $labels.team | query }} ({{ first . | label
+            "is" }}){{ end }}
+          description: >-
+            DNS sends users to all addresses of a site in turn. Users who get this address see an error. Remove it from DNS,
+            or repair the server behind it.{{ with query "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks"
+            }}runbooks/SiteAddressDown.md{{ end }}
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/SiteAddressDown.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      # The lowest share of downtime if all exporters have just seen a failure, or else 0. One exporter may have a broken
+      # network. Thresholds: site:recent_failure_seconds = 75.
+      - record: site:failing_again
+        expr: >-
+          min by (namespace, env, environment, team, service, scope) (
+            (
+              (
+                ha_downtime_ratio{service=~"site|site_path|site_check",exported_service=""}
+                and present_over_time(ha_downtime_ratio[89s])
+                unless on (namespace, env, environment, team, job, instance, scope) (
+                  label_replace(site_observer_info, "scope", "$1", "target_site", "(.+)")
+                  or label_replace(site_observer_info, "scope", "$1/public", "target_site", "(.+)")
+                  or label_replace(
+                    site_observer_info
+                    and on (namespace, env, environment, team, job, instance, target_site)
+                      label_join(ha_active{service="site",scope="all",exported_service=""} == 1, "target_site", "", "holder"),
+                    "scope", "all", "", ""
+                  )
+                )
+              )
+              or on (namespace, env, environment, team, service, scope) (
+                ha_downtime_ratio{service=~"site|site_path|site_check",exported_service=""}
+                and present_over_time(ha_downtime_ratio[89s])
+              )
+            )
+            * (ha_since_last_failure_seconds{exported_service=""} < bool 75 or 0 * ha_downtime_ratio{exported_service=""})
+          )
+
+      # Single failures between successes point to one broken server of several. The lower bound of their share decides, and
+      # the value is the measured share. Thresholds: site:failure_ratio = 0.05, site:recent_failure_seconds = 75.
+      - record: site:single_failures:ratio
+        expr: >-
+          (
+            min by (namespace, env, environment, team, target_site) (
+              label_replace(
+                ha_downtime_ratio{service="site_check",scope=~".+/public",exported_service=""}
+                and present_over_time(ha_downtime_ratio[89s]),
+                "target_site", "$1", "scope", "(.+)/public"
+              )
+            )
+            or min by (namespace, env, environment, team, target_site) (site_failure_low_ratio)
+          )
+          and (
+            min by (namespace, env, environment, team, target_site) (
+              site_failure_low_ratio and present_over_time(site_failure_low_ratio[89s])
+            ) > 0.05
+          )
+          unless (site:not_serving and present_over_time(site:not_serving[89s]))
+          unless on (namespace, env, environment, team, target_site) (
+            label_replace(
+              min by (namespace, env, environment, team, scope) (
+                ha_since_last_failure_seconds{service="site_check",scope=~".+/public",exported_service=""}
+              ) > 75,
+              "target_site", "$1", "scope", "(.+)/public"
+            )
+            unless on (namespace, env, environment, team, target_site) ALERTS{alertname="SiteRequestsFail"}
+          )
+
+      # The share of downtime of a site or an address that keeps failing. Thresholds: site:often_down_ratio = 0.12.
+      - record: site:often_down:ratio
+        expr: >-
+          max by (namespace, env, environment, team, target_site) (
+            label_replace(
+              max by (namespace, env, environment, team, scope) (
+                min by (namespace, env, environment, team, service, scope) (
+                  ha_downtime_ratio{service=~"site|site_path|site_check",exported_service=""}
+                  and present_over_time(ha_downtime_ratio[89s])
+                  and on (namespace, env, environment, team, job, instance, service, scope)
+                    ha_cause_level_info{cause_alert="SiteRequestsFail",exported_service=""}
+                )
+                and on (namespace, env, environment, team, scope) (
+                  (
+                    (site:failing_again and present_over_time(site:failing_again[89s])) > 0.12
+                    and (site:lowest_downtime and present_over_time(site:lowest_downtime[89s])) > 0.12
+                  )
+                  or (
+                    label_replace(
+                      ALERTS{alertname="SiteRequestsFail",alertstate="firing"},
+                      "scope", "$1", "target_site", "(.+)"
+                    )
+                    or label_replace(
+                      ALERTS{alertname="SiteRequestsFail",alertstate="firing"},
+                      "scope", "$1/public", "target_site", "(.+)"
+                    )
+                  )
+                  or (
+                    (
+                      label_replace(
+                        ALERTS{alertname="SiteRequestsFail",alertstate="pending"},
+                        "scope", "$1", "target_site", "(.+)"
+                      )
+                      or label_replace(
+                        ALERTS{alertname="SiteRequestsFail",alertstate="pending"},
+                        "scope", "$1/public", "target_site", "(.+)"
+                      )
+                    )
+                    and on (namespace, env, environment, team, scope) (
+                      (site:lowest_downtime and present_over_time(site:lowest_downtime[89s])) > 0.12
+                    )
+                  )
+                )
+              ),
+              "target_site", "$1", "scope", "(.+?)(/public)?"
+            )
+          )
+
+      # When the fault began, also if its alert is held back.
+      - record: site:since_timestamp_seconds:site_requests_fail
+        expr: >-
+          (
+            last_over_time(site:since_timestamp_seconds:site_requests_fail[2m])
+            and (
+              (site:single_failures:ratio and present_over_time(site:single_failures:ratio[89s]))
+              or (site:often_down:ratio and present_over_time(site:often_down:ratio[89s]))
+            )
+          )
+          or (
+            time()
+            + (
+              0
+              * (
+                (site:single_failures:ratio and present_over_time(site:single_failures:ratio[89s]))
+                or (site:often_down:ratio and present_over_time(site:often_down:ratio[89s]))
+              )
+            )
+          )
+
+      # Users notice these failures, although each is too short for an alert of its own.
+      - alert: SiteRequestsFail
+        expr: >-
+          (
+            (site:single_failures:ratio and present_over_time(site:single_failures:ratio[89s]))
+            or (site:often_down:ratio and present_over_time(site:often_down:ratio[89s]))
+          )
+          unless on (namespace, env, environment, team, target_site) (
+            ALERTS{alertname=~"SiteDown|SiteLost|SiteStandbyNotReady",alertstate="firing"}
+            unless on (namespace, env, environment, team, target_site)
+              ALERTS{alertname="SiteRequestsFail",alertstate="firing"}
+          )
+          unless (
+            (
+              abs(
+                site:since_timestamp_seconds:site_requests_fail
+                - on (namespace, env, environment, team, target_site) group_left ()
+                  max by (namespace, env, environment, team, target_site) (
+                    min_over_time(ALERTS_FOR_STATE{alertname="SiteAddressDown"}[10m])
+                    and ignoring (alertstate) ALERTS{alertname="SiteAddressDown",alertstate="firing"}
+                  )
+              ) < 240
+            )
+            unless on (namespace, env, environment, team, target_site)
+              ALERTS{alertname="SiteRequestsFail",alertstate="firing"}
+          )
+          unless (
+            (
+              abs(
+                site:since_timestamp_seconds:site_requests_fail
+                - on (namespace, env, environment, team) group_left () max by (namespace, env, environment, team) (
+                  min_over_time(
+                    ALERTS_FOR_STATE{alertname=~"SitesDown|SiteOftenDown|Postgres(NoLeader|PromoteByHand|WriteRouteDown|WriteRouteReadOnly|OftenDown)"}[10m]
+                  )
+                  and ignoring (alertstate)
+                    ALERTS{alertname=~"SitesDown|SiteOftenDown|Postgres(NoLeader|PromoteByHand|WriteRouteDown|WriteRouteReadOnly|OftenDown)",alertstate="firing"}
+                )
+              ) < 240
+            )
+            unless on (namespace, env, environment, team) ALERTS{alertname="SiteRequestsFail",alertstate="firing"}
+          )
+        for: 1m
+        keep_firing_for: 1m
+        labels:
+          severity: critical
+          priority: P1
+          component: site
+          site: "{{ $labels.target_site }}"
+        annotations:
+          summary: >-
+            {{ $labels.target_site }}: {{ $value | humanizePercentage }} of the recent requests have failed, and others were
+            served{{ with printf
+            "ha_cause_info{service='site',who=%q,cause!~'address_fails|some_requests_fail|slow',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}"
+            $labels.target_site $labels.namespace $labels.env $labels.environment $labels.team | query }} ({{ first . | label
+            "is" }}){{ end }}
+          description: >-
+            The site is up, but some users get errors. Check for one broken server behind the load balancer, or for a limit
+            that was reached.{{ with query "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks"
+            }}runbooks/SiteRequestsFail.md{{ end }}
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/SiteRequestsFail.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      # When the fault began, also if its alert is held back. Thresholds: site:fails_often_ratio = 0.025, site:failure_ratio
+      # = 0.05.
+      - record: site:since_timestamp_seconds:service_fails_often
+        expr: >-
+          (
+            last_over_time(site:since_timestamp_seconds:service_fails_often[2m])
+            and label_join(
+              max by (namespace, env, environment, team, scope) (
+                min by (namespace, env, environment, team, service, scope) (
+                  ha_downtime_ratio{service=~"site|site_path",exported_service=""}
+                  and present_over_time(ha_downtime_ratio[89s])
+                  and on (namespace, env, environment, team, job, instance, service, scope)
+                    ha_cause_level_info{cause_alert="ServiceFailsOften",exported_service=""}
+                )
+                and on (namespace, env, environment, team, scope) (
+                  (
+                    (site:failing_again and present_over_time(site:failing_again[89s])) > 0.025
+                    and (
+                      (site:lowest_downtime and present_over_time(site:lowest_downtime[89s])) > 0.05
+                      unless on (namespace, env, environment, team, service, scope)
+                        ha_open_outage_seconds{exported_service=""}
+                    )
+                  )
+                  or ALERTS{alertname="ServiceFailsOften",component="site"}
+                )
+              ),
+              "target_site", "", "scope"
+            )
+          )
+          or (
+            time()
+            + (
+              0
+              * label_join(
+                max by (namespace, env, environment, team, scope) (
+                  min by (namespace, env, environment, team, service, scope) (
+                    ha_downtime_ratio{service=~"site|site_path",exported_service=""}
+                    and present_over_time(ha_downtime_ratio[89s])
+                    and on (namespace, env, environment, team, job, instance, service, scope)
+                      ha_cause_level_info{cause_alert="ServiceFailsOften",exported_service=""}
+                  )
+                  and on (namespace, env, environment, team, scope) (
+                    (
+                      (site:failing_again and present_over_time(site:failing_again[89s])) > 0.025
+                      and (
+                        (site:lowest_downtime and present_over_time(site:lowest_downtime[89s])) > 0.05
+                        unless on (namespace, env, environment, team, service, scope)
+                          ha_open_outage_seconds{exported_service=""}
+                      )
+                    )
+                    or ALERTS{alertname="ServiceFailsOften",component="site"}
+                  )
+                ),
+                "target_site", "", "scope"
+              )
+            )
+          )
+
+      # Thresholds: site:fails_often_ratio = 0.025, site:failure_ratio = 0.05.
+      - alert: ServiceFailsOften
+        expr: >-
+          label_join(
+            max by (namespace, env, environment, team, scope) (
+              min by (namespace, env, environment, team, service, scope) (
+                ha_downtime_ratio{service=~"site|site_path",exported_service=""}
+                and present_over_time(ha_downtime_ratio[89s])
+                and on (namespace, env, environment, team, job, instance, service, scope)
+                  ha_cause_level_info{cause_alert="ServiceFailsOften",exported_service=""}
+              )
+              and on (namespace, env, environment, team, scope) (
+                (
+                  (site:failing_again and present_over_time(site:failing_again[89s])) > 0.025
+                  and (
+                    (site:lowest_downtime and present_over_time(site:lowest_downtime[89s])) > 0.05
+                    unless on (namespace, env, environment, team, service, scope) ha_open_outage_seconds{exported_service=""}
+                  )
+                )
+                or ALERTS{alertname="ServiceFailsOften",component="site"}
+              )
+            ),
+            "target_site", "", "scope"
+          )
+          unless on (namespace, env, environment, team, scope) (
+            (
+              abs(
+                time()
+                - min by (namespace, env, environment, team, scope) (
+                  ha_open_outage_seconds{service=~"site|site_path",exported_service=""}
+                  or (
+                    ha_since_last_failure_seconds{service=~"site|site_path",exported_service=""}
+                    + (ha_last_outage_seconds{exported_service=""} or 0 * ha_since_last_failure_seconds{exported_service=""})
+                  )
+                )
+                - on (namespace, env, environment, team) group_left () max by (namespace, env, environment, team) (
+                  min_over_time(
+                    ALERTS_FOR_STATE{alertname=~"SiteDown|SitesDown|SiteUnreachable|Postgres(NoLeader|PromoteByHand|WriteRouteDown|WriteRouteReadOnly)|Redis(NoMaster|WriteRouteDown)"}[10m]
+                  )
+                  and ignoring (alertstate)
+                    ALERTS{alertname=~"SiteDown|SitesDown|SiteUnreachable|Postgres(NoLeader|PromoteByHand|WriteRouteDown|WriteRouteReadOnly)|Redis(NoMaster|WriteRouteDown)",alertstate="firing"}
+                )
+              ) < 240
+            )
+            unless on (namespace, env, environment, team, scope) ALERTS{alertname="ServiceFailsOften",alertstate="firing"}
+          )
+          unless (
+            (
+              abs(
+                site:since_timestamp_seconds:service_fails_often
+                - on (namespace, env, environment, team) group_left () max by (namespace, env, environment, team) (
+                  min_over_time(
+                    ALERTS_FOR_STATE{alertname=~"SiteOftenDown|SiteRequestsFail|PostgresOftenDown|RedisOftenDown"}[10m]
+                  )
+                  and ignoring (alertstate)
+                    ALERTS{alertname=~"SiteOftenDown|SiteRequestsFail|PostgresOftenDown|RedisOftenDown",alertstate="firing"}
+                )
+              ) < 240
+            )
+            unless on (namespace, env, environment, team) ALERTS{alertname="ServiceFailsOften",alertstate="firing"}
+          )
+          unless on (namespace, env, environment, team, scope) (
+            ALERTS{alertname=~"SiteResolverDown|SiteClientsNotServed",alertstate="firing"}
+            unless on (namespace, env, environment, team, scope) ALERTS{alertname="ServiceFailsOften",alertstate="firing"}
+          )
+          unless on (namespace, env, environment, team, target_site) (
+            ALERTS{alertname="SiteStandbyNotReady",alertstate="firing"}
+            unless on (namespace, env, environment, team, target_site)
+              ALERTS{alertname="ServiceFailsOften",alertstate="firing"}
+          )
+        keep_firing_for: 2m
+        labels:
+          severity: warning
+          priority: P2
+          component: site
+          site: all
+        annotations:
+          summary: >-
+            {{ if eq $labels.scope "all" }}The public name{{ else }}{{ $labels.scope }}{{ end }}: down for {{ $value |
+            humanizePercentage }} of the time{{ with printf "group by (cause, who, is)
+            (ha_cause_level_info{service=~'site|site_path',scope=%q,cause_alert='ServiceFailsOften',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" |
+            sortByLabel "cause" }}{{ with first . }}; {{ .Labels.is }}{{ end }}{{ end }}
+          description: >-
+            Outages keep recurring, and have taken more than a twentieth of the time. The status page lists them, with their
+            causes where they are known.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/ServiceFailsOften.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      # The share of downtime of a paging check that keeps failing. Thresholds: site:often_down_ratio = 0.12.
+      - record: site:check_often_down:ratio
+        expr: >-
+          max by (namespace, env, environment, team, target_site, check) (
+            label_replace(
+              label_replace(
+                max by (namespace, env, environment, team, scope) (
+                  min by (namespace, env, environment, team, service, scope) (
+                    ha_downtime_ratio{service=~"site|site_path|site_check",exported_service=""}
+                    and present_over_time(ha_downtime_ratio[89s])
+                    and on (namespace, env, environment, team, job, instance, service, scope)
+                      ha_cause_level_info{cause_alert="SiteCheckDown",exported_service=""}
+                  )
+                  and on (namespace, env, environment, team, scope) (
+                    (
+                      (site:failing_again and present_over_time(site:failing_again[89s])) > 0.12
+                      and (site:lowest_downtime and present_over_time(site:lowest_downtime[89s])) > 0.12
+                    )
+                    or
+                      label_join(ALERTS{alertname="SiteCheckDown",alertstate="firing"}, "scope", "/", "target_site", "check")
+                    or (
+                      label_join(
+                        ALERTS{alertname="SiteCheckDown",alertstate="pending"},
+                        "scope", "/", "target_site", "check"
+                      )
+                      and on (namespace, env, environment, team, scope) (
+                        (site:lowest_downtime and present_over_time(site:lowest_downtime[89s])) > 0.12
+                      )
+                    )
+                  )
+                ),
+                "target_site", "$1", "scope", "([^/]+)/(.+)"
+              ),
+              "check", "$2", "scope", "([^/]+)/(.+)"
+            )
+          )
+
+      # When the fault began, also if its alert is held back.
+      - record: site:since_timestamp_seconds:site_check_down
+        expr: >-
+          (
+            last_over_time(site:since_timestamp_seconds:site_check_down[2m])
+            and (
+              (site:check_often_down:ratio and present_over_time(site:check_often_down:ratio[89s]))
+              or (
+                (
+                  max by (namespace, env, environment, team, target_site, check) (
+                    site_check_up and present_over_time(site_check_up[89s])
+                  ) == 0
+                )
+                and on (namespace, env, environment, team, target_site, check) site_check_pages
+              )
+            )
+          )
+          or (
+            time()
+            + (
+              0
+              * (
+                (site:check_often_down:ratio and present_over_time(site:check_often_down:ratio[89s]))
+                or (
+                  (
+                    max by (namespace, env, environment, team, target_site, check) (
+                      site_check_up and present_over_time(site_check_up[89s])
+                    ) == 0
+                  )
+                  and on (namespace, env, environment, team, target_site, check) site_check_pages
+                )
+              )
+            )
+          )
+
+      # The configuration asks for this page. The first failure takes about 15 s to reach Prometheus. A check that fails with
+      # its whole site is a detail of that outage.
+      - alert: SiteCheckDown
+        expr: >-
+          (
+            (site:check_often_down:ratio and present_over_time(site:check_often_down:ratio[89s]))
+            or (
+              (
+                max by (namespace, env, environment, team, target_site, check) (
+                  site_check_up and present_over_time(site_check_up[89s])
+                ) == 0
+              )
+              and on (namespace, env, environment, team, target_site, check) site_check_pages
+            )
+          )
+          unless on (namespace, env, environment, team, target_site) (
+            (ALERTS{alertname=~"SiteLost|SiteLinkDown",alertstate="firing"} or site:not_serving)
+            unless on (namespace, env, environment, team, target_site) ALERTS{alertname="SiteCheckDown",alertstate="firing"}
+          )
+          unless (
+            (
+              abs(
+                site:since_timestamp_seconds:site_check_down
+                - on (namespace, env, environment, team) group_left () max by (namespace, env, environment, team) (
+                  (
+                    min_over_time(
+                      ALERTS_FOR_STATE{alertname=~"Postgres(NoLeader|PromoteByHand|WriteRouteDown|WriteRouteReadOnly)"}[10m]
+                    )
+                    and ignoring (alertstate)
+                      ALERTS{alertname=~"Postgres(NoLeader|PromoteByHand|WriteRouteDown|WriteRouteReadOnly)",alertstate="firing"}
+                  )
+                  or (
+                    (
+                      time()
+                      - (
+                        ha_open_outage_seconds{service="postgres",exported_service=""}
+                        < ha_rto_objective_seconds{exported_service=""} + 30
+                      )
+                    )
+                    and on (namespace, env, environment, team, scope) ha_cause_info{cause="shut_down",exported_service=""}
+                  )
+                )
+              ) < 240
+            )
+            unless on (namespace, env, environment, team) ALERTS{alertname="SiteCheckDown",alertstate="firing"}
+          )
+        for: 105s
+        keep_firing_for: 1m
+        labels:
+          severity: critical
+          priority: P1
+          component: site
+          site: "{{ $labels.target_site }}"
+        annotations:
+          summary: >-
+            {{ if ne $labels.target_site "none" }}{{ $labels.target_site }}: {{ end }}{{ $labels.check }} fails{{ if gt
+            $value 0.0 }} {{ $value | humanizePercentage }} of the time{{ end }}{{ with printf
+            "site_check_cause_info{target_site=%q,check=%q,namespace=%q,env=%q,environment=%q,team=%q}" $labels.target_site
+            $labels.check $labels.namespace $labels.env $labels.environment $labels.team | query }}: {{ first . | label "is"
+            }}{{ with first . | label "address" }} ({{ . }}){{ end }}{{ end }}
+          description: >-
+            A check that is marked to page fails for every exporter that can judge it. Try the target from another network,
+            and look at its last change.{{ with query "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks"
+            }}runbooks/SiteCheckDown.md{{ end }}
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/SiteCheckDown.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      # When the fault began, also if its alert is held back. Thresholds: site:fails_often_ratio = 0.025, site:failure_ratio
+      # = 0.05.
+      - record: site:since_timestamp_seconds:site_dependency_down
+        expr: >-
+          (
+            last_over_time(site:since_timestamp_seconds:site_dependency_down[2m])
+            and (
+              (
+                (
+                  max by (namespace, env, environment, team, target_site, check) (
+                    label_replace(
+                      label_replace(
+                        max by (namespace, env, environment, team, scope) (
+                          min by (namespace, env, environment, team, service, scope) (
+                            ha_downtime_ratio{service=~"site|site_path|site_check",exported_service=""}
+                            and present_over_time(ha_downtime_ratio[89s])
+                            and on (namespace, env, environment, team, job, instance, service, scope)
+                              ha_cause_level_info{cause_alert="SiteCheckFailsOften",exported_service=""}
+                          )
+                          and on (namespace, env, environment, team, scope) (
+                            (
+                              (site:failing_again and present_over_time(site:failing_again[89s])) > 0.025
+                              and (site:lowest_downtime and present_over_time(site:lowest_downtime[89s])) > 0.05
+                            )
+                            or label_join(
+                              ALERTS{alertname="SiteDependencyDown",alertstate="firing"},
+                              "scope", "/", "target_site", "check"
+                            )
+                            or (
+                              label_join(
+                                ALERTS{alertname="SiteDependencyDown",alertstate="pending"},
+                                "scope", "/", "target_site", "check"
+                              )
+                              and on (namespace, env, environment, team, scope) (
+                                (site:lowest_downtime and present_over_time(site:lowest_downtime[89s])) > 0.05
+                              )
+                            )
+                          )
+                        ),
+                        "target_site", "$1", "scope", "([^/]+)/(.+)"
+                      ),
+                      "check", "$2", "scope", "([^/]+)/(.+)"
+                    )
+                  )
+                  * on (namespace, env, environment, team, target_site, check) group_right ()
+                    group by (namespace, env, environment, team, target_site, check, dependency) (
+                      ALERTS{alertname="SiteDependencyDown",alertstate="firing"}
+                    )
+                )
+                or (
+                  max by (namespace, env, environment, team, target_site, check, dependency) (
+                    site_dependency_up and present_over_time(site_dependency_up[89s])
+                  ) == 0
+                )
+                or (
+                  (
+                    max by (namespace, env, environment, team, target_site, check) (site_check_up{check!~"public|provider"})
+                    == 0
+                  )
+                  unless on (namespace, env, environment, team, target_site, check) site_check_pages
+                )
+                or (
+                  0
+                  * max by (namespace, env, environment, team, target_site, check) (
+                    site_check_cause_info{cause="address_fails"} and present_over_time(site_check_cause_info[89s])
+                  )
+                )
+              )
+              unless on (namespace, env, environment, team, target_site, check)
+                site_check_cause_info{cause=~"tunnel_down|tunnel_mtu"}
+              unless on (namespace, env, environment, team, target_site) (
+                site:not_serving and present_over_time(site:not_serving[89s])
+              )
+            )
+          )
+          or (
+            time()
+            + (
+              0
+              * (
+                (
+                  (
+                    max by (namespace, env, environment, team, target_site, check) (
+                      label_replace(
+                        label_replace(
+                          max by (namespace, env, environment, team, scope) (
+                            min by (namespace, env, environment, team, service, scope) (
+                              ha_downtime_ratio{service=~"site|site_path|site_check",exported_service=""}
+                              and present_over_time(ha_downtime_ratio[89s])
+                              and on (namespace, env, environment, team, job, instance, service, scope)
+                                ha_cause_level_info{cause_alert="SiteCheckFailsOften",exported_service=""}
+                            )
+                            and on (namespace, env, environment, team, scope) (
+                              (
+                                (site:failing_again and present_over_time(site:failing_again[89s])) > 0.025
+                                and (site:lowest_downtime and present_over_time(site:lowest_downtime[89s])) > 0.05
+                              )
+                              or label_join(
+                                ALERTS{alertname="SiteDependencyDown",alertstate="firing"},
+                                "scope", "/", "target_site", "check"
+                              )
+                              or (
+                                label_join(
+                                  ALERTS{alertname="SiteDependencyDown",alertstate="pending"},
+                                  "scope", "/", "target_site", "check"
+                                )
+                                and on (namespace, env, environment, team, scope) (
+                                  (site:lowest_downtime and present_over_time(site:lowest_downtime[89s])) > 0.05
+                                )
+                              )
+                            )
+                          ),
+                          "target_site", "$1", "scope", "([^/]+)/(.+)"
+                        ),
+                        "check", "$2", "scope", "([^/]+)/(.+)"
+                      )
+                    )
+                    * on (namespace, env, environment, team, target_site, check) group_right ()
+                      group by (namespace, env, environment, team, target_site, check, dependency) (
+                        ALERTS{alertname="SiteDependencyDown",alertstate="firing"}
+                      )
+                  )
+                  or (
+                    max by (namespace, env, environment, team, target_site, check, dependency) (
+                      site_dependency_up and present_over_time(site_dependency_up[89s])
+                    ) == 0
+                  )
+                  or (
+                    (
+                      max by (namespace, env, environment, team, target_site, check) (
+                        site_check_up{check!~"public|provider"}
+                      ) == 0
+                    )
+                    unless on (namespace, env, environment, team, target_site, check) site_check_pages
+                  )
+                  or (
+                    0
+                    * max by (namespace, env, environment, team, target_site, check) (
+                      site_check_cause_info{cause="address_fails"} and present_over_time(site_check_cause_info[89s])
+                    )
+                  )
+                )
+                unless on (namespace, env, environment, team, target_site, check)
+                  site_check_cause_info{cause=~"tunnel_down|tunnel_mtu"}
+                unless on (namespace, env, environment, team, target_site) (
+                  site:not_serving and present_over_time(site:not_serving[89s])
+                )
+              )
+            )
+          )
+
+  - name: site-probe-normal-2
+    interval: 15s
+    rules:
       # The same as site:up:fresh, for rules that are evaluated less often. An exporter inside a site cannot see whether
       # users reach it. It counts only while no exporter outside has a result.
       - record: site:state
@@ -1329,251 +2193,6 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # Some users of the site fail, while its other addresses keep it up.
-      - alert: SiteAddressDown
-        expr: >-
-          (
-            max by (namespace, env, environment, team, target_site, address) (
-              site_address_up and present_over_time(site_address_up[89s])
-            ) == 0
-          )
-          unless on (namespace, env, environment, team, target_site) site:state == 0
-          unless on (namespace, env, environment, team) (
-            ALERTS{alertname=~"Postgres(NoLeader|PromoteByHand|WriteRouteDown|WriteRouteReadOnly)|Redis(NoMaster|WriteRouteDown)",alertstate="firing"}
-            unless on (namespace, env, environment, team) ALERTS{alertname="SiteAddressDown",alertstate="firing"}
-          )
-        for: 2m
-        keep_firing_for: 1m
-        labels:
-          severity: critical
-          priority: P1
-          component: site
-          site: "{{ $labels.target_site }}"
-        annotations:
-          summary: >-
-            {{ $labels.target_site }}: its address {{ $labels.address }} does not serve users, and another one does{{ with
-            printf
-            "ha_cause_info{service='site',who=%q,cause!~'address_fails|some_requests_fail|slow',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}"
-            $labels.address $labels.namespace $labels.env $labels.environment $labels.team | query }} ({{ first . | label
-            "is" }}){{ end }}
-          description: >-
-            DNS sends users to all addresses of a site in turn. Users who get this address see an error. Remove it from DNS,
-            or repair the server behind it.{{ with query "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks"
-            }}runbooks/SiteAddressDown.md{{ end }}
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/SiteAddressDown.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
-      # The lowest share of downtime if all exporters have just seen a failure, or else 0. One exporter may have a broken
-      # network. Thresholds: site:recent_failure_seconds = 75.
-      - record: site:failing_again
-        expr: >-
-          min by (namespace, env, environment, team, service, scope) (
-            (
-              (
-                ha_downtime_ratio{service=~"site|site_path|site_check",exported_service=""}
-                and present_over_time(ha_downtime_ratio[89s])
-                unless on (namespace, env, environment, team, job, instance, scope) (
-                  label_replace(site_observer_info, "scope", "$1", "target_site", "(.+)")
-                  or label_replace(site_observer_info, "scope", "$1/public", "target_site", "(.+)")
-                  or label_replace(
-                    site_observer_info
-                    and on (namespace, env, environment, team, job, instance, target_site)
-                      label_join(ha_active{service="site",scope="all",exported_service=""} == 1, "target_site", "", "holder"),
-                    "scope", "all", "", ""
-                  )
-                )
-              )
-              or on (namespace, env, environment, team, service, scope) (
-                ha_downtime_ratio{service=~"site|site_path|site_check",exported_service=""}
-                and present_over_time(ha_downtime_ratio[89s])
-              )
-            )
-            * (ha_since_last_failure_seconds{exported_service=""} < bool 75 or 0 * ha_downtime_ratio{exported_service=""})
-          )
-
-      # Single failures between successes point to one broken server of several. The lower bound of their share decides, and
-      # the value is the measured share. Thresholds: site:failure_ratio = 0.05, site:recent_failure_seconds = 75.
-      - record: site:single_failures:ratio
-        expr: >-
-          (
-            min by (namespace, env, environment, team, target_site) (
-              label_replace(
-                ha_downtime_ratio{service="site_check",scope=~".+/public",exported_service=""}
-                and present_over_time(ha_downtime_ratio[89s]),
-                "target_site", "$1", "scope", "(.+)/public"
-              )
-            )
-            or min by (namespace, env, environment, team, target_site) (site_failure_low_ratio)
-          )
-          and (
-            min by (namespace, env, environment, team, target_site) (
-              site_failure_low_ratio and present_over_time(site_failure_low_ratio[89s])
-            ) > 0.05
-          )
-          unless (site:state and present_over_time(site:state[89s])) == 0
-          unless on (namespace, env, environment, team, target_site) (
-            label_replace(
-              min by (namespace, env, environment, team, scope) (
-                ha_since_last_failure_seconds{service="site_check",scope=~".+/public",exported_service=""}
-              ) > 75,
-              "target_site", "$1", "scope", "(.+)/public"
-            )
-            unless on (namespace, env, environment, team, target_site) ALERTS{alertname="SiteRequestsFail"}
-          )
-
-      # The share of downtime of a site or an address that keeps failing. Thresholds: site:often_down_ratio = 0.12.
-      - record: site:often_down:ratio
-        expr: >-
-          max by (namespace, env, environment, team, target_site) (
-            label_replace(
-              max by (namespace, env, environment, team, scope) (
-                min by (namespace, env, environment, team, service, scope) (
-                  ha_downtime_ratio{service=~"site|site_path|site_check",exported_service=""}
-                  and present_over_time(ha_downtime_ratio[89s])
-                  and on (namespace, env, environment, team, job, instance, service, scope)
-                    ha_cause_level_info{cause_alert="SiteRequestsFail",exported_service=""}
-                )
-                and on (namespace, env, environment, team, scope) (
-                  (
-                    (site:failing_again and present_over_time(site:failing_again[89s])) > 0.12
-                    and (site:lowest_downtime and present_over_time(site:lowest_downtime[89s])) > 0.12
-                  )
-                  or (
-                    label_replace(
-                      ALERTS{alertname="SiteRequestsFail",alertstate="firing"},
-                      "scope", "$1", "target_site", "(.+)"
-                    )
-                    or label_replace(
-                      ALERTS{alertname="SiteRequestsFail",alertstate="firing"},
-                      "scope", "$1/public", "target_site", "(.+)"
-                    )
-                  )
-                  or (
-                    (
-                      label_replace(
-                        ALERTS{alertname="SiteRequestsFail",alertstate="pending"},
-                        "scope", "$1", "target_site", "(.+)"
-                      )
-                      or label_replace(
-                        ALERTS{alertname="SiteRequestsFail",alertstate="pending"},
-                        "scope", "$1/public", "target_site", "(.+)"
-                      )
-                    )
-                    and on (namespace, env, environment, team, scope) (
-                      (site:lowest_downtime and present_over_time(site:lowest_downtime[89s])) > 0.12
-                    )
-                  )
-                )
-              ),
-              "target_site", "$1", "scope", "(.+?)(/public)?"
-            )
-          )
-
-      # Users notice these failures, although each is too short for an alert of its own.
-      - alert: SiteRequestsFail
-        expr: >-
-          (
-            (site:single_failures:ratio and present_over_time(site:single_failures:ratio[89s]))
-            or (site:often_down:ratio and present_over_time(site:often_down:ratio[89s]))
-          )
-          unless on (namespace, env, environment, team) (
-            ALERTS{alertname=~"SitesDown|SiteOftenDown|Postgres(NoLeader|PromoteByHand|WriteRouteDown|WriteRouteReadOnly)|Redis(NoMaster|WriteRouteDown)|PostgresOftenDown|RedisOftenDown",alertstate="firing"}
-            unless on (namespace, env, environment, team) ALERTS{alertname="SiteRequestsFail",alertstate="firing"}
-          )
-          unless on (namespace, env, environment, team, target_site) (
-            ALERTS{alertname=~"SiteDown|SiteLost|SiteStandbyNotReady|SiteAddressDown",alertstate="firing"}
-            unless on (namespace, env, environment, team, target_site)
-              ALERTS{alertname="SiteRequestsFail",alertstate="firing"}
-          )
-        for: 1m
-        keep_firing_for: 1m
-        labels:
-          severity: critical
-          priority: P1
-          component: site
-          site: "{{ $labels.target_site }}"
-        annotations:
-          summary: >-
-            {{ $labels.target_site }}: {{ $value | humanizePercentage }} of the recent requests have failed, and others were
-            served{{ with printf
-            "ha_cause_info{service='site',who=%q,cause!~'address_fails|some_requests_fail|slow',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}"
-            $labels.target_site $labels.namespace $labels.env $labels.environment $labels.team | query }} ({{ first . | label
-            "is" }}){{ end }}
-          description: >-
-            The site is up, but some users get errors. Check for one broken server behind the load balancer, or for a limit
-            that was reached.{{ with query "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks"
-            }}runbooks/SiteRequestsFail.md{{ end }}
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/SiteRequestsFail.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
-      # Thresholds: site:fails_often_ratio = 0.025, site:failure_ratio = 0.05.
-      - alert: ServiceFailsOften
-        expr: >-
-          label_join(
-            max by (namespace, env, environment, team, scope) (
-              min by (namespace, env, environment, team, service, scope) (
-                ha_downtime_ratio{service=~"site|site_path",exported_service=""}
-                and present_over_time(ha_downtime_ratio[89s])
-                and on (namespace, env, environment, team, job, instance, service, scope)
-                  ha_cause_level_info{cause_alert="ServiceFailsOften",exported_service=""}
-              )
-              and on (namespace, env, environment, team, scope) (
-                (
-                  (site:failing_again and present_over_time(site:failing_again[89s])) > 0.025
-                  and (
-                    (site:lowest_downtime and present_over_time(site:lowest_downtime[89s])) > 0.05
-                    unless on (namespace, env, environment, team, service, scope) ha_open_outage_seconds{exported_service=""}
-                  )
-                )
-                or ALERTS{alertname="ServiceFailsOften",component="site"}
-              )
-            ),
-            "target_site", "", "scope"
-          )
-          unless on (namespace, env, environment, team) (
-            ALERTS{alertname=~"SiteDown|SitesDown|SiteUnreachable|SiteOftenDown|SiteRequestsFail|Postgres(NoLeader|PromoteByHand|WriteRouteDown|WriteRouteReadOnly)|Redis(NoMaster|WriteRouteDown)|PostgresOftenDown|RedisOftenDown",alertstate="firing"}
-            unless on (namespace, env, environment, team) ALERTS{alertname="ServiceFailsOften",alertstate="firing"}
-          )
-          unless on (namespace, env, environment, team, scope) (
-            ALERTS{alertname=~"SiteResolverDown|SiteClientsNotServed",alertstate="firing"}
-            unless on (namespace, env, environment, team, scope) ALERTS{alertname="ServiceFailsOften",alertstate="firing"}
-          )
-          unless on (namespace, env, environment, team, target_site) (
-            ALERTS{alertname="SiteStandbyNotReady",alertstate="firing"}
-            unless on (namespace, env, environment, team, target_site)
-              ALERTS{alertname="ServiceFailsOften",alertstate="firing"}
-          )
-        keep_firing_for: 2m
-        labels:
-          severity: warning
-          priority: P2
-          component: site
-          site: all
-        annotations:
-          summary: >-
-            {{ if eq $labels.scope "all" }}The public name{{ else }}{{ $labels.scope }}{{ end }}: down for {{ $value |
-            humanizePercentage }} of the time{{ with printf "group by (cause, who, is)
-            (ha_cause_level_info{service=~'site|site_path',scope=%q,cause_alert='ServiceFailsOften',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
-            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" |
-            sortByLabel "cause" }}{{ with first . }}; {{ .Labels.is }}{{ end }}{{ end }}
-          description: >-
-            Outages keep recurring, and have taken more than a twentieth of the time. The status page lists them, with their
-            causes where they are known.
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/ServiceFailsOften.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
       # The provider checks another URL than the one that users need. That matters if another site could serve them, once a
       # failover of the database would be over. It also matters if DNS has moved them to a standby that cannot serve them.
       - alert: SiteProviderCheckMisleads
@@ -1619,104 +2238,6 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # The share of downtime of a paging check that keeps failing. Thresholds: site:often_down_ratio = 0.12.
-      - record: site:check_often_down:ratio
-        expr: >-
-          max by (namespace, env, environment, team, target_site, check) (
-            label_replace(
-              label_replace(
-                max by (namespace, env, environment, team, scope) (
-                  min by (namespace, env, environment, team, service, scope) (
-                    ha_downtime_ratio{service=~"site|site_path|site_check",exported_service=""}
-                    and present_over_time(ha_downtime_ratio[89s])
-                    and on (namespace, env, environment, team, job, instance, service, scope)
-                      ha_cause_level_info{cause_alert="SiteCheckDown",exported_service=""}
-                  )
-                  and on (namespace, env, environment, team, scope) (
-                    (
-                      (site:failing_again and present_over_time(site:failing_again[89s])) > 0.12
-                      and (site:lowest_downtime and present_over_time(site:lowest_downtime[89s])) > 0.12
-                    )
-                    or
-                      label_join(ALERTS{alertname="SiteCheckDown",alertstate="firing"}, "scope", "/", "target_site", "check")
-                    or (
-                      label_join(
-                        ALERTS{alertname="SiteCheckDown",alertstate="pending"},
-                        "scope", "/", "target_site", "check"
-                      )
-                      and on (namespace, env, environment, team, scope) (
-                        (site:lowest_downtime and present_over_time(site:lowest_downtime[89s])) > 0.12
-                      )
-                    )
-                  )
-                ),
-                "target_site", "$1", "scope", "([^/]+)/(.+)"
-              ),
-              "check", "$2", "scope", "([^/]+)/(.+)"
-            )
-          )
-
-      # The configuration asks for this page. The first failure takes about 15 s to reach Prometheus. A check that fails with
-      # its whole site is a detail of that outage.
-      - alert: SiteCheckDown
-        expr: >-
-          (
-            (site:check_often_down:ratio and present_over_time(site:check_often_down:ratio[89s]))
-            or (
-              (
-                max by (namespace, env, environment, team, target_site, check) (
-                  site_check_up and present_over_time(site_check_up[89s])
-                ) == 0
-              )
-              and on (namespace, env, environment, team, target_site, check) site_check_pages
-            )
-          )
-          unless on (namespace, env, environment, team, target_site) (
-            site:state == 0
-            or (
-              ALERTS{alertname=~"SiteLost|SiteLinkDown",alertstate="firing"}
-              unless on (namespace, env, environment, team, target_site)
-                ALERTS{alertname="SiteCheckDown",alertstate="firing"}
-            )
-          )
-          unless on (namespace, env, environment, team) (
-            (
-              ALERTS{alertname=~"Postgres(NoLeader|PromoteByHand|WriteRouteDown|WriteRouteReadOnly)|Redis(NoMaster|WriteRouteDown)",alertstate="firing"}
-              or (
-                (
-                  ha_open_outage_seconds{service="postgres",exported_service=""}
-                  < ha_rto_objective_seconds{exported_service=""} + 30
-                )
-                and on (namespace, env, environment, team, scope) ha_cause_info{cause="shut_down",exported_service=""}
-              )
-            )
-            unless on (namespace, env, environment, team) ALERTS{alertname="SiteCheckDown",alertstate="firing"}
-          )
-        for: 105s
-        keep_firing_for: 1m
-        labels:
-          severity: critical
-          priority: P1
-          component: site
-          site: "{{ $labels.target_site }}"
-        annotations:
-          summary: >-
-            {{ if ne $labels.target_site "none" }}{{ $labels.target_site }}: {{ end }}{{ $labels.check }} fails{{ if gt
-            $value 0.0 }} {{ $value | humanizePercentage }} of the time{{ end }}{{ with printf
-            "site_check_cause_info{target_site=%q,check=%q,namespace=%q,env=%q,environment=%q,team=%q}" $labels.target_site
-            $labels.check $labels.namespace $labels.env $labels.environment $labels.team | query }}: {{ first . | label "is"
-            }}{{ with first . | label "address" }} ({{ . }}){{ end }}{{ end }}
-          description: >-
-            A check that is marked to page fails for every exporter that can judge it. Try the target from another network,
-            and look at its last change.{{ with query "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks"
-            }}runbooks/SiteCheckDown.md{{ end }}
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/SiteCheckDown.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
       # The checks with `page: true` that have no result, except those that await their first poll.
       - record: site:paging_check_unknown
         expr: >-
@@ -1726,6 +2247,51 @@ groups:
           )
           unless on (namespace, env, environment, team, target_site, check) site_check_up
           unless on (namespace, env, environment, team, target_site) (site:state and present_over_time(site:state[89s])) == 0
+
+      # When the fault began, also if its alert is held back.
+      - record: site:since_timestamp_seconds:site_nobody_looking
+        expr: >-
+          (
+            last_over_time(site:since_timestamp_seconds:site_nobody_looking[2m])
+            and (
+              (
+                max by (namespace, env, environment, team, scope) (
+                  ha_look_interval_seconds{service="site",exported_service=""}
+                )
+                unless on (namespace, env, environment, team, scope) (
+                  ha_service_up{service="site",exported_service=""} and present_over_time(ha_service_up[89s])
+                )
+              )
+              or label_replace(
+                count by (namespace, env, environment, team) (
+                  site:paging_check_unknown and present_over_time(site:paging_check_unknown[89s])
+                ),
+                "scope", "none", "", ""
+              )
+            )
+          )
+          or (
+            time()
+            + (
+              0
+              * (
+                (
+                  max by (namespace, env, environment, team, scope) (
+                    ha_look_interval_seconds{service="site",exported_service=""}
+                  )
+                  unless on (namespace, env, environment, team, scope) (
+                    ha_service_up{service="site",exported_service=""} and present_over_time(ha_service_up[89s])
+                  )
+                )
+                or label_replace(
+                  count by (namespace, env, environment, team) (
+                    site:paging_check_unknown and present_over_time(site:paging_check_unknown[89s])
+                  ),
+                  "scope", "none", "", ""
+                )
+              )
+            )
+          )
 
       # All checks share one alert, because they usually become unknown together.
       - alert: SiteNobodyLooking
@@ -1746,10 +2312,15 @@ groups:
               "scope", "none", "", ""
             )
           )
-          unless on (namespace, env, environment, team) (
+          unless (
             (
-              ALERTS{alertname=~"Postgres(NoLeader|PromoteByHand|WriteRouteDown|WriteRouteReadOnly)|Redis(NoMaster|WriteRouteDown)",alertstate="firing"}
-              or ALERTS{alertname="SiteLost",others="unknown"}
+              abs(
+                site:since_timestamp_seconds:site_nobody_looking
+                - on (namespace, env, environment, team) group_left () max by (namespace, env, environment, team) (
+                  min_over_time(ALERTS_FOR_STATE{alertname="SiteLost",others="unknown"}[10m])
+                  and ignoring (alertstate) ALERTS{alertname="SiteLost",others="unknown"}
+                )
+              ) < 240
             )
             unless on (namespace, env, environment, team) ALERTS{alertname="SiteNobodyLooking",alertstate="firing"}
           )
@@ -1804,7 +2375,7 @@ groups:
       # site:shared_address_seconds = 900.
       - alert: SiteNoExporter
         expr: >-
-          (
+          label_replace(
             (
               group by (namespace, env, environment, team) (
                 last_over_time(site_down_objective_seconds[1d])
@@ -1835,11 +2406,15 @@ groups:
               group by (namespace, env, environment, team) (up{job="site-probe"})
               unless on (namespace, env, environment, team) (up{job="site-probe"} == 1 or site_down_objective_seconds)
             )
-            or (absent(up{job="site-probe"}) unless on () last_over_time(site_down_objective_seconds[1d]))
+            or (absent(up{job="site-probe"}) unless on () last_over_time(site_down_objective_seconds[1d])),
+            "job", "site-probe", "", ""
           )
           unless (
-            sum by (namespace, env, environment, team) (site:exporters_out_of_reach)
-            == count by (namespace, env, environment, team) (up{job="site-probe"})
+            (
+              count by (namespace, env, environment, team, job) (site:exporters_out_of_reach)
+              == count by (namespace, env, environment, team, job) (up{job="site-probe"})
+            )
+            unless on (namespace, env, environment, team, job) ALERTS{alertname="SiteNoExporter",alertstate="firing"}
           )
         for: 90s
         keep_firing_for: 2m
@@ -1930,9 +2505,6 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-  - name: site-probe-normal-2
-    interval: 15s
-    rules:
       - record: site:unexpected_failover_timestamp_seconds
         expr: >-
           max by (namespace, env, environment, team, target_site) (
@@ -2191,15 +2763,26 @@ groups:
           unless on (namespace, env, environment, team, target_site, check)
             site_check_cause_info{cause=~"tunnel_down|tunnel_mtu"}
           unless on (namespace, env, environment, team, target_site) (
-            site:state == 0
+            site:not_serving
             or (
               ALERTS{alertname="SiteLinkDown",alertstate="firing"}
               unless on (namespace, env, environment, team, target_site)
                 ALERTS{alertname="SiteDependencyDown",alertstate="firing"}
             )
           )
-          unless on (namespace, env, environment, team) (
-            ALERTS{alertname=~"Postgres(NoLeader|PromoteByHand|WriteRouteDown|WriteRouteReadOnly)|Redis(NoMaster|WriteRouteDown)",alertstate="firing"}
+          unless (
+            (
+              abs(
+                site:since_timestamp_seconds:site_dependency_down
+                - on (namespace, env, environment, team) group_left () max by (namespace, env, environment, team) (
+                  min_over_time(
+                    ALERTS_FOR_STATE{alertname=~"Postgres(NoLeader|PromoteByHand|WriteRouteDown|WriteRouteReadOnly)|Redis(NoMaster|WriteRouteDown)"}[10m]
+                  )
+                  and ignoring (alertstate)
+                    ALERTS{alertname=~"Postgres(NoLeader|PromoteByHand|WriteRouteDown|WriteRouteReadOnly)|Redis(NoMaster|WriteRouteDown)",alertstate="firing"}
+                )
+              ) < 240
+            )
             unless on (namespace, env, environment, team) ALERTS{alertname="SiteDependencyDown",alertstate="firing"}
           )
         for: 2m
@@ -2281,7 +2864,7 @@ groups:
                   "check", "$2", "scope", "([^/]+)/(.+)"
                 )
               )
-              unless on (namespace, env, environment, team, target_site) site:state == 0
+              unless on (namespace, env, environment, team, target_site) site:not_serving
             )
             or (
               (
@@ -2291,7 +2874,7 @@ groups:
                 ) > 0.05
               )
               and 20 * min by (namespace, env, environment, team, target_site, check) (site_check_failure_low_ratio) <= 1
-              unless on (namespace, env, environment, team, target_site) site:state == 0
+              unless on (namespace, env, environment, team, target_site) site:not_serving
             )
           )
           unless on (namespace, env, environment, team, target_site, check) (
@@ -2328,7 +2911,8 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # Thresholds: site:fails_often_ratio = 0.025, site:failure_ratio = 0.05.
+      # An idle tunnel is known to be down only after minutes, so its fault dates from the last handshake. Thresholds:
+      # site:fails_often_ratio = 0.025, site:failure_ratio = 0.05.
       - alert: SiteVpnDown
         expr: >-
           (
@@ -2366,21 +2950,33 @@ groups:
             )
             or max by (namespace, env, environment, team, peer) (site_wireguard_up) == 0
           )
-          unless on (namespace, env, environment, team) (
+          unless (
             (
-              site_check_failure_info{check="public",reason=~"connect_timeout|unreachable"}
-              and on (namespace, env, environment, team, target_site) (
-                max by (namespace, env, environment, team, target_site) (site_check_up) == 0
-              )
-              unless on (namespace, env, environment, team, job, instance, target_site) site_observer_info
+              abs(
+                time()
+                - (
+                  time()
+                  - max by (namespace, env, environment, team, peer) (
+                    (
+                      site_wireguard_handshake_timestamp_seconds
+                      - on (namespace, env, environment, team, job, instance) group_left ()
+                        max by (namespace, env, environment, team, job, instance) (
+                          sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
+                        )
+                    )
+                    or site_wireguard_handshake_timestamp_seconds
+                  )
+                )
+                - on (namespace, env, environment, team) group_left () max by (namespace, env, environment, team) (
+                  min_over_time(ALERTS_FOR_STATE{alertname=~"SiteLost|SiteLinkDown"}[10m])
+                  and ignoring (alertstate) ALERTS{alertname=~"SiteLost|SiteLinkDown",alertstate="firing"}
+                )
+              ) < 240
             )
-            or (
-              ALERTS{alertname=~"SiteLost|SiteLinkDown",alertstate="firing"}
-              unless on (namespace, env, environment, team) ALERTS{alertname="SiteVpnDown",alertstate="firing"}
-            )
+            unless on (namespace, env, environment, team, peer) ALERTS{alertname="SiteVpnDown",alertstate="firing"}
           )
         for: 90s
-        keep_firing_for: 1m
+        keep_firing_for: 2m
         labels:
           severity: warning
           priority: P2
@@ -2408,7 +3004,7 @@ groups:
           max by (namespace, env, environment, team, job, instance) (sentinel_exporter_config_last_reload_successful) == 0
           and on (namespace, env, environment, team, job, instance) site_down_objective_seconds
         for: 1m
-        keep_firing_for: 1m
+        keep_firing_for: 2m
         labels:
           severity: warning
           priority: P2
@@ -2507,7 +3103,7 @@ groups:
             )
           )
         for: 5m
-        keep_firing_for: 1m
+        keep_firing_for: 2m
         labels:
           severity: warning
           priority: P2
@@ -2561,7 +3157,7 @@ groups:
               )
             )
           )
-          unless on (namespace, env, environment, team, target_site) site:state == 0
+          unless on (namespace, env, environment, team, target_site) site:not_serving
         for: 5m
         keep_firing_for: 1m
         labels:
@@ -2610,7 +3206,7 @@ groups:
             unless on (namespace, env, environment, team, target_site) site_certificate_warning_timestamp_seconds
           )
         for: 5m
-        keep_firing_for: 1m
+        keep_firing_for: 2m
         labels:
           severity: warning
           priority: P2
@@ -2679,15 +3275,45 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
+      # When the fault began, also if its alert is held back.
+      - record: site:since_timestamp_seconds:site_anchor_down
+        expr: >-
+          (
+            last_over_time(site:since_timestamp_seconds:site_anchor_down[2m])
+            and (
+              max by (namespace, env, environment, team, anchor) (site_anchor_up and present_over_time(site_anchor_up[89s]))
+              == 0
+            )
+          )
+          or (
+            time()
+            + (
+              0
+              * (
+                max by (namespace, env, environment, team, anchor) (
+                  site_anchor_up and present_over_time(site_anchor_up[89s])
+                ) == 0
+              )
+            )
+          )
+
       - alert: SiteAnchorDown
         expr: >-
           max by (namespace, env, environment, team, anchor) (site_anchor_up and present_over_time(site_anchor_up[89s])) == 0
-          unless on (namespace, env, environment, team) (
-            ALERTS{alertname=~"SiteLost|SiteLinkDown",alertstate="firing"}
+          unless (
+            (
+              abs(
+                site:since_timestamp_seconds:site_anchor_down
+                - on (namespace, env, environment, team) group_left () max by (namespace, env, environment, team) (
+                  min_over_time(ALERTS_FOR_STATE{alertname=~"SiteLost|SiteLinkDown"}[10m])
+                  and ignoring (alertstate) ALERTS{alertname=~"SiteLost|SiteLinkDown",alertstate="firing"}
+                )
+              ) < 240
+            )
             unless on (namespace, env, environment, team) ALERTS{alertname="SiteAnchorDown",alertstate="firing"}
           )
         for: 1h
-        keep_firing_for: 1m
+        keep_firing_for: 2m
         labels:
           severity: warning
           priority: P2
@@ -2748,7 +3374,7 @@ groups:
             site_wireguard_source_up and present_over_time(site_wireguard_source_up[89s])
           ) == 0
         for: 5m
-        keep_firing_for: 1m
+        keep_firing_for: 2m
         labels:
           severity: warning
           priority: P2
@@ -2787,7 +3413,7 @@ groups:
           )
           unless site:exporters_out_of_reach
         for: 5m
-        keep_firing_for: 1m
+        keep_firing_for: 2m
         labels:
           severity: warning
           priority: P2
@@ -2822,9 +3448,29 @@ groups:
             )
           )
 
+      # When the fault began, also if its alert is held back.
+      - record: site:cause_since_timestamp_seconds
+        expr: >-
+          (
+            last_over_time(site:cause_since_timestamp_seconds[2m])
+            and group by (namespace, env, environment, team, scope, cause_alert) (
+              ha_cause_level_info{service=~"site|site_path|site_check",cause_level!="note",exported_service=""}
+            )
+          )
+          or (
+            time()
+            + (
+              0
+              * group by (namespace, env, environment, team, scope, cause_alert) (
+                ha_cause_level_info{service=~"site|site_path|site_check",cause_level!="note",exported_service=""}
+              )
+            )
+          )
+
       # A service that alternates between faults always has one, but each ends before its own alert fires. Any other fault
       # counts if neither its own alert is on its way, nor another one of its service fires. An outage within its objective
-      # is no fault yet, nor is a blind exporter beside one that sees the service.
+      # is no fault yet, nor is a blind exporter beside one that sees the service. A fault that began together with a page on
+      # a whole site or exporter belongs to that page.
       - alert: SiteNeedsAttention
         expr: >-
           label_replace(
@@ -2871,26 +3517,6 @@ groups:
                 and present_over_time(ha_cause_level_info[89s])
                 unless (
                   (
-                    ha_cause_level_info{service=~"site.*",cause_alert=~"ServiceFailsOften|SiteCheckFailsOften|SiteRequestsFail",exported_service=""}
-                    and on (namespace, env, environment, team)
-                      ALERTS{alertname=~"SiteRequestsFail|SiteAddressDown",alertstate="firing"}
-                  )
-                  or (
-                    ha_cause_level_info{service=~"site.*",exported_service=""}
-                    and on (namespace, env, environment, team)
-                      ALERTS{alertname=~"PostgresNoLeader|PostgresPromoteByHand|PostgresWriteRouteDown|PostgresWriteRouteReadOnly|RedisNoMaster|RedisWriteRouteDown|PostgresOftenDown|RedisOftenDown",alertstate="firing"}
-                  )
-                  or (
-                    ha_cause_level_info{cause_alert="SiteVpnDown",exported_service=""}
-                    and on (namespace, env, environment, team) (
-                      site_check_failure_info{check="public",reason=~"connect_timeout|unreachable"}
-                      and on (namespace, env, environment, team, target_site) (
-                        max by (namespace, env, environment, team, target_site) (site_check_up) == 0
-                      )
-                      unless on (namespace, env, environment, team, job, instance, target_site) site_observer_info
-                    )
-                  )
-                  or (
                     ha_cause_level_info{service="site_check",exported_service=""}
                     and on (namespace, env, environment, team, scope)
                       label_join(ALERTS{component="site",check!=""}, "scope", "/", "target_site", "check")
@@ -2907,6 +3533,25 @@ groups:
                 unless on (namespace, env, environment, team, cause_alert) site:active_alerts
                 unless on (namespace, env, environment, team, scope, cause_alert) (
                   site:active_alerts
+                  or (
+                    abs(
+                      site:cause_since_timestamp_seconds
+                      - on (namespace, env, environment, team) group_left () max by (namespace, env, environment, team) (
+                        (
+                          min_over_time(
+                            ALERTS_FOR_STATE{alertname=~"SiteDown|SitesDown|SiteLost|SiteLinkDown|SiteRequestsFail|SiteAddressDown|Postgres(NoLeader|PromoteByHand|WriteRouteDown|WriteRouteReadOnly)|Redis(NoMaster|WriteRouteDown)|PostgresOftenDown|RedisOftenDown"}[10m]
+                          )
+                          and ignoring (alertstate)
+                            ALERTS{alertname=~"SiteDown|SitesDown|SiteLost|SiteLinkDown|SiteRequestsFail|SiteAddressDown|Postgres(NoLeader|PromoteByHand|WriteRouteDown|WriteRouteReadOnly)|Redis(NoMaster|WriteRouteDown)|PostgresOftenDown|RedisOftenDown",alertstate="firing"}
+                        )
+                        or (
+                          min_over_time(ALERTS_FOR_STATE{component="site",severity="critical",target_site=""}[10m])
+                          and ignoring (alertstate)
+                            ALERTS{component="site",severity="critical",target_site="",alertstate="firing"}
+                        )
+                      )
+                    ) < 240
+                  )
                   or (
                     ha_cause_level_info{service=~"site|site_path|site_check",cause_alert=~".+(NobodyLooking|NotMonitored)",exported_service=""}
                     and on (namespace, env, environment, team, scope) (
@@ -2930,15 +3575,11 @@ groups:
                   )
                 )
               )
-              unless on (namespace, env, environment, team) (
-                site:active_alerts{alertstate="firing",severity="critical",scope=""}
-                or ALERTS{alertname=~"SiteDown|SitesDown|SiteLost|SiteLinkDown",alertstate="firing"}
-              )
             ),
             "target_site", "$1", "scope", "(.+)"
           )
         for: 10m
-        keep_firing_for: 1m
+        keep_firing_for: 2m
         labels:
           severity: warning
           priority: P2
@@ -3041,6 +3682,16 @@ groups:
             label_join(
               ha_holder_info{exported_service=~"site|site_path"}
               and present_over_time(ha_holder_info{exported_service!=""}[89s]),
+              "service", "", "exported_service"
+            )
+          )
+
+      - record: ha_last_outage_seconds
+        expr: >-
+          max without (exported_service) (
+            label_join(
+              ha_last_outage_seconds{exported_service=~"site|site_path"}
+              and present_over_time(ha_last_outage_seconds{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
           )

@@ -67,7 +67,7 @@ groups:
           unless on (namespace, env, environment, team, service, scope) (
             ALERTS{alertname=~"PostgresSplitBrain|RedisSplitBrain",alertstate="firing"}
             unless on (namespace, env, environment, team, service, scope)
-              ALERTS{alertname="SitesDisagreeOnLeader",alertstate="firing"}
+              ALERTS{alertname="SitesDisagreeOnLeader",alertstate="firing",target_site=""}
           )
         for: 90s
         keep_firing_for: 1m

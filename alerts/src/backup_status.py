@@ -2,8 +2,8 @@
 from between_sites import SILENT_SITES
 from between_sites import cut_off
 from common import (IS, cause_query, causes, certificate_expiring, declared, exporter_faults, freshness, labels_renamed,
-                    name_conflict, no_exporter, one_cause)
-from rule import HEALTH, OVERVIEW, P1, P2, TARGET_SITE, Rule, RuleFile, alert, define, record, threshold
+                    name_conflict, no_exporter, one_cause, same_event)
+from rule import HEALTH, OVERVIEW, P1, P2, TARGET_SITE, Rule, RuleFile, Together, alert, define, record, threshold
 from undiagnosed import needs_attention
 
 FILE = RuleFile(
@@ -24,6 +24,7 @@ IF_ARCHIVE_IS_EMPTY = """{{ if printf "backup:wal_archive_state{backup='%s',plac
 RULES: list[Rule] = [
     threshold("backup:wal_wait_seconds", 900, "How long completed WAL segments may wait for the archive."),
     threshold("backup:wal_waiting_segments", 2, "How many completed WAL segments may wait at any time."),
+    same_event("backup"),
     cut_off("backup"),
 
     record(
@@ -144,7 +145,8 @@ RULES: list[Rule] = [
             Whatever was written since then would be lost with the server. The archive command fails or hangs, or
             archive_timeout is not set. Look at pg_stat_archiver and the log of the primary.""",
         dashboard=OVERVIEW,
-        covered_by={"PostgresNoLeader|PostgresPromoteByHand|PostgresArchiverFailing": "", "backup:cut_off": ""}),
+        covered_by={"PostgresNoLeader|PostgresPromoteByHand|PostgresArchiverFailing|backup:cut_off":
+                    Together(age="time() - max by (backup) (backup_wal_newest_timestamp_seconds)", age_by="backup")}),
 
     record("backup:silent_sites", f"group by (target_site) {SILENT_SITES}"),
     alert(
@@ -263,8 +265,10 @@ RULES: list[Rule] = [
     *no_exporter("Backup", "backup-status", MARKER, "The backups are", P2, for_="15m"),
 
     freshness("backup"),
-    *needs_attention(FILE, "Backup", "backup",
-                     excused='ha_cause_level_info{cause_alert=~"BackupCopiesLate|BackupPlaceUnreadable"} and on () backup:silent_sites'),
+    *needs_attention(FILE, "Backup", "backup", excused="""
+        ha_cause_level_info{cause_alert=~"BackupCopiesLate|BackupPlaceUnreadable"} and on (scope) label_join(
+          backup_place_state and on (target_site) (backup:silent_sites or ALERTS{alertname=~"SiteLost|SiteLinkDown"}),
+          "scope", "", "backup")"""),
 
     *exporter_faults("Backup", MARKER),
     *certificate_expiring("backup", MARKER),

@@ -19,6 +19,8 @@ SILENT_LEADERS = """group by (scope, target_site) (label_join(
     fresh(ha_cause_info{cause="site_silent"}), "target_site", "", "who"))"""
 # The sites on which no member of a cluster is up.
 SITES_WITHOUT_MEMBER = 'label_join(max by (pg_cluster, target_site) (postgres_ha_member_up) == 0, "scope", "", "pg_cluster")'
+# The sites on which a cluster has a member.
+SITES_WITH_MEMBER = 'label_join(postgres_ha_member_up, "scope", "", "pg_cluster")'
 # The user's own checks of a site usually go through the link.
 _OWN = 'check!="public",check!="provider"'
 # The public check counts, because a site that is down from outside may still pass it for its own exporter.
@@ -71,10 +73,11 @@ _CHECKS_PASS_AGAIN = f"""(
     unless on (job, instance, target_site, check) site_check_failure_info)"""
 
 
-def behind_link(service: str, sites: str, responding: str = "") -> list[Rule]:
+def behind_link(service: str, sites: str, servers: str, responding: str = "") -> list[Rule]:
     """Records SERVICE:behind_link: the scopes that are down only as seen from here, or may yet prove to be.
 
-    sites: the `scope` and `target_site` of each service's active server. responding: those among them where a server responds."""
+    sites: the `scope` and `target_site` of each service's active server. servers: the sites on which that may be.
+    responding: those among `sites` where a server responds."""
     unless_responding = responding and f"unless on (scope, target_site) {responding}"
 
     outage = f'ha_open_outage_seconds{{service="{service}"}}'
@@ -117,13 +120,12 @@ def behind_link(service: str, sites: str, responding: str = "") -> list[Rule]:
                 ) {unless_responding})
                 or (
                   last_over_time({service}:behind_link[1m]) > time() - scalar({service}:link_check_seconds)
-                  and on () {LINK_DOWN}
-                  unless on (scope) ({sites} {unless_responding})
+                  and on (scope) ({servers} and on (target_site) {LINK_DOWN})
                 )""")]
 
 
 def cut_off(prefix: str) -> Named:
-    return define(f"{prefix}:cut_off", 'ALERTS{alertname="SiteLost",others="unknown"}', why="""
+    return define(f"{prefix}:cut_off", 'began(ALERTS{alertname="SiteLost",others="unknown"})', why="""
         This Prometheus has lost its own network, so it could notify only afterwards. The one on the other site reports the loss.""")
 
 
@@ -133,7 +135,7 @@ def failover_awaited(prefix: str) -> Named:
         f"{prefix}:failover_awaited",
         why="All servers that an exporter knows may have been on a lost site, whose failover can still meet its objective.",
         expr="""
-            ALERTS{alertname="SiteFailoverAwaited"}
+            began(ALERTS{alertname="SiteFailoverAwaited"})
             and on () ha_open_outage_seconds{service="site"} < ha_rto_objective_seconds - 30""")
 
 
@@ -153,12 +155,13 @@ def newly_seen(prefix: str, match: str) -> list[Rule]:
                 unless ha_open_outage_seconds offset 55s > scalar({prefix}:unseen_outage_seconds)""")]
 
 
-def page_awaited(service: str, label: str, sites: str, site_page: str, *other_pages: str) -> list[Rule]:
+def page_awaited(service: str, sites: str, servers: str, site_page: str) -> list[Rule]:
     """Records SERVICE:page_awaited: the scopes whose outage must not page yet.
 
-    label: what the alerts call the scope. sites: the `scope` and `target_site` of the sites with which a service may have failed.
-    The pages are the alerts that read it, and one that already fires continues. site_page also has a form in lost_site.py."""
-    pages = "|".join((*other_pages, site_page))
+    sites: the `scope` and `target_site` of the sites with which a service may have failed. servers: those on which it may run.
+    site_page: the page on the outage that also has a form in lost_site.py."""
+    site_outages = 'label_join(ha_open_outage_seconds{service="site"}, "target_site", "", "scope")'
+    lost_with_all = 'ALERTS{alertname="SiteLost",others="fail"}'
     # The offset gives SiteDown two evaluations in which to fire.
     overdue = """label_join(
         min by (scope) (ha_open_outage_seconds{service="site"} offset 10s) > on () group_left () max(site_down_objective_seconds),
@@ -167,18 +170,19 @@ def page_awaited(service: str, label: str, sites: str, site_page: str, *other_pa
         f"{service}:page_awaited",
         why="""
             The service has failed with a site that no longer responds, and SiteDown decides whether that is more than a short break.
-            Or all sites are lost, which SitesDown reports. Or a host has just returned, and its servers are starting.
+            Or it was lost together with its sites while no other one is up, which SitesDown reports. Or a host has just returned, and its servers are starting.
             Or the outage has paged together with SiteDown.""",
         expr=f"""
             group by (scope) (
-              (
-                {sites} and on (target_site) {service}:site_up:fresh == 0
-                unless on (target_site) (
-                  {overdue}
-                  or {RESPONDS_WITH_ERROR} unless on (target_site) ALERTS{{alertname="SiteLost"}})
-                or label_join(ALERTS{{alertname="SiteLost"}} and on () ALERTS{{alertname="SitesDown"}}, "scope", "", "{label}")
-                or {service}:newly_seen_outage
-              ) unless on (scope) ALERTS{{alertname=~"{pages}",target_site=""}}
+              {sites} and on (target_site) {service}:site_up:fresh == 0
+              unless on (target_site) (
+                {overdue}
+                or {RESPONDS_WITH_ERROR} unless on (target_site) ALERTS{{alertname="SiteLost"}})
+              or count by (scope) ({servers} and on (target_site) {lost_with_all}) == count by (scope) ({servers})
+                and on (scope) together(
+                  time() - ha_open_outage_seconds{{service="{service}"}},
+                  time() - 0 * {servers} - on (target_site) group_left () min by (target_site) ({site_outages}), "scope")
+              or {service}:newly_seen_outage
               or ALERTS{{alertname="{site_page}",target_site!="",alertstate="firing"}})""")]
 
 
@@ -204,9 +208,7 @@ def since_site_loss(service: str, seconds: str, end: str, lost: str) -> str:
 def hidden_until(service: str, window: str) -> str:
     """When the service was last behind a broken link, unless that ended with the loss of its site."""
     last = f"max_over_time({service}:behind_link[{window}])"
-    return f"""(
-        {last} and on () last_over_time({service}:unreached_sites[{window}])
-        unless {last} < last_over_time({service}:site_lost_timestamp_seconds[1m]) + {_SITE_DOWN_WITHIN_SECONDS})"""
+    return f"({last} unless {last} < last_over_time({service}:site_lost_timestamp_seconds[1m]) + {_SITE_DOWN_WITHIN_SECONDS})"
 
 
 def last_outage_behind_link(service: str, match: str) -> str:

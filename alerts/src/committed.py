@@ -6,7 +6,7 @@ from collections.abc import Sequence
 import conditions
 import report_summaries
 import suite
-from rule import P0, P1, Alert, Rule
+from rule import P0, P1, Alert, Rule, RuleFile
 from settings import Settings
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
@@ -27,11 +27,11 @@ def table_of_pages() -> str:
 
 def runbooks_of_pages() -> dict[pathlib.Path, str]:
     """Replaces or adds the last section of each. tests/alerts/check reports a runbook that is missing."""
-    forms: dict[pathlib.Path, list[tuple[Alert, Sequence[Rule]]]] = {}
-    for _, rules in suite.sources(Settings()):
+    forms: dict[pathlib.Path, list[tuple[Alert, RuleFile, Sequence[Rule]]]] = {}
+    for file, rules in suite.sources(Settings()):
         for rule in rules:
             if isinstance(rule, Alert) and rule.priority in (P0, P1):
-                forms.setdefault(ROOT / f"alerts/runbooks/{rule.name}.md", []).append((rule, rules))
+                forms.setdefault(ROOT / f"alerts/runbooks/{rule.name}.md", []).append((rule, file, rules))
     return {path: f"{path.read_text().partition(conditions.HEADING)[0].rstrip()}\n\n{conditions.section(alerts)}"
             for path, alerts in forms.items() if path.exists()}
 

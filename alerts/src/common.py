@@ -1,10 +1,10 @@
 """Rules that several exporters have."""
 import re
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
 from between_sites import last_outage_behind_link, since_site_loss, site_loss, targets_on_silent_sites
-from rule import FAILOVER, HEALTH, OVERVIEW, P1, P2, Alert, Named, Rule, RuleFile, Threshold, alert, define, record, threshold
+from rule import FAILOVER, HEALTH, OVERVIEW, P1, P2, Alert, Named, Reason, Rule, RuleFile, Threshold, alert, define, record, threshold
 
 # The time of day, where an alert's value is how long ago it was: mails are read later.
 AT = 'at {{ (printf "vector(time() - %f)" $value | query | first | value | toTime).Format "15:04" }} UTC'
@@ -99,6 +99,12 @@ def freshness(prefix: str, recorded: bool = False) -> Threshold:
                      recorded=recorded)
 
 
+def same_event(prefix: str) -> Threshold:
+    """What `together(...)` compares with."""
+    return threshold(f"{prefix}:same_event_seconds", 240,
+                     "How far apart two faults may begin to count as one event, of which only the cause notifies.")
+
+
 def event_window(prefix: str) -> Threshold:
     return threshold(f"{prefix}:event_window_seconds", 3600, "How long an event remains an alert, up to one hour.", most=3600)
 
@@ -121,7 +127,11 @@ def no_exporter(begin: str, job: str, marker: str, unwatched: str, priority: str
         f"{begin.lower()}:exporters_out_of_reach",
         why="The exporters on a site that is lost or cut off. The alert on that site covers them for a day.",
         expr=f"count by (job, instance) ({targets_on_silent_sites(job)})")
-    return [shared, out_of_reach, alert(
+    all_out_of_reach = define(
+        f"{begin.lower()}:all_exporters_out_of_reach",
+        f'count by (job) ({out_of_reach.name}) == count by (job) (up{{job="{job}"}})',
+        why="All exporters of the job are on a site that is lost or cut off, which has its own page.")
+    return [shared, out_of_reach, all_out_of_reach, alert(
         f"{begin}NoExporter", priority, for_=for_, labels={"job": job},
         when=f"no {job}-exporter of an environment has responded for {for_.replace('s', ' s')}",
         why=f"""
@@ -131,18 +141,17 @@ def no_exporter(begin: str, job: str, marker: str, unwatched: str, priority: str
             labels, the exporter was only relabelled, and the old environment does not page. It does page if a target with
             that job and instance is down, or if several environments have used that address at once.""",
         expr=f"""
-            (group(({lately}) unless on (ANY_ENVIRONMENT, job, instance) (
+            label_replace(group(({lately}) unless on (ANY_ENVIRONMENT, job, instance) (
               ({marker}) unless on (ANY_ENVIRONMENT, job, instance) (up == 0 or in_other_jobs({shared_address}))))
             unless on () ({marker} or sentinel_exporter_build_info{{job="{job}"}} and on (job, instance) ({lately}))
             or (group(up{{job="{job}"}}) unless on () (up{{job="{job}"}} == 1 or {marker}))
-            or (absent(up{{job="{job}"}}) unless on () ({lately})))
-            unless on () sum({out_of_reach.name}) == count(up{{job="{job}"}})""",
+            or (absent(up{{job="{job}"}}) unless on () ({lately})), "job", "{job}", "", "")""",
         summary=f"{job}: no exporter responds",
         description=f"""
                    Prometheus cannot scrape any exporter of this kind, or has no target for it. {unwatched} not
                    monitored, and no other alert of this rule file can fire. Start the exporter, which also serves
                    the runbook.""",
-        dashboard=OVERVIEW)]
+        dashboard=OVERVIEW, covered_by={all_out_of_reach.name: "job"})]
 
 
 def exporter_down(begin: str, job: str, marker: str, left: str) -> Alert:
@@ -392,7 +401,7 @@ def last_outage(prefix: str, job: str, match: str, spans_sites: bool = False) ->
                 {too_long % " offset 90s"}""")]
 
 
-def weakened(begin: str, prefix: str, service: str, scope: str, covered_by: dict[str, str]) -> list[Rule]:
+def weakened(begin: str, prefix: str, service: str, scope: str, covered_by: Mapping[str, Reason]) -> list[Rule]:
     """A single failure would take the service down, and would not have before.
 
     scope: how its other alerts call it. covered_by: the alerts that explain the weakness."""

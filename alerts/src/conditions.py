@@ -3,8 +3,12 @@ import re
 import textwrap
 from collections.abc import Iterator, Sequence
 
+import holds
+from groups import Compiler
 from promql import Selector, one_line, parse, walk
-from rule import Alert, Named, Rule, Threshold
+from rule import Alert, Named, Reason, Rule, RuleFile, Threshold, Together
+from settings import Settings
+from simplify import simplified
 
 HEADING = "## Condition\n"
 WIDTH = 125
@@ -49,23 +53,40 @@ def _terms(expr: str, rules: Sequence[Rule]) -> Iterator[str]:
     yield from (f"- `{macro}` {meaning}." for macro, meaning in MACROS.items() if re.search(rf"(?<!:)\b{macro}\b", expr))
 
 
-def _last_paragraph(alert: Alert) -> str:
-    covers = ", ".join(name for names in alert.covered_by if ":" not in names for name in names.split("|"))
-    sentences = (alert.for_ and f"The rule has `for: {alert.for_}`.",
-                 covers and f"The alert does not begin while one of these reports the incident: {covers}.",
+def _in_words(reason: Reason) -> str:
+    same = reason.same if isinstance(reason, Together) else reason
+    labels = same and "with the same " + " and ".join(f"`{label}`" for label in same.split(", "))
+    return ", ".join(filter(None, (labels, "if both faults began within four minutes" if isinstance(reason, Together) else "")))
+
+
+def _holds(alert: Alert, file: RuleFile, rules: Sequence[Rule]) -> list[str]:
+    """Lists the holders, and gives the query for those that hold the alert back now."""
+    holders = holds.holders_of(alert)
+    items = [_paragraph(f"- {', '.join(f'`{name}`' if ':' in name else name for name in names)} ({_in_words(reason)})", "  ")
+             for reason, names in holds.by_reason(alert).items()]
+    expressions = " or ".join(name for name in holders if ":" in name)
+    compiler = Compiler(file, list(holds.with_beginnings(rules, file.prefix)), Settings(), has_own_jobs=False)
+    query = one_line(simplified(compiler.rewriter.rewrite(holds.query_of(alert, file.prefix))))
+    return ["These hold the alert back, so that it does not begin while they last:", "\n".join(items),
+            *(["The recorded or shared conditions among them are:", "\n".join(_terms(expressions, rules))] if expressions else []),
+            _paragraph("""This query shows what holds it back right now, in the label `alertname`. Without a result, either nothing
+                       does, or the fault is not there."""), f"```promql\n{query}\n```"]
+
+
+def _last_paragraph(alert: Alert, is_held: bool) -> str:
+    sentences = (alert.for_ and f"The rule has `for: {alert.for_}`.", "" if is_held else "No other alert holds it back.",
                  "This section is generated from the rule's source. To run the expression, copy its longer form from Prometheus.")
     return " ".join(filter(None, sentences))
 
 
-def section(forms: Sequence[tuple[Alert, Sequence[Rule]]]) -> str:
-    """forms: the alert of each file that has this name, with the rules of that file."""
+def section(forms: Sequence[tuple[Alert, RuleFile, Sequence[Rule]]]) -> str:
+    """forms: the alert of each file that has this name, with that file and its rules."""
     first = forms[0][0]
     parts = [_paragraph(f"The alert fires when {first.when}.")]
-    for alert, rules in forms:
+    for alert, file, rules in forms:
         if not alert.why:
             raise SystemExit(f"{alert.name}: an alert that pages needs `why`, for its runbook")
         parts += [_paragraph(alert.why), "\n".join(["```text", *_source_lines(alert.expr), "```"]), "\n".join(_terms(alert.expr, rules))]
-        if waits := " or ".join(cover for cover in alert.covered_by if ":" in cover):
-            parts += ["The alert does not begin while one of these has a result:", "\n".join(_terms(waits, rules))]
-    parts.append(_paragraph(_last_paragraph(first)))
+        parts += _holds(alert, file, rules) if alert.covered_by else []
+    parts.append(_paragraph(_last_paragraph(first, any(alert.covered_by for alert, _, _ in forms))))
     return HEADING + "".join(f"\n{part}\n" for part in dict.fromkeys(parts) if part)

@@ -14,6 +14,7 @@ import re
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 
+import holds
 from promql import Literal, Matcher, Node, Selector, names_in, one_line, parse, walk
 from pruning import without_site_probe
 from rewrite import Rewriter
@@ -38,25 +39,6 @@ class Group:
     comment: str = ""
 
 
-def _firing(names: str) -> str:
-    """Names of one database that follow each other share their beginning: Redis(NoMaster|SplitBrain)."""
-    names = re.sub(r"\b(Postgres|Redis)\w+(\|\1\w+)+", lambda run: f"{run[1]}({run[0].replace(run[1], '')})", names)
-    return f'ALERTS{{alertname{"=~" if "|" in names else "="}"{names}",alertstate="firing"}}'
-
-
-def _source_of(alert: Alert) -> str:
-    """An alert that already fires continues, so that it is not reported as resolved while its fault lasts."""
-    source = alert.expr
-    for same in dict.fromkeys(alert.covered_by.values()):
-        covers = [cover for cover, labels in alert.covered_by.items() if labels == same]
-        names = "|".join(cover for cover in covers if ":" not in cover)
-        causes = " or ".join([*([_firing(names)] if names else []), *(cover for cover in covers if ":" in cover)])
-        if alert.labels.get(same) == "{{ $labels.scope }}":  # The expression has this label under its shared name.
-            causes, same = f'label_join({causes}, "scope", "", "{same}")', "scope"
-        source = f"({source}) unless on ({same}) (({causes}) unless on ({same}) {_firing(alert.name)})"
-    return source
-
-
 class Compiler:
     def __init__(self, file: RuleFile, rules: Sequence[Rule], settings: Settings, has_own_jobs: bool) -> None:
         self.file, self.settings = file, settings
@@ -78,7 +60,7 @@ class Compiler:
             raise ValueError(f"{rule.name}: {error}") from None
 
     def _expression(self, rule: Named | Alert) -> Node:
-        source = _source_of(rule) if isinstance(rule, Alert) else rule.expr
+        source = holds.source_of(rule, self.file.prefix) if isinstance(rule, Alert) else rule.expr
         is_patient = isinstance(rule, Alert) and seconds(self.settings.for_.get(rule.name, rule.for_)) >= LOOKBACK_SECONDS
         if is_patient or self.file.group not in EXPORTERS:
             return simplified(self.rewriter.rewrite(source))
@@ -86,6 +68,7 @@ class Compiler:
         return simplified(self.rewriter.rewrite(self.rewriter.with_fresh_records(source, rule.name, may_be_late)))
 
     def _alert(self, alert: Alert) -> Compiled:
+        holds.check(alert, self.rewriter.named)
         queried: set[str] = set()
         labels = {"severity": SEVERITIES[alert.priority], "priority": alert.priority, "component": self.file.component,
                   "site": alert.site} | {name: self._template(text, queried) for name, text in alert.labels.items()}
@@ -101,7 +84,8 @@ class Compiler:
         durations = {"for": self.settings.for_.get(alert.name, alert.for_), "keep_firing_for": alert.keep}
         return Compiled("alert", alert.name, self._expression(alert), self._comment(alert),
                         {key: value for key, value in durations.items() if value},
-                        {key: value for key, value in labels.items() if value}, annotations, frozenset(queried))
+                        {key: value for key, value in labels.items() if value}, annotations, frozenset(queried),
+                        is_urgent=alert.is_urgent)
 
     def _chosen_database(self, alert: Alert, component: str) -> str:
         """The dashboards' variable `scope` selects databases. Any other value would hide all of them."""
@@ -174,8 +158,9 @@ class Compiler:
 
 
 def _check_depth(rules: list[Compiled]) -> None:
+    """The record that dates a fault does not count, because a late sample of it cannot delay the page."""
     depths: dict[str, int] = {}
-    for rule in rules:
+    for rule in (rule for rule in rules if holds.SINCE not in rule.name):
         depth = max((depths[name] + 1 for name in names_in(rule.expr) & depths.keys()), default=0)
         if rule.kind == "record":
             depths[rule.name] = depth
@@ -236,9 +221,9 @@ def groups_of(file: RuleFile, rules: Sequence[Rule], settings: Settings, has_own
 
     has_own_jobs: the rules are for a Prometheus that scrapes all exporters with the jobs of `targets`."""
     rules = _with_tuned_alerts(file.prefix, rules, settings)
+    rules = list(holds.with_beginnings([rule for rule in rules if rule.name not in settings.leave_out], file.prefix))
     compiler = Compiler(file, rules, settings, has_own_jobs)
-    compiled = [compiler.compile(rule) for rule in rules
-                if (rule.name not in settings.leave_out if isinstance(rule, Alert) else rule.recorded)]
+    compiled = [compiler.compile(rule) for rule in rules if isinstance(rule, Alert) or rule.recorded]
     if "site-probe" not in settings.exporters and file.group in EXPORTERS:
         compiled = without_site_probe(compiled)
     _check_depth(compiled)

@@ -28,15 +28,17 @@ from settings import Settings, accepts
 class Inhibition(NamedTuple):
     source: str
     target: str
-    equal: tuple[str, ...] = ()  # The kept labels are added.
+    equal: tuple[str, ...]  # They show that the ticket is on a part of what has failed. The kept labels are added.
     why: str = ""
 
 
-POSTGRES_DOWN = "PostgresNoLeader|PostgresPromoteByHand|PostgresWriteRouteDown|PostgresWriteRouteReadOnly"
+NO_LEADER = "PostgresNoLeader|PostgresPromoteByHand"
+POSTGRES_DOWN = f"{NO_LEADER}|PostgresWriteRouteDown|PostgresWriteRouteReadOnly"
 REDIS_DOWN = "RedisNoMaster|RedisWriteRouteDown"
 SERVICE_DOWN = f"{POSTGRES_DOWN}|{REDIS_DOWN}"
 DATABASE_FAILS = f"{SERVICE_DOWN}|PostgresOftenDown|RedisOftenDown"
-POSTGRES_PARTS = "PostgresNoFailoverCandidate|PostgresStandbyMissing|PostgresSiteWithoutStandby|PostgresDcs.+"
+POSTGRES_PARTS = ("PostgresNoFailoverCandidate|PostgresStandbyMissing|PostgresSiteWithoutStandby"
+                  "|PostgresDcsWithoutQuorum|PostgresDcsAlarm|PostgresDcsMemberDown")
 REDIS_PARTS = "RedisFailoverNotPossible|RedisSentinelMissing|RedisReplicaMissing"
 # They say where DNS sends the users, which the operator needs to know during the outage.
 ON_DNS = "SiteProviderCheckMisleads|SiteFailoverUnexpected"
@@ -55,25 +57,21 @@ INHIBITIONS = [
                "The Prometheus on a site that returns in parts does not know that the site was lost."),
     Inhibition('alertname="SiteLost", master_name!=""', 'alertname=~"RedisWeakened|RedisSentinelMissing|RedisReplicaMissing"',
                ("master_name",)),
-    Inhibition('alertname=~"SiteLost|SiteLinkDown"', 'alertname=~"NodeMetricsMissing|ConfigurationUnmatched"', (),
-               "These do not know the site of what they miss."),
     Inhibition('alertname="SiteLost", others="fail", pg_cluster!=""',
                f'alertname=~"Postgres.+", {NO_LOSS}priority="P2", component="postgres"', ("pg_cluster",)),
     Inhibition('alertname="SiteLost", others="fail", master_name!=""',
                f'alertname=~"Redis.+", {NO_LOSS}priority="P2", component="redis"', ("master_name",)),
     Inhibition('alertname="RedisLostWithSite"', f'alertname=~"Redis.+", {NO_LOSS}priority="P2", component="redis"', ("master_name",),
                "A Redis that was lost with its whole site has nothing left to repair."),
-    Inhibition('alertname="RedisLostWithSite"', 'alertname="MonthBudgetBurning", service="redis"'),
     Inhibition('alertname="SiteLinkDown"', 'alertname=~"(Postgres|Backup|SiteCheck|SiteDependency).+", ' + NO_LOSS + TICKETS, ("site",),
                "A broken link hides all servers of the other site. What is measured at its public address still counts."),
-    Inhibition('alertname="SiteLinkDown"', 'alertname="SiteVpnDown"'),
     Inhibition('alertname="RedisBehindLink"', 'alertname=~"RedisRtoMissed|RedisReplicationLag"', ("master_name",)),
     Inhibition('alertname="SiteDown"', f'alertname=~"Site.+", alertname!~"SiteCertificateExpiring|{ON_DNS}", ' + TICKETS, ("site",)),
-    Inhibition(f'alertname=~"{SERVICE_DOWN}"', f'alertname=~"(Site|MonthBudget).+", alertname!~"{ON_DNS}", ' + TICKETS, (),
-               "A site fails whenever its database does."),
-    Inhibition('alertname="PiholesOftenDown"', 'alertname=~"PiholeNeedsAttention|PiholeDegraded"'),
-    Inhibition(f'alertname=~"{SERVICE_DOWN}|PostgresSplitBrain|RedisSplitBrain|PiholesDown"',
-               f'alertname=~"(Postgres|Redis|Pihole).+", {NO_LOSS}priority="P2"', ("component", "pg_cluster", "master_name"),
+    Inhibition('alertname="PiholesOftenDown"', 'alertname=~"PiholeNeedsAttention|PiholeDegraded"', ("component",)),
+    Inhibition('alertname="PiholesDown"', 'alertname=~"PiholeDown|PiholeUpstreamDead|PiholeDnsEngineFailed|PiholeRtoMissed"', ("component",),
+               "Each Pi-hole that does not resolve is a part of that page."),
+    Inhibition(f'alertname=~"{SERVICE_DOWN}|PostgresSplitBrain|RedisSplitBrain"',
+               f'alertname=~"(Postgres|Redis).+", {NO_LOSS}priority="P2"', ("component", "pg_cluster", "master_name"),
                "An outage or a split brain covers the tickets of the same service."),
     Inhibition('alertname="PostgresClientsBlocked"',
                'alertname=~"PostgresOldTransaction|PostgresConnectionsNearLimit|PostgresPoolNearLimit|PostgresSequenceRunningOut"',
@@ -128,6 +126,8 @@ def _narrowed(text: str, alerts: Sequence[dict[str, str]]) -> list[Matcher]:
 def _chosen(settings: Settings, alerts: Sequence[dict[str, str]]) -> Iterator[tuple[str, list[Matcher], list[Matcher], str]]:
     """Yields the reason, source, target and equal labels of each rule that can apply to these alerts."""
     for rule in INHIBITIONS:
+        if not rule.equal:
+            raise ValueError(f"{rule.source} may inhibit {rule.target} only with equal labels")
         source, target = _narrowed(rule.source, alerts), _narrowed(rule.target, alerts)
         if source and target:
             yield rule.why, source, target, json.dumps([*settings.keep_labels, *rule.equal])

@@ -245,6 +245,8 @@ RULES: list[Rule] = [
             scalar(days_in_month() * 86400 * (1 - month:target_ratio))
             - max {BY} (month:seconds{{is="down"}})"""),
     record("month:rest_seconds", "(days_in_month() - day_of_month() + 1) * 86400 - time() % 86400", "The time until the end of the month."),
+    define("month:redis_lost_with_site", """
+        label_replace(label_join(ALERTS{alertname="RedisLostWithSite"}, "scope", "", "master_name"), "service", "redis", "", "")"""),
     alert(
         "MonthBudgetBurning", P2, for_="15m",
         why="""
@@ -261,5 +263,5 @@ RULES: list[Rule] = [
             At the rate of the last three days, the service will miss its availability target for this month. The
             dashboard and `sentinelctl month` list the outages. Fix the recurring failure before you make other risky
             changes.""",
-        dashboard=FAILOVER, of="scope"),
+        dashboard=FAILOVER, of="scope", covered_by={"month:redis_lost_with_site": "service, scope"}),
 ]

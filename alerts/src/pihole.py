@@ -1,9 +1,9 @@
 """The rules of alerts/pihole.yml."""
 from between_sites import cut_off
 from common import (about_to_fire, cause_query, certificate_expiring, declared, event_window, exporter_down, exporter_faults,
-                    freshness, labels_renamed, last_outage, no_exporter, one_cause, rto_missed)
-from rule import FAILOVER, HEALTH, OVERVIEW, P1, P2, Rule, RuleFile, alert, define, record, threshold
-from undiagnosed import failing_again, fails_often, needs_attention, often_down
+                    freshness, labels_renamed, last_outage, no_exporter, one_cause, rto_missed, same_event)
+from rule import FAILOVER, HEALTH, OVERVIEW, P1, P2, Rule, RuleFile, Together, alert, define, record, threshold
+from undiagnosed import failing_again, fails_often, needs_attention, often_down, with_latest_outage
 
 FILE = RuleFile(
     "pihole.yml", group="pihole", interval="15s", prefix="pihole", component="dns", services="dns|dns_route|dns_redundancy", about="""
@@ -17,7 +17,7 @@ README.md explains the conventions, and runbooks/ALERT.md what to do.
 # A series that this exporter always has, and no other.
 MARKER = "pihole_drift_objective_seconds"
 # Without the Internet, no upstream responds.
-CUT_OFF = {"pihole:cut_off": ""}
+CUT_OFF = {"pihole:cut_off": Together()}
 
 
 def cause(alerts: str, label: str = "pihole", of_reason: bool = False) -> str:
@@ -33,6 +33,7 @@ RULES: list[Rule] = [
     threshold("pihole:step_seconds", 15, """
         How much earlier than its first scrape an outage of all Pi-holes may have begun."""),
     event_window("pihole"),
+    same_event("pihole"),
     cut_off("pihole"),
 
     # Faults that were measured.
@@ -92,11 +93,13 @@ RULES: list[Rule] = [
         dashboard=HEALTH),
 
     *failing_again(FILE),
-    often_down(FILE, "PiholesOftenDown", P1, {"PiholesDown": ""}, outages_of="all Pi-holes, or of their shared address,",
+    often_down(FILE, "PiholesOftenDown", P1, {"PiholesDown": with_latest_outage(FILE.services)},
+               outages_of="all Pi-holes, or of their shared address,",
                subject="""
                    {{ if query "ha_cause_level_info{service='dns_redundancy'}" }}Several Pi-holes{{ else }}DNS{{ end
                    }}{{ if ne $labels.scope "all" }} at {{ $labels.scope }}{{ end }}"""),
-    fails_often(FILE, "pihole", {"PiholesDown|PiholesOftenDown": "", "PiholeDown|PiholeUpstreamDead": "pihole"}),
+    fails_often(FILE, "pihole", {"PiholesDown": with_latest_outage(FILE.services), "PiholesOftenDown": Together(),
+                                 "PiholeDown|PiholeUpstreamDead": "pihole"}),
 
     alert(
         "PiholeUpstreamDead", P2, for_="2m",
@@ -304,7 +307,7 @@ RULES: list[Rule] = [
         description="""
             The Pi-holes may be healthy, but their failure would raise no alert. The status page says what the exporter has
             observed.""",
-        dashboard=OVERVIEW, covered_by={"PiholesDown": "", "pihole:outage_page_pending": ""} | CUT_OFF),
+        dashboard=OVERVIEW, covered_by={"PiholesDown|pihole:outage_page_pending": Together()} | CUT_OFF),
 
     *no_exporter("Pihole", "pihole", MARKER, "The Pi-holes are"),
 

@@ -1,11 +1,12 @@
 """The rules of alerts/postgres-ha.yml."""
-from between_sites import LINK_DOWN, SILENT_LEADERS, SITES_WITHOUT_MEMBER, behind_link, cut_off, failover_awaited, page_awaited
+from between_sites import (LINK_DOWN, SILENT_LEADERS, SITES_WITH_MEMBER, SITES_WITHOUT_MEMBER, behind_link, cut_off, failover_awaited,
+                           page_awaited)
 from common import (AT, IS, about_to_fire, all_causes, cause_query, causes, certificate_expiring, declared, event_window,
                     exporter_down, exporter_faults, freshness, labels_renamed, last_outage, name_conflict, no_exporter,
-                    nothing_shared, one_cause, open_outage, rto_missed, weakened, with_failed_machine, young_exporters)
-from inhibitions import POSTGRES_DOWN, POSTGRES_PARTS
-from rule import (FAILOVER, HEALTH, ON_SITE, OVERVIEW, P0, P1, P2, P3, TARGET_SITE, Rule, RuleFile, alert, define, in_words,
-                  record, threshold, with_own)
+                    nothing_shared, one_cause, open_outage, rto_missed, same_event, weakened, with_failed_machine, young_exporters)
+from inhibitions import NO_LEADER, POSTGRES_DOWN, POSTGRES_PARTS
+from rule import (FAILOVER, HEALTH, ON_SITE, OVERVIEW, P0, P1, P2, P3, TARGET_SITE, Rule, RuleFile, Together, alert, define,
+                  in_words, record, threshold, with_own)
 from undiagnosed import failing_again, fails_often, needs_attention, often_down
 
 FILE = RuleFile(
@@ -97,15 +98,19 @@ SILENT_COLLECTORS = """label_replace(label_replace(label_replace(
 
 OUTAGES = f"{POSTGRES_DOWN}|PostgresClientsBlocked"
 DURING_OUTAGE = {f"{POSTGRES_DOWN}|PostgresSplitBrain": "pg_cluster"}
+# A write port that fails explains no fault of the members.
+WITHOUT_LEADER = {f"{NO_LEADER}|PostgresSplitBrain": "pg_cluster"}
+SITE_DECIDES = {"postgres:behind_link|postgres:page_awaited": "scope"}
 ON_ITS_SITE = "pg_cluster, target_site"
 # The write port may have been on the lost site.
-AWAITED = {"SiteFailoverAwaited": ""}
+AWAITED = {"SiteFailoverAwaited": Together(age='min by (scope) (ha_open_outage_seconds{service="postgres_rw"})', age_by="scope")}
 OUT_OF_REACH = {"SiteLost|SiteLinkDown": "target_site"}
 WITHOUT_STANDBY = {"PostgresSiteWithoutStandby": ON_ITS_SITE, "postgres:standby_page_pending": ON_ITS_SITE}
 
 RULES: list[Rule] = [
     freshness("postgres"),
     event_window("postgres"),
+    same_event("postgres"),
     threshold("postgres:promotion_margin_seconds", 15,
               """
         How long a failover may take beyond its expected time before it pages."""),
@@ -195,8 +200,8 @@ RULES: list[Rule] = [
                 >= on (job, instance) group_left () sentinel_exporter_time_seconds - sentinel_exporter_start_time_seconds
               and on () (
                 label_join(site_observer_info, "scope", "", "target_site") and on (job, instance, scope) ha_service_up == 0))"""),
-    *behind_link("postgres", "postgres:silent_leaders"),
-    *page_awaited("postgres", "pg_cluster", SITES_WITHOUT_MEMBER, "PostgresPromoteByHand", "PostgresNoLeader"),
+    *behind_link("postgres", "postgres:silent_leaders", SITES_WITH_MEMBER),
+    *page_awaited("postgres", SITES_WITHOUT_MEMBER, SITES_WITH_MEMBER, "PostgresPromoteByHand"),
     cut_off("postgres"),
     failover_awaited("postgres"),
     about_to_fire("postgres:standby_page_pending", "PostgresSiteWithoutStandby"),
@@ -209,7 +214,7 @@ RULES: list[Rule] = [
               ha_open_outage_seconds{service="postgres"} < ha_rto_objective_seconds + scalar(postgres:freshness_seconds),
               "pg_cluster", "", "scope")"""),
     define(
-        "postgres:loss_reported", 'ALERTS{alertname="PostgresDataLost",kind!="size_collapsed"}',
+        "postgres:loss_reported", 'began(ALERTS{alertname="PostgresDataLost",kind!="size_collapsed"})',
         why="PostgresDataLost fires. The failed leader is now a missing standby, and may hold the lost writes."),
 
     record(
@@ -236,9 +241,7 @@ RULES: list[Rule] = [
             postgres:open_outage_seconds:fresh{service="postgres"} > scalar(postgres:promotion_margin_seconds)
             and on (scope) ha_cause_info{cause="only_by_hand"}
             unless on (scope) ha_cause_info{cause=~"about_to_take_over|not_taken_over"}
-            unless on (scope) postgres:behind_link
-            unless on (scope) (postgres:planned_outage >= time() unless on (scope) postgres:down_with_site)
-            unless on (scope) postgres:page_awaited""",
+            unless on (scope) (postgres:planned_outage >= time() unless on (scope) postgres:down_with_site)""",
         summary="""
             {{ $labels.scope }}: {{ with printf "ha_cause_info{service='postgres',cause='site_silent',scope=%q} unless on (who)
             label_replace(ha_service_up{service='site'} == 0, 'who', '$1', 'scope', '(.+)')" $labels.scope | query }}site {{ first .
@@ -249,7 +252,7 @@ RULES: list[Rule] = [
         description="""
             Only a manual failover can help. A leader that does not respond may still accept writes, so first confirm at its console
             or its provider that it is off and stays off. Then promote the other site as the runbook describes.""",
-        dashboard=FAILOVER, of="scope"),
+        dashboard=FAILOVER, of="scope", covered_by=SITE_DECIDES),
 
     alert(
         "PostgresNoLeader", P0, labels={"pg_cluster": "{{ $labels.scope }}"},
@@ -262,14 +265,13 @@ RULES: list[Rule] = [
         expr="""
             postgres:open_outage_seconds:fresh{service="postgres"}
             > on (scope) group_left () postgres:promotion_patience_seconds
-            unless on (scope) postgres:planned_outage >= time()
-            unless on (scope) (postgres:behind_link or postgres:page_awaited)""",
+            unless on (scope) postgres:planned_outage >= time()""",
         summary="{{ $labels.scope }}: no writable member for {{ $value | humanizeDuration }}"
         + blocker("scope", "ha_cause_info{scope=%q,cause='lock_queue'}", otherwise=deciding_cause(ROOT_CAUSES, FAILED_POLLS, ".+")),
         description="""
             All writes fail, and the time that is allowed for a recovery has passed""" + all_causes(causes("postgres")) + """.
             Fix the cause that the summary names. Without one, read PostgreSQL's log.""",
-        dashboard=FAILOVER, of="scope", covered_by={"PostgresPromoteByHand": "scope"}),
+        dashboard=FAILOVER, of="scope", covered_by={"PostgresPromoteByHand": "scope"} | SITE_DECIDES),
 
     define(
         "postgres:split_brain_seconds:recent",
@@ -556,7 +558,7 @@ RULES: list[Rule] = [
             Reads from it are outdated, and a failover to it would lose writes or take long. Check whether it
             receives WAL (link, slot) or only replays it too slowly (a long query, I/O).""",
         dashboard=HEALTH, of="pg_cluster",
-        covered_by=DURING_OUTAGE | {"postgres:lag_explained": ON_ITS_SITE}),
+        covered_by=WITHOUT_LEADER | {"postgres:lag_explained": ON_ITS_SITE}),
 
     record(
         "postgres:healthy_members:count",
@@ -640,11 +642,11 @@ RULES: list[Rule] = [
               postgres_ha_expected_members and on (pg_cluster) (postgres:own_replicas unless on (pg_cluster) postgres:sites_without_standby)
             )"""),
     record(
-        "postgres:missing_candidate_explained",
-        why="Another page reports why a standby is missing, or is about to: an outage, a split brain, a diverged member or lost data.",
-        expr=f"""
-            group by (pg_cluster) (
-              ALERTS{{alertname=~"{POSTGRES_DOWN}|PostgresSplitBrain|PostgresMemberDiverged",alertstate="firing"}}
+        "postgres:member_lost_timestamp_seconds",
+        why="A page on a diverged member or on lost data has begun at this time, or is about to. That member is no standby.",
+        expr="""
+            max by (pg_cluster) (
+              began(ALERTS{alertname="PostgresMemberDiverged",alertstate="firing"})
               or postgres:divergence_page_pending or postgres:loss_reported)"""),
     alert(
         "PostgresNoFailoverCandidate", P1, for_="2m", keep="1m", site=TARGET_SITE,
@@ -656,9 +658,11 @@ RULES: list[Rule] = [
         description="""
             The cluster is up, but if the leader failed now, no standby on its site could replace it. Each is down, disconnected,
             too far behind, or not eligible. The status page shows the reason.""",
-        dashboard=FAILOVER, of="pg_cluster", covered_by={"postgres:missing_candidate_explained": "pg_cluster"}),
+        dashboard=FAILOVER, of="pg_cluster",
+        covered_by=WITHOUT_LEADER | {"postgres:member_lost_timestamp_seconds": Together("pg_cluster")}),
 
-    *weakened("Postgres", "postgres", "postgres", "pg_cluster", {f"{POSTGRES_PARTS}|SiteLost": "pg_cluster", "SiteLinkDown": ""}),
+    *weakened("Postgres", "postgres", "postgres", "pg_cluster",
+              {f"{POSTGRES_PARTS}|SiteLost": "pg_cluster", "SiteLinkDown": Together()}),
 
     alert(
         "PostgresStandbyMissing", P2, for_="2m", site=TARGET_SITE,
@@ -697,7 +701,7 @@ RULES: list[Rule] = [
             If the leader's site were lost now, all writes since then would be lost with it. Check the link between the sites, then
             the members on this site.""",
         dashboard=HEALTH, of="pg_cluster",
-        covered_by=DURING_OUTAGE | OUT_OF_REACH | dict.fromkeys(("PostgresMemberDiverged", "postgres:divergence_page_pending"), ON_ITS_SITE)),
+        covered_by=WITHOUT_LEADER | OUT_OF_REACH | {"PostgresMemberDiverged|postgres:divergence_page_pending": Together(ON_ITS_SITE)}),
 
     record(
         "postgres:site_prospective_loss_seconds:fresh",
@@ -743,8 +747,10 @@ RULES: list[Rule] = [
             allows. Nothing is lost yet. Do not fail over to this site unless the leader is gone for good. Repair
             the replication stream first.""",
         dashboard=FAILOVER, of="pg_cluster",
-        covered_by=DURING_OUTAGE | OUT_OF_REACH | WITHOUT_STANDBY
-        | {"PostgresReplicationLag|PostgresMemberDiverged|PostgresNoFailoverCandidate": ON_ITS_SITE}),
+        covered_by=WITHOUT_LEADER | OUT_OF_REACH | WITHOUT_STANDBY | {
+            "PostgresNoFailoverCandidate": ON_ITS_SITE,
+            "PostgresReplicationLag|PostgresMemberDiverged":
+                Together(ON_ITS_SITE, age="postgres:site_prospective_loss_seconds:fresh", age_by=ON_ITS_SITE)}),
 
     alert(
         "PostgresMemberDiverged", P1, for_="90s", keep="105s", site=TARGET_SITE,
@@ -762,7 +768,7 @@ RULES: list[Rule] = [
             Its history has diverged from the leader's. It cannot follow the leader without discarding that WAL,
             which may be the only copy of acknowledged commits. Pause any failover manager, and copy the rows before the member
             is rewound.""",
-        dashboard=FAILOVER, of="pg_cluster", covered_by=DURING_OUTAGE | {"postgres:loss_reported": "pg_cluster"}),
+        dashboard=FAILOVER, of="pg_cluster", covered_by=WITHOUT_LEADER | {"postgres:loss_reported": Together("pg_cluster")}),
 
     define("postgres:canary_up:fresh", "max by (pg_cluster, target_site, member) (fresh(postgres_ha_canary_up))"),
     define("postgres:refusing_standbys", members_with('cause_alert="PostgresSessionsRefused"')),
@@ -829,7 +835,7 @@ RULES: list[Rule] = [
             steps down after about ttl seconds. No member can be promoted until etcd is back.
             The status page and the runbook say what to start.""",
         dashboard=HEALTH, of="pg_cluster",
-        covered_by=DURING_OUTAGE | {"postgres:outage_page_pending": "pg_cluster"} | OUT_OF_REACH | WITHOUT_STANDBY),
+        covered_by=WITHOUT_LEADER | {"postgres:outage_page_pending": "pg_cluster"} | OUT_OF_REACH | WITHOUT_STANDBY),
     alert(
         "PostgresDcsAlarm", P1, for_="90s", keep="1m", site=TARGET_SITE,
         when="etcd has accepted no writes for 90 s because of an alarm",
@@ -840,7 +846,7 @@ RULES: list[Rule] = [
             No member can be promoted until the alarm is disarmed. `etcdctl alarm list` names it. For NOSPACE, compact and
             defragment etcd first.""",
         dashboard=HEALTH, of="pg_cluster",
-        covered_by=DURING_OUTAGE | {"postgres:outage_page_pending": "pg_cluster"} | OUT_OF_REACH),
+        covered_by=WITHOUT_LEADER | {"postgres:outage_page_pending": "pg_cluster"} | OUT_OF_REACH),
 
     alert(
         "PostgresDcsMemberDown", P2, for_="5m", site=TARGET_SITE,
@@ -962,7 +968,7 @@ RULES: list[Rule] = [
             Attempts to archive WAL fail or hang, and none has succeeded since. Restores cannot go beyond that
             point, and pg_wal grows until the disk is full, which stops the leader.
             Fix the error in PostgreSQL's log, and delete nothing in pg_wal.""",
-        dashboard=HEALTH, of="pg_cluster", covered_by=DURING_OUTAGE | {"postgres:cut_off": ""}),
+        dashboard=HEALTH, of="pg_cluster", covered_by=WITHOUT_LEADER | {"postgres:cut_off": Together()}),
 
     alert(
         "PostgresSlotRetention", P2, for_="10m", site=TARGET_SITE,
@@ -1097,15 +1103,17 @@ RULES: list[Rule] = [
             count by (pg_cluster, state) (
               max by (pg_cluster, member, state) (
                 postgres_ha_member_state{state!~"primary|read_only|standby"}) == 1)"""),
+    define("postgres:leader_behind_link", f"{SILENT_LEADERS} and on (target_site) {LINK_DOWN}",
+           why="The leader is on a site that SiteLinkDown reports."),
     alert(
         "PostgresNobodyLooking", P1, for_="90s", keep="1m", labels={"pg_cluster": "{{ $labels.scope }}"},
         when="the state of a cluster has been unknown for 90 s",
         why="An outage would go unnoticed. PostgresDataLost reports a leader that has lost the exporter's database.",
-        expr=f"""
-            max by (scope) (postgres:without_verdict) unless on (scope) ({SILENT_LEADERS} and on (target_site) {LINK_DOWN})
+        expr="""
+            max by (scope) (postgres:without_verdict)
             unless on (scope) (
-              fresh(ha_cause_level_info{{cause_alert="PostgresDataLost",cause=~"role_gone|size_collapsed"}})
-              unless on (scope) ha_cause_level_info{{cause_alert="PostgresNobodyLooking"}})""",
+              fresh(ha_cause_level_info{cause_alert="PostgresDataLost",cause=~"role_gone|size_collapsed"})
+              unless on (scope) ha_cause_level_info{cause_alert="PostgresNobodyLooking"})""",
         summary="{{ $labels.scope }}: " + IF_STANDBYS_ARE_DOWN + """the standby is down{{ else }}unknown state
             of{{ range $i, $unknown := printf "postgres:without_verdict{scope=%q}" $labels.scope |
             query | sortByLabel "service" }}{{ if $i }} and{{ end }} {{ $unknown.Labels.service |
@@ -1118,7 +1126,8 @@ RULES: list[Rule] = [
             The database may be healthy. The status page shows the error. Check the exporter's password, pg_hba.conf and the
             network.{{ end }}""",
         dashboard=OVERVIEW, of="scope",
-        covered_by=DURING_OUTAGE | dict.fromkeys(("SitesDown", "postgres:failover_awaited", "postgres:cut_off"), "")),
+        covered_by=WITHOUT_LEADER | {"postgres:leader_behind_link": "scope",
+                                     "SitesDown|postgres:failover_awaited|postgres:cut_off": Together()}),
 
     alert(
         "PostgresSiteNotMonitored", P1, for_="3m", keep="1m", site=TARGET_SITE,
@@ -1131,7 +1140,7 @@ RULES: list[Rule] = [
             Their lag or failure may go unnoticed. Each server needs an address that no other site uses, and that the
             exporters of all sites can reach. The status page says what to do.""",
         dashboard=HEALTH, of="pg_cluster",
-        covered_by=DURING_OUTAGE | OUT_OF_REACH | {"PostgresNobodyLooking": "pg_cluster", "PostgresSiteWithoutStandby": ON_ITS_SITE}),
+        covered_by=WITHOUT_LEADER | OUT_OF_REACH | {"PostgresNobodyLooking": "pg_cluster", "PostgresSiteWithoutStandby": ON_ITS_SITE}),
 
     *no_exporter("Postgres", "postgres-ha", MARKER, "PostgreSQL is"),
 
@@ -1185,12 +1194,16 @@ RULES: list[Rule] = [
             {{ if match "pgbouncer" $labels.collector }}The exporter's status page shows the error.{{ else if eq
             $labels.collector "haproxy" }}The state of its servers is unknown.{{ else }}Its data are missing: Patroni's failover
             candidates and pause, or the phases of failovers. A Patroni that is down also cannot fail over.{{ end }}""",
-        dashboard=HEALTH, covered_by={"SiteLinkDown": ""}),
+        dashboard=HEALTH),
 
     *needs_attention(FILE, "Postgres", "pg_cluster",
                      covered_by="PostgresWeakened|PostgresStandbyMissing|PostgresSiteWithoutStandby|PostgresLeaderCrashing",
                      never_covered="logins_refused|slot_lost|archiving_slow|replay_paused|checksum_failures|size_collapsed|.+_unverified"
-                                   "|acceptance_ahead"),
+                                   "|acceptance_ahead",
+                     # A lost site exceeds the RPO only minutes later.
+                     excused="""
+                         ha_cause_level_info{cause_alert="PostgresRpoAtRisk"} and on (who)
+                         label_replace(ALERTS{alertname=~"SiteLost|SiteLinkDown"}, "who", "site $1", "target_site", "(.+)")"""),
 
     *exporter_faults("Postgres", MARKER),
     *certificate_expiring("postgres", MARKER),
@@ -1239,7 +1252,7 @@ RULES: list[Rule] = [
         description="""
             No exporter reaches both the leader and this standby, or the standby belongs to another cluster. Its lag is
             unknown, and so is the data loss of a failover to it.""",
-        dashboard=HEALTH, of="pg_cluster", covered_by={"SiteLinkDown": ""} | {"PostgresSiteNotMonitored": "pg_cluster"}),
+        dashboard=HEALTH, of="pg_cluster", covered_by={"PostgresSiteNotMonitored": "pg_cluster"}),
 
     # Events.
 

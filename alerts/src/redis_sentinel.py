@@ -4,10 +4,10 @@ from dataclasses import replace
 from between_sites import CHECKS_PASS, LINK_DOWN, RESPONDS_WITH_ERROR, SERVERS_RESPOND, behind_link, failover_awaited, page_awaited
 from common import (AT, IS, about_to_fire, all_causes, cause_query, causes, certificate_expiring, event_window, exporter_down,
                     exporter_faults, freshness, labels_renamed, last_outage, name_conflict, no_exporter, nothing_shared, one_cause,
-                    open_outage, rto_missed, weakened, with_failed_machine, young_exporters)
+                    open_outage, rto_missed, same_event, weakened, with_failed_machine, young_exporters)
 from inhibitions import REDIS_DOWN, REDIS_PARTS
-from rule import (FAILOVER, FOR_ALERTMANAGER, HEALTH, OVERVIEW, P0, P1, P2, TARGET_SITE, Alert, Rule, RuleFile, alert, define,
-                  in_words, record, threshold)
+from rule import (FAILOVER, FOR_ALERTMANAGER, HEALTH, OVERVIEW, P0, P1, P2, TARGET_SITE, Alert, Rule, RuleFile, Together, alert,
+                  define, in_words, record, threshold)
 from undiagnosed import failing_again, fails_often, needs_attention, often_down
 
 FILE = RuleFile(
@@ -21,12 +21,13 @@ README.md explains the conventions, and runbooks/ALERT.md what to do.
 """)
 # This exporter always has one of these series, and no other exporter has them.
 MARKER = "redis_sentinel_answering_sentinels or redis_sentinel_replication_lag_objective_bytes"
-OUTAGES = f"{REDIS_DOWN}|RedisBehindLink|RedisLostWithSite"
+OUTAGES = f"{REDIS_DOWN}|RedisLostWithSite"
 # The counters of the errors that an outage causes show it for minutes afterwards.
 DURING_OUTAGE = {f"{REDIS_DOWN}|RedisSplitBrain": "master_name"}
 # The write port may have been on the lost site.
-AWAITED = {"SiteFailoverAwaited": ""}
+AWAITED = {"SiteFailoverAwaited": Together(age='min by (scope) (ha_open_outage_seconds{service="redis_rw"})', age_by="scope")}
 OUT_OF_REACH = {"SiteLost|RedisBehindLink": "master_name"}
+SITES_WITH_NODE = 'ha_holder_info{service="redis"}'
 WITH_MASTER = "* on (job, instance, node) group_left (master_name) redis:set_of_node"
 OF_DEPLOYMENT = "{{ with $labels.deployment }} (deployment {{ . }}){{ end }}"
 # The causes for which connected clients may still be served.
@@ -94,6 +95,7 @@ RULES: list[Rule] = [
     threshold("redis:canary_patience_seconds", 60, """
         For how many seconds in three minutes the test writes may fail."""),
     event_window("redis"),
+    same_event("redis"),
     threshold("redis:repeated_restarts", 3, "How many restarts of one node within an hour raise a warning."),
     threshold("redis:demotion_seconds", 20, """
         How long two masters may coexist. Sentinel polls every 10 s and demotes a node that has reported itself as
@@ -140,11 +142,11 @@ RULES: list[Rule] = [
             group by (scope, target_site) (
               ha_holder_info{service="redis"} and on (job, instance, scope, holder) ha_active{service="redis"} == 1)
             or on (scope) last_over_time(redis:master_site[5m]) and on (scope) ha_look_interval_seconds{service="redis"}"""),
-    *behind_link("redis", "redis:master_site", responding="""
+    *behind_link("redis", "redis:master_site", SITES_WITH_NODE, responding="""
         label_join(
           redis_sentinel_node_site_info and on (job, instance, master_name, node) redis_sentinel_node_up == 1,
           "scope", "", "master_name")"""),
-    *page_awaited("redis", "master_name", "redis:master_site", "RedisNoMaster"),
+    *page_awaited("redis", "redis:master_site", SITES_WITH_NODE, "RedisNoMaster"),
     record(
         "redis:lost_with_its_site",
         why="""
@@ -181,17 +183,15 @@ RULES: list[Rule] = [
         summary="{{ $labels.master_name }}: some of its nodes are behind a broken link",
         description="The alerts on its missing servers and on its failover are held back. SiteLinkDown reports the link.",
         dashboard=FAILOVER, of="master_name"),
+    define("redis:site_just_returned", "last_over_time(redis:lost_with_its_site[90s]) and on (target_site) redis:site_up:fresh == 1",
+           why="The master's lost site has returned within 90 s, and its web server may be seen before its Redis."),
     alert(
         "RedisNoMaster", P0, labels={"master_name": "{{ $labels.scope }}"},
         when="no master has accepted writes, or new clients have failed, for 15 s longer than the RTO",
-        why="""
-            A failover within the objective needs no operator. A broken link and a lost site have their own alerts. This one
-            waits 90 s after a lost site returns, because its web server may be seen before its Redis.""",
+        why="A failover within the objective needs no operator. A broken link and a lost site have their own alerts.",
         expr="""
             redis:open_outage_seconds:fresh
-            > on (service, scope) redis:rto_objective_seconds + scalar(redis:failover_margin_seconds)
-            unless on (scope) (redis:behind_link or redis:lost_with_its_site or redis:page_awaited)
-            unless on (scope) (last_over_time(redis:lost_with_its_site[90s]) and on (target_site) redis:site_up:fresh == 1)""",
+            > on (service, scope) redis:rto_objective_seconds + scalar(redis:failover_margin_seconds)""",
         summary="""
             {{ $labels.scope }}: {{ if printf "ha_cause_info{service='redis',scope=%q,cause=~'""" + NEW_CLIENTS + """'}"
             $labels.scope | query }}new clients have failed{{ else }}no writable master{{ end }} for {{ $value |
@@ -205,7 +205,8 @@ RULES: list[Rule] = [
             end }}This has lasted longer than the objective allows. Check the master from its console or from a client's host,
             because only the link to it may have failed. Read the runbook before you start or promote a server: replicas copy
             whatever their master loads.""",
-        dashboard=FAILOVER, of="scope"),
+        dashboard=FAILOVER, of="scope",
+        covered_by={"redis:behind_link|redis:lost_with_its_site|redis:page_awaited|redis:site_just_returned": "scope"}),
 
     define("redis:route_up:fresh", 'max by (service, scope) (fresh(ha_service_up{service="redis_rw"}))'),
     alert(
@@ -301,13 +302,6 @@ RULES: list[Rule] = [
             max by (master_name) (max_over_time(redis_sentinel_known_replicas[1d])) == 0
             unless on (master_name) redis_sentinel_expected_replicas
             unless on (master_name) redis:failover_blocked:fresh{reason=~"sentinels_rejected|sentinels_cut_off"}"""),
-    record(
-        "redis:weakened_with_site",
-        why="The master has a node on a lost site. That explains nothing if the Sentinels could still fail over without it.",
-        expr="""
-            group by (master_name) (ALERTS{alertname="SiteLost",master_name!=""})
-            unless on (master_name) (
-              ALERTS{alertname="SiteLost"} offset 2m and on (master_name) redis_sentinel_failover_possible offset 2m == 1)"""),
     alert(
         "RedisFailoverNotPossible", P1, for_="90s", keep="1m",
         when="the Sentinels could not fail over for 90 s",
@@ -326,9 +320,8 @@ RULES: list[Rule] = [
             If the master failed now, no replica with the data would be promoted, whatever SENTINEL CKQUORUM reports"""
         + _causes_of("RedisReplicaMissing", "no_room|certificate_expired") + ". Fix that before any work on the master.",
         dashboard=FAILOVER, of="master_name",
-        covered_by=dict.fromkeys(
-            (f"{OUTAGES}|RedisSplitBrain|RedisSentinelsDisagree", "redis:disagreement_page_pending", "redis:weakened_with_site"),
-            "master_name")),
+        covered_by={"RedisNoMaster|RedisSplitBrain|RedisSentinelsDisagree|RedisLostWithSite|redis:disagreement_page_pending": "master_name",
+                    "SiteLost|RedisBehindLink": Together("master_name")}),
 
     *weakened("Redis", "redis", "redis", "master_name", {REDIS_PARTS: "master_name"} | OUT_OF_REACH),
 
@@ -436,7 +429,7 @@ RULES: list[Rule] = [
         description="""
             What clients write to the master does not reach these replicas. If one of them is promoted, those
             writes are lost. Compare their keys with the master's first, because a new master replaces their data.""",
-        dashboard=HEALTH, of="master_name", covered_by=DURING_OUTAGE),
+        dashboard=HEALTH, of="master_name", covered_by={"RedisNoMaster|RedisSplitBrain": "master_name"}),
 
     alert(
         "RedisReplicationLag", P2, for_="90s",
@@ -818,7 +811,8 @@ RULES: list[Rule] = [
             The exporter runs, but would not notice a failure""" + all_causes(causes("redis")) + """.
             Redis may be healthy. The exporter's status page shows the reason.""",
         dashboard=OVERVIEW, of="scope",
-        covered_by={f"{OUTAGES}|RedisSplitBrain": "master_name", "SitesDown": "", "redis:failover_awaited": ""}),
+        covered_by={"RedisNoMaster|RedisSplitBrain|RedisLostWithSite": "master_name", "RedisBehindLink": Together("master_name"),
+                    "SitesDown|redis:failover_awaited": Together()}),
 
     alert(
         "RedisNoSentinelAnswers", P1, for_="90s", keep="1m",
@@ -832,7 +826,8 @@ RULES: list[Rule] = [
             The exporter runs, but every Sentinel of this deployment rejects it or does not respond. Masters, their
             addresses and failovers are unknown. Either all Sentinels are down, or the exporter's password, its rights
             or the network are wrong. Try a Sentinel from the exporter's host.""",
-        dashboard=OVERVIEW, covered_by={"RedisLostWithSite|RedisBehindLink": "deployment", "redis:failover_awaited": ""}),
+        dashboard=OVERVIEW,
+        covered_by={"RedisLostWithSite|RedisBehindLink": Together("deployment"), "redis:failover_awaited": Together()}),
 
     *no_exporter("Redis", "redis-sentinel", MARKER, "Redis is"),
 
@@ -854,7 +849,7 @@ RULES: list[Rule] = [
     *failing_again(FILE),
     often_down(FILE, "RedisOftenDown", P0, {OUTAGES: "master_name"}, "master_name",
                outages_of="the master or of the address that clients use"),
-    fails_often(FILE, "master_name", {f"{OUTAGES}|RedisOftenDown": "master_name"}),
+    fails_often(FILE, "master_name", {f"{OUTAGES}|RedisOftenDown|RedisBehindLink": "master_name"}),
 
     *needs_attention(FILE, "Redis", "master_name", covered_by="RedisWeakened|RedisReplicaMissing|RedisFailoverNotPossible",
                      never_covered="some_.+|writable_replica|certificate_expired|undeclared_loss|flushed|acceptance_ahead",

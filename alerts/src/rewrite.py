@@ -12,6 +12,8 @@ Expressions may use the following beyond PromQL:
 
     fresh(SERIES)               the series without samples that are too old to be evidence
     true_time(SERIES)           a timestamp that an exporter took, corrected for the error of its clock
+    began(ALERTS{...})          the time at which each of these alerts began
+    together(A, B, "LABELS")    those times of A that are within a few minutes of the latest time of B with the same labels
     A or in_other_jobs(B)       B is left out if sentinel-rules wrote the scrape jobs
     scalar(THRESHOLD)           the number
     DEFINITION{MATCHERS}        the expression of that name
@@ -38,6 +40,9 @@ SAME_EVERYWHERE = {"sentinel:links", "month:number", "month:rest_seconds", "mont
 KEYED = {"global:active_sample_timestamp_seconds", "global:newest_sample_timestamp_seconds"}
 TRUE_TIME = """({series}) - on (job, instance) group_left ()
     (sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)) or {series}"""
+# A restart of Prometheus dates each alert anew, so the earliest beginning of the last minutes counts.
+BEGAN = "min_over_time({times}[10m]) and ignoring (alertstate) {alerts}"
+TOGETHER = "abs(({own}) - on ({same}) group_left () max by ({same}) ({others})) < scalar({prefix}:same_event_seconds)"
 WAS_RENAMED = Matcher("exported_service", "!=", '""')
 LONGEST_FRESHNESS_SECONDS = 86400  # A threshold may be any number, but a range may not.
 
@@ -152,6 +157,12 @@ class Rewriter:
             return self._fresh(node.arguments[0])
         if isinstance(node, Call) and node.function == "true_time":
             return self.expand(parse(TRUE_TIME.format(series=one_line(node.arguments[0]))))
+        if isinstance(node, Call) and node.function == "began" and isinstance(alerts := node.arguments[0], Selector):
+            times = Selector("ALERTS_FOR_STATE", tuple(one for one in alerts.matchers if one.label != "alertstate"))
+            return parse(BEGAN.format(times=one_line(times), alerts=one_line(alerts)))
+        if isinstance(node, Call) and node.function == "together":
+            own, others, same = map(one_line, node.arguments)
+            return self.expand(parse(TOGETHER.format(own=own, others=others, same=same[1:-1], prefix=self.prefix)))
         if isinstance(node, Selector) and node.name in self.thresholds:
             return Literal(f"{self.thresholds[node.name]:.12g}")
         if isinstance(node, Selector) and node.name in self.named and self.named[node.name].inlined:
@@ -214,6 +225,8 @@ class Rewriter:
 
         series, written, text, *rest = call.arguments
         sources, pattern = (rest, []) if call.function == "label_join" else (rest[:1], rest[1:])
+        if written == Literal('"job"') and one_line(text)[1:-1] in self.jobs:
+            text = Literal(json.dumps(self.jobs[one_line(text)[1:-1]], ensure_ascii=False))
         read = [label for source in sources for label in resolved(source)]
         return replace(call, arguments=(series, *resolved(written), text, *read, *pattern))
 

@@ -4,6 +4,7 @@ Write expressions as if Prometheus held one environment and nothing but the suit
 user's settings, and lists what they may use beyond PromQL. Texts may be broken and indented as it suits the source. `why`
 becomes a comment in the generated file. A page needs one, and its runbook quotes it with those of the names in its expression.
 """
+from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import NamedTuple, Union
 
@@ -67,6 +68,18 @@ class Named:
 
 
 @dataclass(frozen=True)
+class Together:
+    """The reason for a hold: both faults began within a few minutes, so they are probably one event, and the operator is awake."""
+    same: str = ""  # Labels that must be equal, too.
+    age: str = ""  # How long the held fault has lasted. Without it, the fault began when its condition did.
+    age_by: str = ""  # The labels that join `age` to the alert.
+
+
+# A string is the other reason: these labels are equal, so the fault is part of what has failed.
+Reason = Union[str, Together]
+
+
+@dataclass(frozen=True)
 class Alert:
     name: str
     priority: str
@@ -82,9 +95,10 @@ class Alert:
     labels: dict[str, str] = field(default_factory=dict)
     why: str = ""
     when: str = ""  # Completes "fires when" in the table of PAGES.md. Each P0 and P1 needs it.
-    # Alerts that already report the same incident, with the labels that must be equal. This one does not begin meanwhile.
-    # A key may also be the name of an expression, such as one that shows that such an alert is about to fire.
-    covered_by: dict[str, str] = field(default_factory=dict)
+    is_urgent: bool = False  # A P1 that is evaluated as often as a P0.
+    # Alerts that already report the same incident, each with its reason. This one does not begin meanwhile: see holds.py.
+    # A key may also be the name of an expression. With `Together`, its value is the time at which its fault began.
+    covered_by: Mapping[str, Reason] = field(default_factory=dict)
 
 
 @dataclass(frozen=True)
@@ -99,6 +113,7 @@ class Compiled:
     annotations: dict[str, str] = field(default_factory=dict)
     queried: frozenset[str] = frozenset()  # The series that its templates read.
     stays_true: bool = False
+    is_urgent: bool = False
 
 
 Rule = Union[Threshold, Named, Alert]

@@ -59,7 +59,7 @@ def _behind(alert: Compiled, records: dict[str, Compiled]) -> list[Compiled]:
 
 def _longest_interval(alert: Compiled, shortest: str) -> str:
     if not _is_ticket(alert):
-        return NORMAL_INTERVAL if alert.labels["priority"] == P1 else shortest
+        return NORMAL_INTERVAL if alert.labels["priority"] == P1 and not alert.is_urgent else shortest
     if _waits(alert) >= seconds("5m"):
         return SLOW_INTERVAL
     return TICKET_INTERVAL if _waits(alert) >= seconds("1m") else NORMAL_INTERVAL

@@ -4,11 +4,13 @@ from collections.abc import Callable
 from between_sites import SERVERS_RESPOND, SILENT_SITES, SITE_UP, UNREACHED, cut_off, newly_seen
 from common import (about_to_fire, cause_query, certificate_expiring, declared, event_window, exporter_down, exporter_faults,
                     first_names, freshness, labels_renamed, name_conflict, no_exporter, nothing_shared, one_cause,
-                    reportable_outage, reported_outage)
-from inhibitions import DATABASE_FAILS, SERVICE_DOWN
+                    reportable_outage, reported_outage, same_event)
+from holds import firing
+from inhibitions import DATABASE_FAILS, POSTGRES_DOWN, SERVICE_DOWN
 from rule import (FAILOVER, FOR_ALERTMANAGER, HEALTH, OVERVIEW, P0, P1, P2, TARGET_SITE,
-                  Rule, RuleFile, alert, define, record, threshold)
-from undiagnosed import counted_downtime, failing_again, fails_often, needs_attention, often_down, repeated_outages, share_after_failure
+                  Rule, RuleFile, Together, alert, define, record, threshold)
+from undiagnosed import (counted_downtime, failing_again, fails_often, needs_attention, often_down, repeated_outages, share_after_failure,
+                         with_latest_outage)
 
 FILE = RuleFile(
     "site-probe.yml", group="site-probe", interval="5s", prefix="site", component="site", services="site|site_path",
@@ -18,6 +20,7 @@ fires. README.md explains the conventions, and runbooks/ALERT.md what to do.
 
 - `scope` of service "site" is a site, or "all" for all clients. `scope` of service "site_path" is a resolver.
 - The active site is the one to which most resolvers send clients.
+- No Redis holds back a page on a site, because each site may have one of its own, and no user needs that of the standby.
 """)
 # A series that this exporter always has, and no other.
 MARKER = "site_down_objective_seconds"
@@ -25,8 +28,9 @@ OUTAGES = "SiteDown|SitesDown|SiteUnreachable"
 LACKS_DEPENDENCY = 'ha_cause_info{cause="dependency_down"}'
 # The standby sites that lack only what a promotion gives them.
 AWAITS_PROMOTION = 'ha_cause_info{cause="awaits_promotion"}'
-DATABASE_DOWN = {SERVICE_DOWN: ""}
-CUT_OFF = {"site:cut_off": ""}
+SENT_TO_STANDBY = 'ha_cause_info{cause="sent_to_standby"}'
+WITH_LATEST_OUTAGE = with_latest_outage("site|site_path", by="scope")
+PATH_OUTAGE_SECONDS = 'ha_open_outage_seconds{service="site_path"}'
 
 # The beginning of a summary. In a configuration with only checks, their site is called "none".
 AT_SITE = '{{ if ne $labels.target_site "none" }}{{ $labels.target_site }}: {{ end }}'
@@ -104,11 +108,7 @@ INSIDE_ACTIVE_SITE = """
 INSIDE = f'{site_scopes("site_observer_info")} or {INSIDE_ACTIVE_SITE}'
 # The alerts on a site or a check have other scopes than the causes that they cover.
 EXCUSED_CAUSES = f"""
-    ha_cause_level_info{{service=~"site.*",cause_alert=~"ServiceFailsOften|SiteCheckFailsOften|SiteRequestsFail"}}
-      and on () ALERTS{{alertname=~"SiteRequestsFail|SiteAddressDown",alertstate="firing"}}
-    or ha_cause_level_info{{service=~"site.*"}} and on () ALERTS{{alertname=~"{DATABASE_FAILS}",alertstate="firing"}}
-    or ha_cause_level_info{{cause_alert="SiteVpnDown"}} and on () {SILENT_SITES}
-    or ha_cause_level_info{{service="site_check"}}
+    ha_cause_level_info{{service="site_check"}}
       and on (scope) {check_scope('ALERTS{component="site",check!=""}')}
     or ha_cause_level_info{{service="site_check",cause_alert=~"SiteCheckUnknown|SiteNobodyLooking"}}
       and on (job, instance) (
@@ -118,6 +118,7 @@ EXCUSED_CAUSES = f"""
 RULES: list[Rule] = [
     freshness("site"),
     event_window("site"),
+    same_event("site"),
     threshold("site:outage_start_error_seconds", 15, """
         How much later than reported an outage may have begun. A check that passed until then proves nothing."""),
     threshold("site:unready_patience_seconds", 75, """
@@ -301,7 +302,7 @@ RULES: list[Rule] = [
 
     record("site:state", "site:up", why="The same as site:up:fresh, for rules that are evaluated less often."),
     define("site:serving", "site:state == 1"),
-    define("site:not_serving", "site:state == 0"),
+    record("site:not_serving", "site:up == 0", why="The site is down, which has its own page."),
     record(
         "site:unreached_since_timestamp_seconds",
         why="Since when none of the site's servers and none of its own checks has responded, while it seemed to serve its users.",
@@ -328,77 +329,64 @@ RULES: list[Rule] = [
         dashboard=FAILOVER),
 
     record(
-        "site:down_since_all_were:fresh",
-        why="Sites that have been down since a moment at which all sites were.",
-        expr="""
-            site:down and on () site:all_down
-            or site:down and on (target_site) last_over_time(site:down_since_all_were:fresh[2m])"""),
-    record(
         "site:database_awaited",
         why="""
-            A restart or upgrade of a database may take as long as its RTO, and PostgresNoLeader pages if it takes longer. A site
-            that responds with errors meanwhile has no page of its own, until its own RTO has passed. Nor does it
-            have one while its database or Redis pages, because it recovers only after them. A page that was already older than
-            the site's RTO when the site failed is about something else.""",
+            The site responds with errors, and began to fail together with PostgreSQL. A restart or upgrade may take as long as its
+            RTO, and the database pages if it takes longer. The value is the time at which the site failed.""",
         expr=f"""
-            site:outage_seconds < on () group_left () max(ha_rto_objective_seconds{{service="site"}})
-            and on () (
-              last_over_time(ha_open_outage_seconds{{service="postgres"}}[150s])
-              < on (scope) group_left () max by (scope) (ha_rto_objective_seconds{{service="postgres"}})
-                + scalar(site:database_margin_seconds)
-            )
-            or site:outage_seconds > on () group_left ()
-              time() - max(ALERTS_FOR_STATE{{alertname=~"{SERVICE_DOWN}"}} and ignoring (alertstate) ALERTS{{alertstate="firing"}})
-              - max(ha_rto_objective_seconds{{service="site"}})"""),
-    record(
-        "site:all_down_patience_seconds",
-        why="How long all sites may be down. They get more time if one still responds, because the database may be failing over.",
-        expr="""
-            (
-              label_replace(max(site_down_objective_seconds) unless on () site:answering:fresh, "answers", "no", "", "")
-              or on () label_replace(
-                max(site_down_objective_seconds) + scalar(site:unready_patience_seconds) and on () site:answering:fresh offset 75s
-                unless on () site:database_awaited,
-                "answers", "yes", "", "")
-            )
-            and on () site:all_down
-            unless on () site:newly_seen_outage"""),
-    alert(
-        "SitesDown", P0, labels={"answers": "{{ $labels.answers }}"},
-        when="all sites are down, after the same waiting time as SiteDown",
-        why="""
-            No user is served. The alert lasts until all of these sites are up again. `answers` keeps its first value, because
-            another value would be another alert and another page.""",
-        expr="""
-            group(site:down_since_all_were:fresh) * on () group_right () group by (answers) (ALERTS{alertname="SitesDown"})
-            or on () min(site:outage_seconds) > on () group_left (answers) site:all_down_patience_seconds""",
-        summary="""
-            {{ if query "site:up:fresh == 1" }}No site served the public name; still down:{{ else }}No site serves the
-            public name:{{ end }}{{ range $i, $site := query "site:up:fresh == 0" | sortByLabel "target_site" }} {{
-            .Labels.target_site }}{{ if lt $i 2 }}""" + why_down(".Labels.target_site") + "{{ end }}{{ end }}",
-        description="""
-            {{ if query "site:up:fresh == 1" }}Users are served again as soon as DNS sends them to the site that is up.
-            {{ else }}Every site fails, even at its own address. Users get errors, and DNS has nowhere to send them. {{
-            end }}If the sites failed together, check what they share: a deployment, a certificate, the database.""",
-        dashboard=OVERVIEW),
-
+            time() - site:outage_seconds
+            and on (target_site) site:answering:fresh
+            and on (target_site) together(
+              time() - site:outage_seconds,
+              time() - (
+                last_over_time(ha_open_outage_seconds{{service="postgres"}}[150s])
+                < on (scope) group_left () max by (scope) (ha_rto_objective_seconds{{service="postgres"}})
+                  + scalar(site:database_margin_seconds))
+              or began({firing(POSTGRES_DOWN)}), "")"""),
     define("site:objective_if_down", "site:down + on () group_left () max(site_down_objective_seconds)"),
     define("site:returning", 'label_join(site:newly_seen_outage, "target_site", "", "scope")',
            why="The site's outage began while this Prometheus could not see it. A host has just returned, and its servers are starting."),
     record(
-        "site:patience_seconds",
+        "site:overdue_seconds",
         why="""
-            How long a site may be down. It gets more time if it still responds, because its database may be failing over. Once
-            SiteDown fires, `answers` keeps its value, so that a slow recovery does not page again.""",
+            The outage of each site that has been down for too long. It gets more time if it still responds, because its database may
+            be failing over. Once SiteDown fires, `answers` keeps its value, so that a slow recovery does not page again.""",
         expr="""
-            0 * group by (target_site, answers) (ALERTS{alertname="SiteDown"})
-            or on (target_site) (
-              label_replace(site:objective_if_down unless site:answering:fresh, "answers", "no", "", "")
-              or on (target_site) label_replace(
-                site:objective_if_down + scalar(site:unready_patience_seconds) and site:answering:fresh offset 75s
-                unless on (target_site) site:database_awaited,
-                "answers", "yes", "", "")
-            ) unless on (target_site) site:returning"""),
+            site:outage_seconds > on (target_site) group_left (answers) (
+              0 * group by (target_site, answers) (ALERTS{alertname="SiteDown"})
+              or on (target_site) (
+                label_replace(site:objective_if_down unless site:answering:fresh, "answers", "no", "", "")
+                or on (target_site) label_replace(
+                  site:objective_if_down + scalar(site:unready_patience_seconds) and site:answering:fresh offset 75s,
+                  "answers", "yes", "", "")
+              ) unless on (target_site) site:returning)"""),
+    alert(
+        "SitesDown", P0, labels={"answers": "{{ $labels.answers }}"},
+        when="all sites are down, after the same waiting time as SiteDown",
+        why="""
+            No user is served. The alert ends once a site is up again. `answers` keeps its first value, because another value
+            would be another alert and another page.""",
+        expr="""
+            group by (answers) (ALERTS{alertname="SitesDown"}) and on () max(site:up:fresh) == 0
+            or on () group by (answers) (site:overdue_seconds{answers="yes"} or on () site:overdue_seconds)
+              and on () site:all_down
+              unless on () (site:down unless on (target_site) site:overdue_seconds)""",
+        summary="""
+            No site serves the public name:{{ range $i, $site := query "site:up:fresh == 0" | sortByLabel "target_site" }} {{
+            .Labels.target_site }}{{ if lt $i 2 }}""" + why_down(".Labels.target_site") + "{{ end }}{{ end }}",
+        description="""
+            Every site fails, even at its own address. Users get errors, and DNS has nowhere to send them. If the sites failed
+            together, check what they share: a deployment, a certificate, the database.""",
+        dashboard=OVERVIEW,
+        covered_by={"site:database_awaited":
+                    Together(age='label_replace(min(site:overdue_seconds), "answers", "yes", "", "")', age_by="answers")}),
+
+    record(
+        "site:down_with_all",
+        why="The site is one of those that SitesDown reports, or is about to. It may return a moment after the first of them.",
+        expr=f"""
+            site:down and on () site:all_down
+            or together(time() - site:outage_seconds, began({firing("SitesDown")}), "")"""),
     alert(
         "SiteDown", P0, site=TARGET_SITE, labels={"answers": "{{ $labels.answers }}"},
         when="""
@@ -408,10 +396,9 @@ RULES: list[Rule] = [
             Users are not served until DNS moves them, and the standby site may need an operator. At a failback, DNS returns the users
             shortly before the database follows. So a site that responds gets a minute from the users' arrival.""",
         expr="""
-            site:outage_seconds > on (target_site) group_left (answers) site:patience_seconds
-            and on (target_site) site:active_down:fresh
-            unless on (target_site) (site:patience_seconds{answers="yes"} > 0 unless on (target_site) site:active_down:fresh offset 1m)
-            unless on () (site:all_down or ALERTS{alertname="SitesDown"})""",
+            site:overdue_seconds and on (target_site) site:active_down:fresh
+            unless on (target_site) (
+              site:overdue_seconds{answers="yes"} unless on (target_site) (site:active_down:fresh offset 1m or ALERTS{alertname="SiteDown"}))""",
         summary="""
             {{ $labels.target_site }}: down for {{ $value | humanizeDuration }}""" + why_down("$labels.target_site") + """,
             {{ if printf "site:active:fresh{target_site=%q}" $labels.target_site | query }}and users are sent
@@ -425,7 +412,7 @@ RULES: list[Rule] = [
             over. The runbook says when to move DNS manually. {{ end }}Users were sent to this site when it stopped serving the public name.
             If another site is up, the DNS provider should fail over, and users follow as their caches expire. The alert
             lasts until this site is up again. Check that DNS moves the users, and that the database accepts writes.""",
-        dashboard=OVERVIEW),
+        dashboard=OVERVIEW, covered_by={"site:down_with_all|site:database_awaited": "target_site"}),
 
     record(
         "site:unready_sites",
@@ -433,27 +420,24 @@ RULES: list[Rule] = [
             The sites that do not respond, or that have been down or failed the provider's check for three minutes. A standby that
             awaits its promotion may fail a check that needs its database, so the exporter judges whether it has another reason.""",
         expr=f"""
-            (
-              site:down and on (target_site) ({SILENT_SITES} or site:up:fresh offset 3m == 0)
-              or max by (target_site) (label_replace(
-                min by (scope) (ha_downtime_ratio{{service="site_check"}}) > scalar(site:often_down_ratio)
-                and {declared("SiteStandbyNotReady")}, "target_site", "$1", "scope", "(.+)/provider"))
-                and on (target_site) site_info
-              or max by (target_site) (fresh(site_check_up{{check="provider"}})) == 0
-                and max by (target_site) (site_check_up{{check="provider"}} offset 3m) == 0
-                unless on (target_site) (
-                  site:active:fresh
-                  or label_join(
-                    {AWAITS_PROMOTION} unless on (job, instance, who) ha_cause_level_info{{cause_alert="SiteStandbyNotReady"}},
-                    "target_site", "", "who"))
-                and on () site:active:fresh
-            )
-            unless on () site:all_down"""),
+            site:down and on (target_site) ({SILENT_SITES} or site:up:fresh offset 3m == 0)
+            or max by (target_site) (label_replace(
+              min by (scope) (ha_downtime_ratio{{service="site_check"}}) > scalar(site:often_down_ratio)
+              and {declared("SiteStandbyNotReady")}, "target_site", "$1", "scope", "(.+)/provider"))
+              and on (target_site) site_info
+            or max by (target_site) (fresh(site_check_up{{check="provider"}})) == 0
+              and max by (target_site) (site_check_up{{check="provider"}} offset 3m) == 0
+              unless on (target_site) (
+                site:active:fresh
+                or label_join(
+                  {AWAITS_PROMOTION} unless on (job, instance, who) ha_cause_level_info{{cause_alert="SiteStandbyNotReady"}},
+                  "target_site", "", "who"))
+              and on () site:active:fresh"""),
     alert(
         "SiteStandbyNotReady", P1, for_="2m", keep="1m", site=TARGET_SITE,
         when="the standby site has not responded for 2 minutes, or has been down or failed the DNS provider's check for 5 minutes",
         why="The loss of the active site would then be an outage without a failover.",
-        expr='site:unready_sites unless on (target_site) site:active_down:fresh unless on () ALERTS{alertname="SitesDown"}',
+        expr="site:unready_sites unless on (target_site) site:active_down:fresh",
         summary="""
             {{ $labels.target_site }}: the standby site {{ if printf
             "site_check_failure_info{target_site=%q,check='public',reason=~'connect_timeout|unreachable'}" $labels.target_site
@@ -464,41 +448,47 @@ RULES: list[Rule] = [
             The site does not serve the public URL at its own address, or fails the DNS provider's check. Users are
             unaffected. But if the active site failed now, they would be sent to a site that is down, or the provider
             would not fail over. Repair it before any work on the active site.""",
-        dashboard=FAILOVER, covered_by=DATABASE_DOWN | {"PostgresSiteWithoutStandby": "target_site"}),
+        dashboard=FAILOVER,
+        covered_by={"site:down_with_all": "target_site", POSTGRES_DOWN: Together(), "PostgresSiteWithoutStandby": Together("target_site")}),
 
     define(
         "site:clients_up:fresh",
         why="Each resolver has a series that shows whether its clients are served.",
         expr='max by (scope) (fresh(ha_service_up{service="site_path"}))'),
+    record(
+        "site:users_wait_since_timestamp_seconds",
+        why="""
+            The beginning of an outage that has its own page, and for which the users are waiting: that of the site to which DNS
+            sends them, that of PostgreSQL, or a promotion. A lost site that has taken them back without serving them does not count.""",
+        expr=f"""
+            max(
+              time() - site:outage_seconds
+                and on (target_site) site:down
+                and on (target_site) (site:active:fresh or site_dns_active == 1)
+                unless on () {SENT_TO_STANDBY}
+                unless on (target_site) (
+                  ALERTS{{alertname="SiteDown",answers="no"}}
+                  and on (target_site) site_http_status_code{{check="public"}}
+                  and on (target_site) site_check_up{{check="provider"}} == 1)
+              or time() - ha_open_outage_seconds{{service="postgres"}} and on (scope) max by (scope) (ha_service_up{{service="postgres"}}) == 0
+              or began({firing("PostgresPromoteByHand")}) and on () {SENT_TO_STANDBY})"""),
     alert(
         "SiteUnreachable", P0, for_="45s",
         when="a site is up, but DNS has sent no client to a site that serves it for 45 s",
         why="""
             The name is missing, or points to a wrong address or to a standby that was not promoted. After a site has returned, DNS
-            gets the time that it needs to follow. A site that is down has its own alerts, and so has a database. This alert
-            still follows SiteDown if users fail on the standby, or if the lost site has taken them back without serving them.""",
-        expr="""
-            max(site:clients_up:fresh) == 0
-            unless on () (
-              site:all_down
-              or ha_cause_info{cause="dns_return_awaited"}
-              or site:active_down:fresh unless on () (
-                (
-                  ha_cause_info{cause="sent_to_standby"} unless on () ALERTS{alertname="PostgresPromoteByHand"}
-                  or ALERTS{alertname="SiteDown",answers="no"}
-                    and on (target_site) site_http_status_code{check="public"}
-                    and on (target_site) site_check_up{check="provider"} == 1
-                ) unless on () max by (scope) (ha_service_up{service="postgres"}) == 0))""",
+            gets the time that it needs to follow.""",
+        expr='max(site:clients_up:fresh) == 0 unless on () (site:all_down or ha_cause_info{cause="dns_return_awaited"})',
         summary="""
             No client reaches the public service{{ range query
-            "topk(1, site:active_down:fresh) unless on () ha_cause_info{cause='sent_to_standby'}" }}. Users are sent to {{
+            "topk(1, site:active_down:fresh and site:active:fresh) unless on () ha_cause_info{cause='sent_to_standby'}" }}. Users are sent to {{
             .Labels.target_site }}, which is down""" + why_down(".Labels.target_site") + "{{ else }}"
         + one_cause(cause_query("ha_cause_info{service='site',scope='all',who!=''}", arguments=""),
                     ". {{ .Labels.who }}: {{ .Labels.is }}") + "{{ end }}",
         description="""
             A site is up, but no resolver sends its clients to an address that serves them. Check the DNS record of the public name
             first. If it leads to the standby while the first site is up, move it back, and do not promote.""",
-        dashboard=OVERVIEW),
+        dashboard=OVERVIEW, covered_by={"SitesDown|site:users_wait_since_timestamp_seconds": Together(age=f"min({PATH_OUTAGE_SECONDS})")}),
     define(
         "site:resolvers_without_address",
         why="Resolvers that time out or respond with an error. Their clients fall back to another one.",
@@ -523,17 +513,28 @@ RULES: list[Rule] = [
             Clients with a second resolver wait slightly longer for each name. Clients with only this one cannot reach
             the service. If it is a Pi-hole, pihole-exporter shows the reason.""",
         dashboard=FAILOVER),
+    define(
+        "site:name_servers_astray",
+        expr="""
+            max by (scope) (label_join(
+              fresh(ha_cause_info{cause=~"name_server_keeps_failed_site|name_server_lacks_name"}), "scope", "", "who"))"""),
+    record(
+        "site:cached_site_down_timestamp_seconds",
+        why="When the site failed to which a resolver still sends its clients. Its cache has yet to expire.",
+        expr="""
+            max by (scope) (label_join(
+              (site_dns_active == 1) * on (target_site) group_left () (time() - site:outage_seconds), "scope", "", "resolver"))
+            unless site:name_servers_astray"""),
     alert(
-        "SiteClientsNotServed", P1, for_="2m", keep="1m",
+        "SiteClientsNotServed", P1, for_="2m", keep="1m", is_urgent=True,
         when="the clients of one resolver have not been served for 2 minutes",
         why="These users have an outage while all others are served. A resolver that fails for every name has another alert.",
         expr="""
             site:clients_up:fresh == 0
             unless on (scope) site:resolvers_without_address
             unless on () max(site:clients_up:fresh) == 0
-            unless on () (site:active_down:fresh or ha_cause_info{cause="dns_return_awaited"})
-            or max by (scope) (label_replace(
-              fresh(ha_cause_info{cause=~"name_server_keeps_failed_site|name_server_lacks_name"}), "scope", "$1", "who", "(.+)"))""",
+            unless on (scope) label_join(ha_cause_info{cause="dns_return_awaited"}, "scope", "", "who")
+            or site:name_servers_astray""",
         summary="""
             {{ $labels.scope }}: clients of this resolver are not served{{ with printf
             "ha_cause_info{service='site',scope='all',who=%q}" $labels.scope | query }}: it {{ first . | label "is"
@@ -541,7 +542,9 @@ RULES: list[Rule] = [
         description="""
             Clients of other resolvers are served. This resolver returns another address for the public name, or none,
             so its clients cannot reach the service. Look for a local record or a blocklist entry, and empty its cache.""",
-        dashboard=FAILOVER, covered_by=DATABASE_DOWN),
+        dashboard=FAILOVER,
+        covered_by={"site:cached_site_down_timestamp_seconds":
+                    Together("scope", age=f"min by (scope) ({PATH_OUTAGE_SECONDS})", age_by="scope")}),
     alert(
         "SiteAddressDown", P1, for_="2m", keep="1m", site=TARGET_SITE,
         when="one address of a site has been down for 2 minutes",
@@ -554,7 +557,7 @@ RULES: list[Rule] = [
         description="""
             DNS sends users to all addresses of a site in turn. Users who get this address see an error. Remove it from
             DNS, or repair the server behind it.""",
-        dashboard=FAILOVER, covered_by=DATABASE_DOWN),
+        dashboard=FAILOVER),
     *failing_again(FILE, "site_check", INSIDE),
     record(
         "site:single_failures:ratio",
@@ -589,14 +592,14 @@ RULES: list[Rule] = [
             The site is up, but some users get errors. Check for one broken server behind the load balancer, or for a
             limit that was reached.""",
         dashboard=FAILOVER,
-        covered_by={f"SitesDown|SiteOftenDown|{DATABASE_FAILS}": "",
-                    "SiteDown|SiteLost|SiteStandbyNotReady|SiteAddressDown": "target_site"}),
+        covered_by={"SiteDown|SiteLost|SiteStandbyNotReady": "target_site", "SiteAddressDown": Together("target_site"),
+                    f"SitesDown|SiteOftenDown|{POSTGRES_DOWN}|PostgresOftenDown": Together()}),
     # With a record of its own, this P0 does not make the rules on all sites and checks as frequent as itself.
     share_after_failure(FILE, "site:public_name_failing_again", "site", INSIDE_ACTIVE_SITE),
-    often_down(FILE, "SiteOftenDown", P0, {f"{OUTAGES}|{DATABASE_FAILS}": ""}, subject="The public name",
+    often_down(FILE, "SiteOftenDown", P0, {f"{OUTAGES}|{POSTGRES_DOWN}": WITH_LATEST_OUTAGE}, subject="The public name",
                begins=BEYOND_THRESHOLDS, outages_of="the public name", again="site:public_name_failing_again"),
     fails_often(FILE, "target_site",
-                {f"{OUTAGES}|SiteOftenDown|SiteRequestsFail|{DATABASE_FAILS}": "",
+                {f"{OUTAGES}|{SERVICE_DOWN}": WITH_LATEST_OUTAGE, "SiteOftenDown|SiteRequestsFail|PostgresOftenDown|RedisOftenDown": Together(),
                  "SiteResolverDown|SiteClientsNotServed": "scope", "SiteStandbyNotReady": "target_site"},
                 subject='{{ if eq $labels.scope "all" }}The public name{{ else }}{{ $labels.scope }}{{ end }}',
                 # An open outage may be about to raise its own alert.
@@ -632,7 +635,7 @@ RULES: list[Rule] = [
         expr="""
             max by (target_site) (site_check_up{check="provider"}) == 1
             and on (target_site) (
-              site:not_serving and site:state offset 90s == 0 and on () site:serving
+              site:state == 0 and site:state offset 90s == 0 and on () site:serving
               or site:holder and on (target_site) site:unpromoted)""",
         summary="""
             {{ $labels.target_site }}: {{ with printf "ha_cause_info{cause='awaits_promotion',who=%q}" $labels.target_site | query
@@ -664,7 +667,7 @@ RULES: list[Rule] = [
             According to its own settings, the provider should have failed over. Its health check is disabled, is inverted,
             or checks something else. The runbook says when to move DNS manually.""",
         dashboard=FAILOVER,
-        covered_by=DATABASE_DOWN | {"site:newly_seen_outage": ""}),
+        covered_by={"site:returning": "target_site", POSTGRES_DOWN: Together(age="site:outage_seconds", age_by="target_site")}),
 
     define("site:overdue_certificates", "site_certificate_warning_timestamp_seconds < time()"),
     alert(
@@ -715,7 +718,7 @@ RULES: list[Rule] = [
         "site:database_restarts",
         why="A leader was shut down cleanly, and PostgresNoLeader pages if it does not return within its RTO.",
         expr="""
-            ha_open_outage_seconds{service="postgres"} < ha_rto_objective_seconds + scalar(site:database_margin_seconds)
+            time() - (ha_open_outage_seconds{service="postgres"} < ha_rto_objective_seconds + scalar(site:database_margin_seconds))
             and on (scope) ha_cause_info{cause="shut_down"}"""),
     alert(
         "SiteCheckDown", P1, for_="105s", keep="1m", site=TARGET_SITE,
@@ -724,16 +727,14 @@ RULES: list[Rule] = [
             The configuration asks for this page. The first failure takes about 15 s to reach Prometheus. A check that fails with its
             whole site is a detail of that outage.""",
         expr="""
-            (
-              site:check_often_down:ratio
-              or max by (target_site, check) (fresh(site_check_up)) == 0 and on (target_site, check) site_check_pages
-            )
-            unless on (target_site) site:not_serving""",
+            site:check_often_down:ratio
+            or max by (target_site, check) (fresh(site_check_up)) == 0 and on (target_site, check) site_check_pages""",
         summary=AT_SITE + "{{ $labels.check }} fails" + SHARE + CHECK_CAUSE,
         description="""
             A check that is marked to page fails for every exporter that can judge it.
             Try the target from another network, and look at its last change.""",
-        dashboard=HEALTH, covered_by={"SiteLost|SiteLinkDown": "target_site", "site:database_restarts": ""} | DATABASE_DOWN),
+        dashboard=HEALTH,
+        covered_by={"SiteLost|SiteLinkDown|site:not_serving": "target_site", f"{POSTGRES_DOWN}|site:database_restarts": Together()}),
 
     alert(
         "SiteDependencyDown", P2, for_="2m", site=TARGET_SITE,
@@ -755,7 +756,7 @@ RULES: list[Rule] = [
         summary=AT_SITE + "{{ $labels.check }} fails" + SHARE + """{{ if $labels.dependency }}, {{ $labels.dependency }} is down{{ else
             }}""" + CHECK_CAUSE + "{{ end }}",
         description="A check, or a dependency that it reports, fails. site_check_failure_info shows the reason.",
-        dashboard=HEALTH, covered_by={"SiteLinkDown": "target_site", SERVICE_DOWN: ""}),
+        dashboard=HEALTH, covered_by={"SiteLinkDown": "target_site", SERVICE_DOWN: Together()}),
 
     alert(
         "SiteCheckFailsOften", P2, for_="2m", site=TARGET_SITE,
@@ -779,16 +780,17 @@ RULES: list[Rule] = [
 
     alert(
         "SiteVpnDown", P2, for_="90s",
-        expr=f"""
-            ({share_of_downtime("SiteVpnDown", tunnel_scope, TUNNEL_SCOPE, "peer")} or max by (peer) (site_wireguard_up) == 0)
-            unless on () {SILENT_SITES}""",
+        why="An idle tunnel is known to be down only after minutes, so its fault dates from the last handshake.",
+        expr=f'{share_of_downtime("SiteVpnDown", tunnel_scope, TUNNEL_SCOPE, "peer")} or max by (peer) (site_wireguard_up) == 0',
         summary="{{ $labels.peer }}: the VPN tunnel to this peer is down" + SHARE + """{{ if printf
             "ha_cause_info{cause='tunnel_mtu',who=%q}" $labels.peer | query }} for large packets, while small ones pass: check its
             MTU{{ end }}""",
         description="""
             The tunnel does not carry all traffic. Replication and monitoring between the sites stall or stop, and the
             standby falls behind.""",
-        dashboard=HEALTH, covered_by={"SiteLost|SiteLinkDown": ""}),
+        dashboard=HEALTH,
+        covered_by={"SiteLost|SiteLinkDown":
+                    Together(age="time() - max by (peer) (true_time(site_wireguard_handshake_timestamp_seconds))", age_by="peer")}),
 
     # Blindness: the state is unknown.
 
@@ -799,7 +801,7 @@ RULES: list[Rule] = [
         description="""
             The exporter uses reference addresses (anchors) to distinguish a site outage from a failure of its own
             network. With one fewer, that distinction is less reliable. Configure an address that always responds.""",
-        dashboard=HEALTH, covered_by={"SiteLost|SiteLinkDown": ""}),
+        dashboard=HEALTH, covered_by={"SiteLost|SiteLinkDown": Together()}),
     alert(
         "SiteCheckUnknown", P2, for_="1h", site=TARGET_SITE,
         why="An inconclusive check never fails, so it needs an alert of its own. With one site, no provider has to act.",
@@ -827,7 +829,7 @@ RULES: list[Rule] = [
         expr="""
             group by (target_site, check, is) (fresh(site_check_cause_info) and on (target_site, check) site_check_pages)
             unless on (target_site, check) site_check_up
-            unless on (target_site) site:not_serving"""),
+            unless on (target_site) site:state == 0"""),
     alert(
         "SiteNobodyLooking", P1, for_="90s", keep="1m",
         when="the state of a site, or of a check with `page: true`, has been unknown for 90 s",
@@ -846,13 +848,14 @@ RULES: list[Rule] = [
         description="""
             The service may be healthy, but its failure would raise no alert. The status page says what the exporter has
             observed.""",
-        dashboard=OVERVIEW, covered_by=DATABASE_DOWN | CUT_OFF),
+        dashboard=OVERVIEW, covered_by={"site:cut_off": Together()}),
 
     *no_exporter("Site", "site-probe", MARKER, "The sites are"),
 
     exporter_down("Site", "site-probe", MARKER, "its own location."),
 
-    *needs_attention(FILE, "Site", "target_site", more_services="site_check", by_name=True, excused=EXCUSED_CAUSES),
+    *needs_attention(FILE, "Site", "target_site", more_services="site_check", by_name=True, excused=EXCUSED_CAUSES,
+                     held_by=f"SiteRequestsFail|SiteAddressDown|{DATABASE_FAILS}"),
 
     *exporter_faults("Site", MARKER),
     *certificate_expiring("site", MARKER),

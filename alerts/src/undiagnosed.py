@@ -3,14 +3,17 @@
 - A lasting fault on the status page raises an alert.
 - What is often down is down.
 """
+from collections.abc import Mapping
+
 from common import IS, cause_query, declared, one_cause
+from holds import firing, since
 from inhibitions import EVENTS
-from rule import FAILOVER, OVERVIEW, P2, TUNED_ALERTS, Alert, Rule, RuleFile, alert, define, record, threshold
+from rule import FAILOVER, OVERVIEW, P2, TUNED_ALERTS, Alert, Reason, Rule, RuleFile, Together, alert, define, record, threshold
 
 LOST_SITE_OR_LINK = "SiteDown|SitesDown|SiteLost|SiteLinkDown"
 
 
-def _unreported_faults(file: RuleFile, name: str, label: str, services: str, by_name: bool, excused: str) -> list[Rule]:
+def _unreported_faults(file: RuleFile, name: str, label: str, services: str, by_name: bool, excused: str, held_by: str) -> list[Rule]:
     ours = f'component="{file.component}",alertname!="{name}"'
     active = record(
         f"{file.prefix}:active_alerts",
@@ -22,37 +25,41 @@ def _unreported_faults(file: RuleFile, name: str, label: str, services: str, by_
               "scope", "$1", "{label}", "(.+)"), "cause_alert", "", "alertname"))""")
     exempt = f"{name}|{TUNED_ALERTS}"
     blind = f'ha_cause_level_info{{service=~"{services}",cause_alert=~".+(NobodyLooking|NotMonitored)"}}'
+    beginnings = since(f"{file.prefix}:cause_since_timestamp_seconds",
+                       f'group by (scope, cause_alert) (ha_cause_level_info{{service=~"{services}",cause_level!="note"}})')
+    incidents = f"""
+        began({firing("|".join(filter(None, (LOST_SITE_OR_LINK, held_by))))})
+        or began(ALERTS{{component="{file.component}",severity="critical",{label}="",alertstate="firing"}})"""
     unreported = define(
         f"{file.prefix}:unreported_faults",
         why="""
             Any other fault counts if neither its own alert is on its way, nor another one of its service fires. An outage
-            within its objective is no fault yet, nor is a blind exporter beside one that sees the service.""",
+            within its objective is no fault yet, nor is a blind exporter beside one that sees the service. A fault that began
+            together with a page on a whole site or exporter belongs to that page.""",
         expr=f"""
             group by (scope) (
               fresh(ha_cause_level_info{{service=~"{services}",cause_level!="note",cause_alert!~"{exempt}"}})
               {f"unless ({excused})" if excused else ""}
               unless on (cause_alert) {active.name}{"" if by_name else '{scope=""}'}
-              unless on (scope, cause_alert) {active.name}
+              unless on (scope, cause_alert) ({active.name} or together({beginnings.name}, {incidents}, ""))
               unless on (scope, cause_alert) (
                 {blind} and on (scope) (ha_service_up{{service=~"{services}"}} unless on (job, instance, scope) {blind})))
             unless on (scope) ha_open_outage_seconds{{service=~"{services}"}} < ha_rto_objective_seconds
             unless on (scope) (
               {active.name}{{alertstate="firing",severity!="info",cause_alert!~"{EVENTS}"}}
-              unless on (scope) label_replace(ALERTS{{alertname="{name}",alertstate="firing"}}, "scope", "$1", "{label}", "(.+)"))
-            unless on () (
-              {active.name}{{alertstate="firing",severity="critical",scope=""}}
-              or ALERTS{{alertname=~"{LOST_SITE_OR_LINK}",alertstate="firing"}})""")
-    return [active, unreported]
+              unless on (scope) label_replace(ALERTS{{alertname="{name}",alertstate="firing"}}, "scope", "$1", "{label}", "(.+)"))""")
+    return [active, beginnings, unreported]
 
 
 def needs_attention(file: RuleFile, begin: str, label: str, covered_by: str = "", never_covered: str = "", *,
-                    more_services: str = "", by_name: bool = False, excused: str = "") -> list[Rule]:
+                    more_services: str = "", by_name: bool = False, excused: str = "", held_by: str = "") -> list[Rule]:
     """The exporter's one ticket for the faults that no other alert reports.
 
     label: what its other alerts call the scope. covered_by: alerts with that label that may report the same fault.
     never_covered: a pattern for the causes that have nothing to do with those alerts. more_services: further values of the
     causes' label `service`.
-    by_name: the label of a cause's own alert need not be the cause's scope. excused: the causes that need no alert now."""
+    by_name: the label of a cause's own alert need not be the cause's scope. excused: the causes that need no alert now.
+    held_by: further alerts that report a fault which began together with them."""
     name = f"{begin}NeedsAttention"
     services = "|".join(filter(None, (file.services, more_services)))
     faults = "ha_cause_level_info{service=~'%s',cause_level!='note'%s}"
@@ -60,26 +67,26 @@ def needs_attention(file: RuleFile, begin: str, label: str, covered_by: str = ""
     window = "8m"  # It is shorter than `for`, so that a single change of the fault is no alternation.
     current = f"group by (scope, cause_alert) (fresh({of_any_scope}))"
 
-    def firing(matcher: str) -> str:
+    def of_component(matcher: str) -> str:
         alerts = f'ALERTS{{component="{file.component}",alertstate="firing",{matcher}}}'
         return f'label_replace({alerts}, "scope", "$1", "{label}", "(.+)")'
 
-    reported = f"""label_join({firing(f'alertname!="{name}"')}, "cause_alert", "", "alertname")"""
+    reported = f"""label_join({of_component(f'alertname!="{name}"')}, "cause_alert", "", "alertname")"""
     alternating = define(
         f"{file.prefix}:alternating_faults",
         why="A service that alternates between faults always has one, but each ends before its own alert fires.",
         expr=f"""
             group by (scope) (last_over_time({of_any_scope}[{window}]) unless on (scope, cause_alert) ({current} or {reported}))
             and on (scope) ({current} unless on (scope, cause_alert) {reported})
-            unless on (scope) {firing('severity="critical"')}""")
+            unless on (scope) {of_component('severity="critical"')}""")
     condition = f"{declared(name)} or {alternating.name}"
     if covered_by:
         condition = f"""({condition}) unless on (scope) (
-            {firing(f'alertname=~"{covered_by}"')}
+            {of_component(f'alertname=~"{covered_by}"')}
             unless on (scope) ALERTS{{alertname="{name}",alertstate="firing"}}
             unless on (scope) ha_cause_level_info{{cause_alert="{name}",cause=~"{never_covered}"}})"""
     quoted = cause_query(f"last_over_time({faults % (services, ',scope=%q')}[{window}])", arguments="$labels.scope")
-    return [alternating, *_unreported_faults(file, name, label, services, by_name, excused), alert(
+    return [alternating, *_unreported_faults(file, name, label, services, by_name, excused, held_by), alert(
         name, P2, for_="10m",
         expr=f'label_replace(({condition}) or {file.prefix}:unreported_faults, "{label}", "$1", "scope", "(.+)")',
         summary="{{ $labels.scope }}: needs attention" + one_cause(quoted),
@@ -145,7 +152,16 @@ def share_and_cause(file: RuleFile, name: str) -> str:
     return "down for {{ $value | humanizePercentage }} of the time" + one_cause(cause_query(selector, arguments="$labels.scope"), IS)
 
 
-def often_down(file: RuleFile, name: str, priority: str, covered_by: dict[str, str], label: str = "", subject: str = "",
+def with_latest_outage(services: str, by: str = "") -> Together:
+    """For an alert on repeated outages, which another one holds back while it reports the latest of them."""
+    match = f'{{service=~"{services}"}}'
+    return Together(age_by=by, age=f"""
+        min by ({by}) (
+          ha_open_outage_seconds{match}
+          or ha_since_last_failure_seconds{match} + (ha_last_outage_seconds or 0 * ha_since_last_failure_seconds))""")
+
+
+def often_down(file: RuleFile, name: str, priority: str, covered_by: Mapping[str, Reason], label: str = "", subject: str = "",
                begins: str = "", *, outages_of: str, again: str = "") -> Alert:
     """covered_by: the alerts on a single outage. label: what they call the scope. subject: it replaces the scope in the text.
     outages_of: what fails, in words."""
@@ -162,7 +178,7 @@ def often_down(file: RuleFile, name: str, priority: str, covered_by: dict[str, s
         dashboard=FAILOVER, of="scope" if label else "", covered_by=covered_by)
 
 
-def fails_often(file: RuleFile, label: str, covered_by: dict[str, str], subject: str = "", begins: str = "") -> Alert:
+def fails_often(file: RuleFile, label: str, covered_by: Mapping[str, Reason], subject: str = "", begins: str = "") -> Alert:
     """covered_by: the pages on the same outages."""
     name = "ServiceFailsOften"
     return alert(

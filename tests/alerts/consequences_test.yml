@@ -33,7 +33,7 @@ tests:
         expr: 'count by (env) (ALERTS{alertname="PostgresRpoAtRisk",alertstate="firing"})'
         exp_samples: [{labels: '{env="b"}', value: 1}]
 
-  - name: "SiteDown: a site with errors waits for the page on its Redis; a recovers before that ends, and b does not"
+  - name: "SiteDown: a site with errors waits for the page on its PostgreSQL; a recovers before that ends, and b does not"
     interval: 15s
     input_series:
       - {series: 'site_info{target_site="s",role="preferred",env="a"}', values: 1x40}
@@ -48,12 +48,12 @@ tests:
       - {series: 'ha_open_outage_seconds{service="site",scope="s",env="a"}', values: 0+15x15 stale}
       - {series: 'ha_service_up{service="site",scope="s",env="b"}', values: 0x40}
       - {series: 'ha_open_outage_seconds{service="site",scope="s",env="b"}', values: 0+15x40}
-      - {series: 'ALERTS{alertname="RedisNoMaster",alertstate="firing",master_name="r",env="a"}', values: 1x19 stale}
+      - {series: 'ALERTS{alertname="PostgresNoLeader",alertstate="firing",pg_cluster="p",env="a"}', values: 1x19 stale}
       - {series: 'ha_rto_objective_seconds{service="site",scope="all",env="a"}', values: 120x40}
-      - {series: 'ALERTS_FOR_STATE{alertname="RedisNoMaster",master_name="r",env="a"}', values: 0x19 stale}
+      - {series: 'ALERTS_FOR_STATE{alertname="PostgresNoLeader",pg_cluster="p",env="a"}', values: 0x19 stale}
       - {series: 'ha_rto_objective_seconds{service="site",scope="all",env="b"}', values: 120x40}
-      - {series: 'ALERTS_FOR_STATE{alertname="RedisNoMaster",master_name="r",env="b"}', values: 0x19 stale}
-      - {series: 'ALERTS{alertname="RedisNoMaster",alertstate="firing",master_name="r",env="b"}', values: 1x19 stale}
+      - {series: 'ALERTS_FOR_STATE{alertname="PostgresNoLeader",pg_cluster="p",env="b"}', values: 0x19 stale}
+      - {series: 'ALERTS{alertname="PostgresNoLeader",alertstate="firing",pg_cluster="p",env="b"}', values: 1x19 stale}
     promql_expr_test:
       - eval_time: 4m
         expr: 'count by (env) (ALERTS{alertname="SiteDown",alertstate="firing"})'
@@ -61,20 +61,20 @@ tests:
         expr: 'count by (env) (ALERTS{alertname="SiteDown",alertstate="firing"})'
         exp_samples: [{labels: '{env="b"}', value: 1}]
 
-  - name: "SiteDown: a Redis that has paged since long before the site failed is no excuse"
+  - name: "SiteDown: a PostgreSQL that has paged since long before the site failed is no excuse"
     interval: 15s
     input_series:
       - {series: 'site_info{target_site="s",role="preferred"}', values: 1x40}
       - {series: 'site_down_objective_seconds', values: 15x40}
       - {series: 'ha_rto_objective_seconds{service="site",scope="all"}', values: 120x40}
-      - {series: 'site_http_status_code{target_site="s",check="public"}', values: 200x15 503x24}
+      - {series: 'site_http_status_code{target_site="s",check="public"}', values: 200x19 503x24}
       - {series: 'ha_service_up{service="site",scope="t"}', values: 1x40}
-      - {series: 'ha_service_up{service="site",scope="s"}', values: 1x15 0x24}
-      - {series: 'ha_open_outage_seconds{service="site",scope="s"}', values: _x16 0+15x24}
-      - {series: 'ALERTS{alertname="RedisNoMaster",alertstate="firing",master_name="r"}', values: 1x40}
-      - {series: 'ALERTS_FOR_STATE{alertname="RedisNoMaster",master_name="r"}', values: 0x40}
+      - {series: 'ha_service_up{service="site",scope="s"}', values: 1x19 0x24}
+      - {series: 'ha_open_outage_seconds{service="site",scope="s"}', values: _x20 0+15x24}
+      - {series: 'ALERTS{alertname="PostgresNoLeader",alertstate="firing",pg_cluster="p"}', values: 1x40}
+      - {series: 'ALERTS_FOR_STATE{alertname="PostgresNoLeader",pg_cluster="p"}', values: 0x40}
     promql_expr_test:
-      - eval_time: 6m
+      - eval_time: 7m
         expr: 'count(ALERTS{alertname="SiteDown",alertstate="firing"})'
         exp_samples: [{labels: '{}', value: 1}]
 
@@ -83,6 +83,7 @@ tests:
     input_series:
       - {series: 'ha_look_interval_seconds{service="postgres",scope="p"}', values: 1x30}
       - {series: 'ALERTS{alertname="SiteFailoverAwaited",alertstate="firing",target_site="s"}', values: 1x24 stale}
+      - {series: 'ALERTS_FOR_STATE{alertname="SiteFailoverAwaited",target_site="s"}', values: 0x24 stale}
       - {series: 'ha_open_outage_seconds{service="site",scope="s"}', values: 0+15x30}
       - {series: 'ha_rto_objective_seconds{service="site",scope="s"}', values: 300x30}
     promql_expr_test:
@@ -97,6 +98,7 @@ tests:
     input_series:
       - {series: 'ha_look_interval_seconds{service="redis",scope="r"}', values: 1x30}
       - {series: 'ALERTS{alertname="SiteFailoverAwaited",alertstate="firing",target_site="s"}', values: 1x24 stale}
+      - {series: 'ALERTS_FOR_STATE{alertname="SiteFailoverAwaited",target_site="s"}', values: 0x24 stale}
       - {series: 'ha_open_outage_seconds{service="site",scope="s"}', values: 0+15x30}
       - {series: 'ha_rto_objective_seconds{service="site",scope="s"}', values: 300x30}
     promql_expr_test:
@@ -111,6 +113,7 @@ tests:
     input_series:
       - {series: 'redis_sentinel_answering_sentinels{deployment="d"}', values: 0x30}
       - {series: 'ALERTS{alertname="SiteFailoverAwaited",alertstate="firing",target_site="s"}', values: 1x24 stale}
+      - {series: 'ALERTS_FOR_STATE{alertname="SiteFailoverAwaited",target_site="s"}', values: 0x24 stale}
       - {series: 'ha_open_outage_seconds{service="site",scope="s"}', values: 0+15x30}
       - {series: 'ha_rto_objective_seconds{service="site",scope="s"}', values: 300x30}
     promql_expr_test:
@@ -161,7 +164,15 @@ tests:
       - {series: 'site_check_up{target_site="t",check="backend",env="b"}', values: 1x70}
       - {series: 'site_wireguard_up{peer="t",env="a"}', values: 0x70}
       - {series: 'site_wireguard_up{peer="t",env="b"}', values: 0x70}
+      - {series: 'ha_open_outage_seconds{service="site",scope="t",env="a"}', values: 0+15x70}
+      - {series: 'ha_service_up{service="site",scope="t",env="a"}', values: 0x70}
+      - {series: 'ha_service_up{service="site",scope="s",env="a"}', values: 1x70}
+      - {series: 'site_wireguard_handshake_timestamp_seconds{peer="t",env="a"}', values: -60x70}
+      - {series: 'site_wireguard_handshake_timestamp_seconds{peer="t",env="b"}', values: -60x70}
     promql_expr_test:
+      - eval_time: 3m
+        expr: 'group by (env) (ALERTS{alertname=~"SiteLost|SiteStandbyNotReady"})'
+        exp_samples: [{labels: '{env="a"}', value: 1}]
       - eval_time: 3m
         expr: 'count by (env) (ALERTS{alertname="SiteVpnDown",alertstate="firing"})'
         exp_samples: [{labels: '{env="b"}', value: 1}]
@@ -202,6 +213,7 @@ tests:
       - {series: 'site_dependency_up{target_site="t",check="backend",dependency="database",env="a"}', values: 0x15}
       - {series: 'site_dependency_up{target_site="t",check="backend",dependency="database",env="c"}', values: 0x15}
       - {series: 'ALERTS{alertname="PostgresNoLeader",alertstate="firing",env="a"}', values: 1x15}
+      - {series: 'ALERTS_FOR_STATE{alertname="PostgresNoLeader",env="a"}', values: 0x15}
     promql_expr_test:
       - eval_time: 12m
         expr: 'count by (env) (ALERTS{alertname=~"SiteNeedsAttention|SiteDependencyDown",alertstate="firing"})'

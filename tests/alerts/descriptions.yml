@@ -79,6 +79,3 @@ SiteLinkDown: >-
   The site responds at its public address, but its servers do not respond from here. A promotion would create a second
   leader. Replication between the sites has stopped. Check the tunnel from both ends. If SiteDown fires for this site,
   this no longer applies.
-SitesDown: >-
-  Every site fails, even at its own address. Users get errors, and DNS has nowhere to send them. If the sites failed
-  together, check what they share: a deployment, a certificate, the database.

@@ -223,7 +223,9 @@ tests:
     interval: 15s
     input_series:
       - {series: 'ALERTS{alertname="SiteLost",alertstate="firing",target_site="cloud",master_name="m",env="a"}', values: _ 1x60}
+      - {series: 'ALERTS_FOR_STATE{alertname="SiteLost",target_site="cloud",master_name="m",env="a"}', values: _ 0x60}
       - {series: 'ALERTS{alertname="SiteLost",alertstate="firing",target_site="cloud",master_name="m",env="b"}', values: _ 1x60}
+      - {series: 'ALERTS_FOR_STATE{alertname="SiteLost",target_site="cloud",master_name="m",env="b"}', values: _ 0x60}
       - {series: 'redis_sentinel_failover_possible{master_name="m",env="a"}', values: 1x2 0x60}
       - {series: 'redis_sentinel_failover_possible{master_name="m",env="b"}', values: 1x19 0x40}
     promql_expr_test:

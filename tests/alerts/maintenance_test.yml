@@ -147,7 +147,7 @@ tests:
       - {series: 'ha_open_outage_seconds{service="postgres",scope="db",env="restarting"}', values: 5x30}
       - {series: 'ha_service_up{service="site",scope="cloud",env="restarting"}', values: 1x30}
     promql_expr_test:
-      - eval_time: 4m
+      - eval_time: 225s
         expr: 'group by (env) (max_over_time(ALERTS{alertname=~"SiteDown|SitesDown"}[10m]))'
         exp_samples:
           - {labels: '{env="off"}', value: 1}
@@ -185,7 +185,7 @@ tests:
       - {series: 'ha_rto_objective_seconds{service="postgres",scope="db",env="restarting"}', values: 120x30}
       - {series: 'ha_open_outage_seconds{service="postgres",scope="db",env="restarting"}', values: 5x30}
     promql_expr_test:
-      - eval_time: 4m
+      - eval_time: 225s
         expr: 'group by (env) (max_over_time(ALERTS{alertname=~"SiteDown|SitesDown"}[10m]))'
         exp_samples:
           - {labels: '{env="off"}', value: 1}

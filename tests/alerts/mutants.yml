@@ -845,25 +845,24 @@
    old: "fresh(", new: "("}
 - {rule: "site:all_down", alert: SitesDown, name: one is enough,
    old: "max(", new: "min("}
-- {rule: "site:all_down_patience_seconds", alert: SitesDown, name: no patience while they answer,
+- {rule: "site:overdue_seconds", alert: SitesDown, name: no patience while they answer,
    old: "+ scalar(site:unready_patience_seconds)", new: ""}
-- {rule: "site:patience_seconds", alert: SiteDown, name: no patience while it answers,
+- {rule: "site:overdue_seconds", alert: SiteDown, name: no patience while it answers,
    old: "+ scalar(site:unready_patience_seconds)", new: ""}
-- {rule: "site:patience_seconds", alert: SiteDown, name: patience with a site that is lost,
+- {rule: "site:overdue_seconds", alert: SiteDown, name: patience with a site that is lost,
    old: "unless site:answering:fresh", new: "unless site:up:fresh"}
-- {rule: "site:patience_seconds", alert: SiteDown, name: a site that answers again is another alert,
+- {rule: "site:overdue_seconds", alert: SiteDown, name: a site that answers again is another alert,
    old: "alertname=\"SiteDown\"", new: "alertname=\"none\""}
-- {rule: "site:down_since_all_were:fresh", alert: SitesDown, name: the first that returns ends it,
-   old: "last_over_time(site:down_since_all_were:fresh[2m])", new: "(site:up:fresh < 0)"}
-- {rule: SiteDown, alert: SitesDown, name: the one that is left pages again,
-   old: "or ALERTS{alertname=\"SitesDown\"}", new: ""}
-- {rule: "site:all_down_patience_seconds", alert: SitesDown, name: at once,
-   old: "label_replace(max(site_down_objective_seconds) unless", new: "label_replace(0 * max(site_down_objective_seconds) unless"}
+- {rule: SitesDown, name: only the last that returns ends it, old: "max(site:up:fresh) == 0", new: "min(site:up:fresh) == 0"}
+- {rule: "site:down_with_all", alert: SitesDown, name: the one that is left pages again,
+   old: "alertname=\"SitesDown\"", new: "alertname=\"none\""}
+- {rule: "site:overdue_seconds", alert: SitesDown, name: at once,
+   old: "label_replace(site:objective_if_down unless", new: "label_replace(0 * site:objective_if_down unless"}
 - {rule: "site:active_down:fresh", alert: SiteDown, name: a failover ends it,
    old: "or last_over_time(site:active_down:fresh[3m])", new: ""}
 - {rule: "site:up_timestamp_seconds", alert: SiteDown, name: an earlier outage counts, old: "* time()", new: "* 0"}
 - {rule: "site:active_down:fresh", alert: SiteDown, name: also of a standby, old: "site:active:fresh or", new: "site:up:fresh or"}
-- {rule: "site:patience_seconds", alert: SiteDown, name: a site that answers counts as lost,
+- {rule: "site:overdue_seconds", alert: SiteDown, name: a site that answers counts as lost,
    old: "\"yes\"", new: "\"no\""}
 - {rule: SiteDown, name: whom the provider's check misleads, old: "check='provider'} == 1", new: "check='provider'} == 0"}
 - {rule: "site:answering:fresh", alert: SiteFailoverAwaited, name: only what passes answers,
@@ -898,8 +897,8 @@
    old: "unless on (target_site) site:active_down:fresh", new: ""}
 - {rule: SiteUnreachable, name: one resolver is enough,
    old: "max(", new: "min("}
-- {rule: SiteUnreachable, name: beside SiteDown,
-   old: "or site:active_down:fresh", new: "or site:all_down"}
+- {rule: "site:users_wait_since_timestamp_seconds", alert: SiteUnreachable, name: beside SiteDown,
+   old: "and on (target_site) site:down", new: "and on () site:all_down"}
 - {rule: SiteUnreachable, name: for too short, old: "for: 45s", new: "for: 30s"}
 - {rule: "site:clients_up:fresh", alert: SiteUnreachable, name: minimum over observers, old: max by, new: min by}
 - {rule: SiteClientsNotServed, name: also when nobody is served,
@@ -926,7 +925,7 @@
 - {rule: SiteSlow, name: for too short, old: "for: 5m", new: "for: 4m"}
 - {rule: SiteVpnUnwatched, name: for too short, old: "for: 5m", new: "for: 4m"}
 - {rule: SiteProviderCheckMisleads, name: whatever users see,
-   old: "site:not_serving and site:state offset 90s == 0", new: "site:state"}
+   old: "site:state == 0 and site:state offset 90s == 0", new: "site:state"}
 - {rule: SiteProviderCheckMisleads, name: during a failover of the database, old: "and site:state offset 90s == 0", new: ""}
 - {rule: SiteProviderCheckMisleads, name: without users, old: "site:holder and", new: "site_check_up and"}
 - {rule: "site:unpromoted", alert: SiteProviderCheckMisleads, name: from before a power failure, old: "fresh(", new: "("}
@@ -947,7 +946,8 @@
 - {rule: "postgres:down_with_site", alert: PostgresPromoteByHand, name: with a site that has returned, old: "fresh == 0", new: "fresh"}
 - {rule: "postgres:page_awaited", alert: PostgresNoLeader, name: during a boot, old: "or postgres:newly_seen_outage", new: ""}
 - {rule: "postgres:standby_page_pending", alert: PostgresDcsWithoutQuorum, name: held back for good, old: "> 0", new: "< 0"}
-- {rule: "redis:weakened_with_site", alert: RedisFailoverNotPossible, name: held back for good, old: "== 1", new: "< 0"}
+- {rule: RedisFailoverNotPossible, name: held back for good,
+   old: "unless on (master_name) redis:alone", new: "unless on (master_name) (redis:alone or ALERTS_FOR_STATE{alertname=\"SiteLost\"})"}
 - {rule: "redis:rejections_have_ended", alert: RedisClientsRefused, name: after the end, old: "== 0", new: "< 0"}
 - {rule: "redis:rejections_have_ended", alert: RedisClientsRefused, name: every pause counts, old: "> 0", new: "< 0"}
 - {rule: SiteProviderCheckMisleads, name: any check, old: '{check="provider"}) == 1', new: ") >= 0"}

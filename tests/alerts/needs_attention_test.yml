@@ -317,5 +317,7 @@ tests:
         values: 1x30
       - series: 'ALERTS{alertname="SiteLinkDown",alertstate="firing",component="site",target_site="cloud"}'
         values: 1x30
+      - series: 'ALERTS_FOR_STATE{alertname="SiteLinkDown",component="site",target_site="cloud"}'
+        values: 0x30
     alert_rule_test:
       - {eval_time: 13m, alertname: PostgresNeedsAttention}

@@ -174,7 +174,9 @@ tests:
     interval: 15s
     input_series:
       - {series: 'ALERTS{alertname="SiteLost",alertstate="firing",others="unknown",env="a"}', values: 1x60}
+      - {series: 'ALERTS_FOR_STATE{alertname="SiteLost",others="unknown",env="a"}', values: 0x60}
       - {series: 'ALERTS{alertname="SiteLost",alertstate="firing",others="work",env="b"}', values: 1x60}
+      - {series: 'ALERTS_FOR_STATE{alertname="SiteLost",others="work",env="b"}', values: 0x60}
       - {series: 'ha_look_interval_seconds{service="site",scope="cloud",env="a"}', values: 5x60}
       - {series: 'ha_look_interval_seconds{service="site",scope="cloud",env="b"}', values: 5x60}
       - {series: 'ha_look_interval_seconds{service="postgres",scope="db",env="a"}', values: 1x60}

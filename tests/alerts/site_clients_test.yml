@@ -32,6 +32,7 @@ tests:
       - {series: 'ha_active{service="site",scope="all",holder="home",instance="x"}', values: 1x60}
       - {series: 'ha_open_outage_start_timestamp_seconds{service="site",scope="home",instance="x"}', values: 0x30 stale}
       - {series: 'ha_service_up{service="site_path",scope="a",instance="y"}', values: _x30 1x30}
+      - {series: 'ha_open_outage_seconds{service="site_path",scope="a",instance="x"}', values: 0+15x60}
     alert_rule_test:
       - {eval_time: 5m, alertname: SiteUnreachable}
       - {eval_time: 14m, alertname: SiteUnreachable}

@@ -304,7 +304,7 @@ tests:
         exp_samples: [{labels: '{target_site="home"}', value: 1}]
       - {eval_time: 4m, expr: 'ALERTS{alertname="SiteFailoverAwaited",alertstate="firing"}'}
 
-  - name: "SitesDown: lasts until the second site works again, too, and SiteDown does not tell it again"
+  - name: "SitesDown: ends once a site serves, and SiteDown then reports the other until it is back"
     interval: 15s
     input_series:
       - {series: 'site_down_objective_seconds', values: 15x80}
@@ -314,20 +314,13 @@ tests:
       - {series: 'ha_service_up{service="site",scope="cloud"}', values: 0x10 1x70}
       - {series: 'ha_open_outage_seconds{service="site",scope="cloud"}', values: 0+15x10 stale}
     promql_expr_test:
-      - eval_time: 9m
+      - eval_time: 2m
         expr: 'count by (alertname, answers) (ALERTS{alertname=~"SitesDown|SiteDown|SiteStandbyNotReady"})'
         exp_samples: [{labels: '{alertname="SitesDown",answers="no"}', value: 1}]
-      - {eval_time: 13m, expr: 'count by (alertname, answers) (ALERTS{alertname=~"SitesDown|SiteDown|SiteStandbyNotReady"})'}
-    alert_rule_test:
       - eval_time: 6m
-        alertname: SitesDown
-        exp_alerts:
-          - exp_labels: {severity: critical, priority: P0, component: site, site: all, answers: "no"}
-            exp_annotations:
-              summary: "No site served the public name; still down: home"
-              description: >-
-                Users are served again as soon as DNS sends them to the site that is up. If the sites failed together,
-                check what they share: a deployment, a certificate, the database.
+        expr: 'count by (alertname, answers) (ALERTS{alertname=~"SitesDown|SiteDown|SiteStandbyNotReady"})'
+        exp_samples: [{labels: '{alertname="SiteDown",answers="no"}', value: 1}]
+      - {eval_time: 13m, expr: 'count by (alertname, answers) (ALERTS{alertname=~"SitesDown|SiteDown|SiteStandbyNotReady"})'}
 
   - name: "SiteDown: a lost site that answers again, and does not work, is the same alert"
     interval: 15s

@@ -156,6 +156,7 @@ tests:
       - series: 'ha_cause_level_info{service="site",scope="home",instance="x",cause_level="defect",cause_alert="SiteRequestsFail"}'
         values: 1x40 stale
       - {series: 'ALERTS{alertstate="firing",alertname="SitesDown",answers="no"}', values: 1x80}
+      - {series: 'ALERTS_FOR_STATE{alertname="SitesDown",answers="no"}', values: 0x80}
     alert_rule_test:
       - {eval_time: 5m, alertname: SiteRequestsFail}
 

@@ -138,6 +138,7 @@ tests:
       - {series: 'ha_cause_info{service="postgres",scope="db",who="pgc1",cause="only_by_hand",env="a"}', values: 1x15 stale}
       - {series: 'ha_service_up{service="site_path",scope="r",env="a"}', values: 0x20 1x40}
       - {series: 'ha_cause_info{service="site",scope="all",who="r",cause="sent_to_standby",is="sends clients to cloud, which reports that its database is down",env="a"}', values: _x8 1x12 stale}
+      - {series: 'ha_open_outage_seconds{service="site_path",scope="r",env="a"}', values: 0+15x20 stale}
     promql_expr_test:
       - eval_time: 315s
         expr: 'count by (env, alertname) (ALERTS{alertname=~"SiteDown|PostgresPromoteByHand|SiteUnreachable",alertstate="firing"})'
@@ -261,6 +262,9 @@ tests:
       - {series: 'ha_cause_info{service="site",scope="all",who="r",cause="sent_to_standby",is="sends clients to cloud, which reports that its database is down",env="a"}', values: _x8 1x52}
       - {series: 'ha_cause_info{service="site",scope="all",who="r",cause="sent_to_standby",is="sends clients to cloud, which reports that its database is down",env="b"}', values: _x8 1x52}
       - {series: 'ha_service_up{service="postgres",scope="db",env="a"}', values: 0x60}
+      - {series: 'ha_open_outage_seconds{service="site_path",scope="r",env="a"}', values: 0+15x60}
+      - {series: 'ha_open_outage_seconds{service="site_path",scope="r",env="b"}', values: 0+15x60}
+      - {series: 'ha_open_outage_seconds{service="postgres",scope="db",env="a"}', values: 0+15x60}
     promql_expr_test:
       - eval_time: 2m
         expr: 'count by (env) (ALERTS{alertname="SiteUnreachable",alertstate="firing"})'

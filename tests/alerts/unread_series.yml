@@ -98,7 +98,6 @@ explained:
     an authoritative name server shows which resolver is wrong.
   site_observer_isolated: >-
     Sites and paging checks are then unknown, which SiteNobodyLooking reports. With only other checks, SiteAnchorDown fires.
-  site_wireguard_handshake_timestamp_seconds: The verdict derives the state of the tunnel from it.
 
 # Sizes, counts, settings, identities and times, of which no value is harmful by itself.
 neutral:

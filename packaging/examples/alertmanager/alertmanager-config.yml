@@ -27,12 +27,6 @@ spec:
       targetMatch:
         - {name: alertname, matchType: "=~", value: "RedisWeakened|RedisSentinelMissing|RedisReplicaMissing"}
       equal: ["namespace", "env", "environment", "team", "master_name"]
-    # These do not know the site of what they miss.
-    - sourceMatch:
-        - {name: alertname, matchType: "=~", value: "SiteLost|SiteLinkDown"}
-      targetMatch:
-        - {name: alertname, matchType: "=~", value: "NodeMetricsMissing|ConfigurationUnmatched"}
-      equal: ["namespace", "env", "environment", "team"]
     - sourceMatch:
         - {name: alertname, matchType: "=", value: "SiteLost"}
         - {name: others, matchType: "=", value: "fail"}
@@ -62,12 +56,6 @@ spec:
         - {name: priority, matchType: "=", value: "P2"}
         - {name: component, matchType: "=", value: "redis"}
       equal: ["namespace", "env", "environment", "team", "master_name"]
-    - sourceMatch:
-        - {name: alertname, matchType: "=", value: "RedisLostWithSite"}
-      targetMatch:
-        - {name: alertname, matchType: "=", value: "MonthBudgetBurning"}
-        - {name: service, matchType: "=", value: "redis"}
-      equal: ["namespace", "env", "environment", "team"]
     # A broken link hides all servers of the other site. What is measured at its public address still counts.
     - sourceMatch:
         - {name: alertname, matchType: "=", value: "SiteLinkDown"}
@@ -77,11 +65,6 @@ spec:
         - {name: priority, matchType: "=", value: "P2"}
         - {name: component, matchType: "=~", value: "postgres|redis|dns|backup|site"}
       equal: ["namespace", "env", "environment", "team", "site"]
-    - sourceMatch:
-        - {name: alertname, matchType: "=", value: "SiteLinkDown"}
-      targetMatch:
-        - {name: alertname, matchType: "=", value: "SiteVpnDown"}
-      equal: ["namespace", "env", "environment", "team"]
     - sourceMatch:
         - {name: alertname, matchType: "=", value: "RedisBehindLink"}
       targetMatch:
@@ -95,25 +78,22 @@ spec:
         - {name: priority, matchType: "=", value: "P2"}
         - {name: component, matchType: "=~", value: "postgres|redis|dns|backup|site"}
       equal: ["namespace", "env", "environment", "team", "site"]
-    # A site fails whenever its database does.
-    - sourceMatch:
-        - {name: alertname, matchType: "=~", value: "PostgresNoLeader|PostgresPromoteByHand|PostgresWriteRouteDown|PostgresWriteRouteReadOnly|RedisNoMaster|RedisWriteRouteDown"}
-      targetMatch:
-        - {name: alertname, matchType: "=~", value: "(Site|MonthBudget).+"}
-        - {name: alertname, matchType: "!~", value: "SiteProviderCheckMisleads|SiteFailoverUnexpected"}
-        - {name: priority, matchType: "=", value: "P2"}
-        - {name: component, matchType: "=~", value: "postgres|redis|dns|backup|site"}
-      equal: ["namespace", "env", "environment", "team"]
     - sourceMatch:
         - {name: alertname, matchType: "=", value: "PiholesOftenDown"}
       targetMatch:
         - {name: alertname, matchType: "=~", value: "PiholeNeedsAttention|PiholeDegraded"}
-      equal: ["namespace", "env", "environment", "team"]
+      equal: ["namespace", "env", "environment", "team", "component"]
+    # Each Pi-hole that does not resolve is a part of that page.
+    - sourceMatch:
+        - {name: alertname, matchType: "=", value: "PiholesDown"}
+      targetMatch:
+        - {name: alertname, matchType: "=~", value: "PiholeDown|PiholeUpstreamDead|PiholeDnsEngineFailed|PiholeRtoMissed"}
+      equal: ["namespace", "env", "environment", "team", "component"]
     # An outage or a split brain covers the tickets of the same service.
     - sourceMatch:
-        - {name: alertname, matchType: "=~", value: "PostgresNoLeader|PostgresPromoteByHand|PostgresWriteRouteDown|PostgresWriteRouteReadOnly|RedisNoMaster|RedisWriteRouteDown|PostgresSplitBrain|RedisSplitBrain|PiholesDown"}
+        - {name: alertname, matchType: "=~", value: "PostgresNoLeader|PostgresPromoteByHand|PostgresWriteRouteDown|PostgresWriteRouteReadOnly|RedisNoMaster|RedisWriteRouteDown|PostgresSplitBrain|RedisSplitBrain"}
       targetMatch:
-        - {name: alertname, matchType: "=~", value: "(Postgres|Redis|Pihole).+"}
+        - {name: alertname, matchType: "=~", value: "(Postgres|Redis).+"}
         - {name: alertname, matchType: "!~", value: ".+DataMayBeLost"}
         - {name: priority, matchType: "=", value: "P2"}
       equal: ["namespace", "env", "environment", "team", "component", "pg_cluster", "master_name"]
@@ -135,7 +115,7 @@ spec:
       equal: ["namespace", "env", "environment", "team", "pg_cluster", "site"]
     # The alert on a failed part already explains the lost redundancy.
     - sourceMatch:
-        - {name: alertname, matchType: "=~", value: "PostgresNoFailoverCandidate|PostgresStandbyMissing|PostgresSiteWithoutStandby|PostgresDcs.+"}
+        - {name: alertname, matchType: "=~", value: "PostgresNoFailoverCandidate|PostgresStandbyMissing|PostgresSiteWithoutStandby|PostgresDcsWithoutQuorum|PostgresDcsAlarm|PostgresDcsMemberDown"}
       targetMatch:
         - {name: alertname, matchType: "=", value: "PostgresWeakened"}
       equal: ["namespace", "env", "environment", "team", "pg_cluster"]

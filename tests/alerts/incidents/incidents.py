@@ -67,7 +67,8 @@ EXPECTED = {
     # The provider sends the users back to the site before it can serve them, which is a second outage.
     "site-back-unready": [SITE_DOWN, Page("SiteUnreachable", "Users are sent to on-premise")],
     "site-twice": [SITE_DOWN, SITE_DOWN._replace(fault=480)],
-    "both-sites-one-back": [Page("SitesDown", "No site serves the public name", 15)],
+    # SitesDown ends when one site returns, and SiteDown then reports the other.
+    "both-sites-one-back": [Page("SitesDown", "No site serves the public name", 15), SITE_DOWN._replace(patience=None)],
     "second-site-lost": [SITE_DOWN, Page("SitesDown", "No site serves the public name", 15, 240)],
 }
 # All the tickets that these incidents open. A new alert must not add one to an ordinary failover unnoticed.

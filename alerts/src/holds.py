@@ -1,0 +1,139 @@
+"""What keeps an alert from beginning, because another alert reports its cause. ../METHOD.md gives the two reasons for such a hold.
+
+An alert's `covered_by` lists its holders. This file turns them into PromQL, and refuses a hold that has neither reason.
+"""
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Mapping, Sequence
+
+from promql import Binary, Call, Node, Selector, Shifted, children, one_line, parse
+from rule import FOR_ALERTMANAGER, P0, P1, Alert, Named, Reason, Rule, Together, record
+
+# It stands in the name of each record that dates a fault for its holds.
+SINCE = ":since_timestamp_seconds:"
+
+
+def holders_of(alert: Alert) -> dict[str, Reason]:
+    """Each alert or expression that can hold it back."""
+    return {name: reason for names, reason in alert.covered_by.items() for name in names.split("|")}
+
+
+def firing(names: str) -> str:
+    """Names of one database that follow each other share their beginning: Redis(NoMaster|SplitBrain)."""
+    names = re.sub(r"\b(Postgres|Redis)\w+(\|\1\w+)+", lambda run: f"{run[1]}({run[0].replace(run[1], '')})", names)
+    return f'ALERTS{{alertname{"=~" if "|" in names else "="}"{names}",alertstate="firing"}}'
+
+
+def _already_firing(alert: Alert) -> str:
+    """A database's P0 may have a second form with the label target_site, which is another alert: see lost_site.py."""
+    may_have_form = alert.priority == P0 and alert.site == "all" and alert.of
+    return firing(alert.name).replace("}", ',target_site=""}') if may_have_form else firing(alert.name)
+
+
+def since(name: str, fault: str) -> Named:
+    """Records when each series of `fault` began. The range bridges a failed scrape."""
+    return record(name, f"last_over_time({name}[2m]) and ({fault}) or time() + 0 * ({fault})",
+                  why="When the fault began, also if its alert is held back.")
+
+
+def _since_name(alert: Alert, prefix: str) -> str:
+    return prefix + SINCE + re.sub("(?<=.)(?=[A-Z])", "_", alert.name).lower()
+
+
+def with_beginnings(rules: Sequence[Rule], prefix: str) -> Iterator[Rule]:
+    """Adds a record before each alert whose holds need to know when its fault began."""
+    for rule in rules:
+        if isinstance(rule, Alert) and any(isinstance(reason, Together) and not reason.age for reason in rule.covered_by.values()):
+            yield since(_since_name(rule, prefix), rule.expr)
+        yield rule
+
+
+def by_reason(alert: Alert) -> dict[Reason, list[str]]:
+    holders = holders_of(alert)
+    return {reason: [name for name in holders if holders[name] == reason] for reason in holders.values()}
+
+
+def _causes(alert: Alert, reason: Reason, holders: Sequence[str], named: bool = False) -> tuple[str, str]:
+    """Returns the holders' series, and the labels that they must share with the alert. named: each has the label `alertname`."""
+    alerts = "|".join(name for name in holders if ":" not in name)
+    parts = [f'label_replace({name}, "alertname", "{name}", "", "")' if named else name for name in holders if ":" in name]
+    if alerts:
+        parts.insert(0, f"began({firing(alerts)})" if isinstance(reason, Together) else firing(alerts))
+    causes, same = " or ".join(parts), reason.same if isinstance(reason, Together) else reason
+    if alert.labels.get(same) == "{{ $labels.scope }}":  # The expression has this label under its shared name.
+        return f'label_join({causes}, "scope", "", "{same}")', "scope"
+    return causes, same
+
+
+def _together(alert: Alert, prefix: str, reason: Together, causes: str, same: str) -> str:
+    own = f"time() - ({reason.age})" if reason.age else _since_name(alert, prefix)
+    return f'together({own}, {causes}, "{same}")'
+
+
+def source_of(alert: Alert, prefix: str) -> str:
+    """An alert that already fires continues, so that it is not reported as resolved while its fault lasts."""
+    source = alert.expr
+    for reason, holders in by_reason(alert).items():
+        held, same = _causes(alert, reason, holders)
+        matching = f"on ({same})"
+        if isinstance(reason, Together):
+            held, matching = _together(alert, prefix, reason, held, same), f"on ({reason.age_by})" if reason.age else ""
+            same = reason.age_by or same
+        source = f"({source}) unless {matching} (({held}) unless on ({same}) {_already_firing(alert)})"
+    return source
+
+
+def query_of(alert: Alert, prefix: str) -> str:
+    """Returns the holders that keep a present fault from raising the alert, by their names in the label `alertname`."""
+    def holding(reason: Reason, holders: Sequence[str]) -> str:
+        causes, same = _causes(alert, reason, holders, named=True)
+        faults = f"({alert.expr})"
+        if isinstance(reason, Together):
+            faults = f"({faults} and {f'on ({reason.age_by})' if reason.age else ''} {_together(alert, prefix, reason, causes, same)})"
+            causes = f"topk by ({same}) (1, {causes})"
+        return f"({causes}) and on ({same}) {faults} unless on ({same}) {_already_firing(alert)}"
+
+    return " or ".join(holding(reason, holders) for reason, holders in by_reason(alert).items())
+
+
+def _excluded_alerts(node: Node, named: Mapping[str, Named], excludes: bool, labelled: bool = True) -> Iterator[tuple[Selector, bool]]:
+    """Yields each selector of present alerts whose result takes away from that of `node`, and whether its join has labels."""
+    if isinstance(node, Selector) and node.name in named:
+        others = {name: one for name, one in named.items() if name != node.name}
+        yield from _excluded_alerts(parse(named[node.name].expr), others, excludes, labelled)
+    elif isinstance(node, Selector) and node.name.startswith("ALERTS") and excludes:
+        yield node, labelled
+    elif isinstance(node, Binary) and node.operator != "or":
+        yield from _excluded_alerts(node.left, named, excludes, labelled)
+        yield from _excluded_alerts(node.right, named, excludes != (node.operator == "unless"), node.matching != "on" or bool(node.labels))
+    elif isinstance(node, Call) and node.function == "together":
+        yield from ((one, True) for child in children(node) for one, _ in _excluded_alerts(child, named, excludes))
+    elif not (isinstance(node, Shifted) and "[" in node.suffix):
+        for child in children(node):
+            yield from _excluded_alerts(child, named, excludes, labelled)
+
+
+def alerts_behind(holder: str, named: Mapping[str, Named]) -> list[str]:
+    """Returns the patterns for the names of the alerts because of which an expression holds an alert back."""
+    return [matcher.value[1:-1] for selector, _ in _excluded_alerts(Selector(holder), named, excludes=True)
+            for matcher in selector.matchers if matcher.label == "alertname"]
+
+
+def check(alert: Alert, named: Mapping[str, Named]) -> None:
+    """Raises ValueError for a hold without a reason, and for one on a page that is not in `covered_by`."""
+    def of_others(expr: str, excludes: bool) -> list[tuple[str, bool]]:
+        found = ((one_line(selector), labelled) for selector, labelled in _excluded_alerts(parse(expr), named, excludes))
+        return [(selector, labelled) for selector, labelled in found if f'alertname="{alert.name}"' not in selector]
+
+    inner = of_others(alert.expr, excludes=False) if alert.priority != FOR_ALERTMANAGER else []
+    if inner and alert.priority in (P0, P1):
+        raise ValueError(f"{inner[0][0]} holds this page back, and belongs in covered_by")
+    without_reason = [selector for selector, labelled in inner if not labelled]
+    for holder, reason in holders_of(alert).items():
+        if not reason:
+            without_reason.append(holder)
+        elif holder in named and not isinstance(reason, Together):
+            without_reason += [selector for selector, labelled in of_others(holder, excludes=True) if not labelled]
+    if without_reason:
+        raise ValueError(f"{without_reason[0]} may hold it back only with equal labels, or if both faults began together")
