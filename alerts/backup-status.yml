@@ -229,7 +229,7 @@ groups:
                 time() - (time() - max by (namespace, env, environment, team, backup) (backup_wal_newest_timestamp_seconds))
                 - on (namespace, env, environment, team) group_left () max by (namespace, env, environment, team) (
                   (
-                    min_over_time(ALERTS_FOR_STATE{alertname=~"Postgres(NoLeader|PromoteByHand|ArchiverFailing)"}[10m])
+                    min_over_time(ALERTS_FOR_STATE{alertname=~"Postgres(NoLeader|PromoteByHand|ArchiverFailing)"}[1h])
                     and ignoring (alertstate)
                       ALERTS{alertname=~"Postgres(NoLeader|PromoteByHand|ArchiverFailing)",alertstate="firing"}
                   )
@@ -896,12 +896,12 @@ groups:
                       backup:cause_since_timestamp_seconds
                       - on (namespace, env, environment, team) group_left () max by (namespace, env, environment, team) (
                         (
-                          min_over_time(ALERTS_FOR_STATE{alertname=~"SiteDown|SitesDown|SiteLost|SiteLinkDown"}[10m])
+                          min_over_time(ALERTS_FOR_STATE{alertname=~"SiteDown|SitesDown|SiteLost|SiteLinkDown"}[30m])
                           and ignoring (alertstate)
                             ALERTS{alertname=~"SiteDown|SitesDown|SiteLost|SiteLinkDown",alertstate="firing"}
                         )
                         or (
-                          min_over_time(ALERTS_FOR_STATE{component="backup",severity="critical",backup=""}[10m])
+                          min_over_time(ALERTS_FOR_STATE{component="backup",severity="critical",backup=""}[30m])
                           and ignoring (alertstate)
                             ALERTS{component="backup",severity="critical",backup="",alertstate="firing"}
                         )

@@ -35,7 +35,8 @@ groups:
             pihole_route_dns_up and present_over_time(pihole_route_dns_up[89s])
           ) == 0
 
-      # When the fault began, also if its alert is held back.
+      # When the fault began, also if its alert is held back. While the alert already fires, the last Pi-hole or a shared
+      # address has failed, too. The label `further` makes that a page of its own.
       - record: pihole:since_timestamp_seconds:piholes_down
         expr: >-
           (
@@ -63,6 +64,43 @@ groups:
                 count by (namespace, env, environment, team) (
                   pihole:route_down and present_over_time(pihole:route_down[89s])
                 )
+              or (
+                (
+                  label_replace(
+                    count by (namespace, env, environment, team) (
+                      pihole:not_resolving and present_over_time(pihole:not_resolving[89s])
+                    )
+                    == count by (namespace, env, environment, team) (
+                      max by (namespace, env, environment, team, pihole) (
+                        pihole_dns_up and present_over_time(pihole_dns_up[89s])
+                      )
+                    ),
+                    "further", "all", "", ""
+                  )
+                  or label_replace(
+                    count by (namespace, env, environment, team) (
+                      pihole:route_down and present_over_time(pihole:route_down[89s])
+                    ),
+                    "further", "route", "", ""
+                  )
+                )
+                and on (namespace, env, environment, team, further) (
+                  ALERTS{alertname="PiholesDown"}
+                  or (
+                    (
+                      label_replace(
+                        max by (namespace, env, environment, team) (pihole_resolving offset 1m) > 0,
+                        "further", "all", "", ""
+                      )
+                      or label_replace(
+                        min by (namespace, env, environment, team) (pihole_route_dns_up offset 1m) > 0,
+                        "further", "route", "", ""
+                      )
+                    )
+                    and on (namespace, env, environment, team) ALERTS{alertname="PiholesDown",alertstate="firing"} offset 1m
+                  )
+                )
+              )
             )
           )
           or (
@@ -91,12 +129,51 @@ groups:
                 or count by (namespace, env, environment, team) (
                   pihole:route_down and present_over_time(pihole:route_down[89s])
                 )
+                or (
+                  (
+                    label_replace(
+                      count by (namespace, env, environment, team) (
+                        pihole:not_resolving and present_over_time(pihole:not_resolving[89s])
+                      )
+                      == count by (namespace, env, environment, team) (
+                        max by (namespace, env, environment, team, pihole) (
+                          pihole_dns_up and present_over_time(pihole_dns_up[89s])
+                        )
+                      ),
+                      "further", "all", "", ""
+                    )
+                    or label_replace(
+                      count by (namespace, env, environment, team) (
+                        pihole:route_down and present_over_time(pihole:route_down[89s])
+                      ),
+                      "further", "route", "", ""
+                    )
+                  )
+                  and on (namespace, env, environment, team, further) (
+                    ALERTS{alertname="PiholesDown"}
+                    or (
+                      (
+                        label_replace(
+                          max by (namespace, env, environment, team) (pihole_resolving offset 1m) > 0,
+                          "further", "all", "", ""
+                        )
+                        or label_replace(
+                          min by (namespace, env, environment, team) (pihole_route_dns_up offset 1m) > 0,
+                          "further", "route", "", ""
+                        )
+                      )
+                      and on (namespace, env, environment, team)
+                        ALERTS{alertname="PiholesDown",alertstate="firing"} offset 1m
+                    )
+                  )
+                )
               )
             )
           )
 
       # One Pi-hole that is down does no harm, but clients often know only two. PiholeNobodyLooking reports one that is down
-      # beside others whose state is unknown.
+      # beside others whose state is unknown. While the alert already fires, the last Pi-hole or a shared address has failed,
+      # too. The label `further` makes that a page of its own.
       - alert: PiholesDown
         expr: >-
           (
@@ -119,6 +196,43 @@ groups:
               unless max by (namespace, env, environment, team) (pihole_configured) > 1
             )
             or count by (namespace, env, environment, team) (pihole:route_down and present_over_time(pihole:route_down[89s]))
+            or (
+              (
+                label_replace(
+                  count by (namespace, env, environment, team) (
+                    pihole:not_resolving and present_over_time(pihole:not_resolving[89s])
+                  )
+                  == count by (namespace, env, environment, team) (
+                    max by (namespace, env, environment, team, pihole) (
+                      pihole_dns_up and present_over_time(pihole_dns_up[89s])
+                    )
+                  ),
+                  "further", "all", "", ""
+                )
+                or label_replace(
+                  count by (namespace, env, environment, team) (
+                    pihole:route_down and present_over_time(pihole:route_down[89s])
+                  ),
+                  "further", "route", "", ""
+                )
+              )
+              and on (namespace, env, environment, team, further) (
+                ALERTS{alertname="PiholesDown"}
+                or (
+                  (
+                    label_replace(
+                      max by (namespace, env, environment, team) (pihole_resolving offset 1m) > 0,
+                      "further", "all", "", ""
+                    )
+                    or label_replace(
+                      min by (namespace, env, environment, team) (pihole_route_dns_up offset 1m) > 0,
+                      "further", "route", "", ""
+                    )
+                  )
+                  and on (namespace, env, environment, team) ALERTS{alertname="PiholesDown",alertstate="firing"} offset 1m
+                )
+              )
+            )
           )
           unless (
             (
@@ -1578,12 +1692,12 @@ groups:
                       pihole:cause_since_timestamp_seconds
                       - on (namespace, env, environment, team) group_left () max by (namespace, env, environment, team) (
                         (
-                          min_over_time(ALERTS_FOR_STATE{alertname=~"SiteDown|SitesDown|SiteLost|SiteLinkDown"}[10m])
+                          min_over_time(ALERTS_FOR_STATE{alertname=~"SiteDown|SitesDown|SiteLost|SiteLinkDown"}[30m])
                           and ignoring (alertstate)
                             ALERTS{alertname=~"SiteDown|SitesDown|SiteLost|SiteLinkDown",alertstate="firing"}
                         )
                         or (
-                          min_over_time(ALERTS_FOR_STATE{component="dns",severity="critical",pihole=""}[10m])
+                          min_over_time(ALERTS_FOR_STATE{component="dns",severity="critical",pihole=""}[30m])
                           and ignoring (alertstate) ALERTS{component="dns",severity="critical",pihole="",alertstate="firing"}
                         )
                       )

@@ -324,10 +324,9 @@ groups:
           )
 
       # The service has failed with a site that no longer responds, and SiteDown decides whether that is more than a short
-      # break. Or it was lost together with its sites while no other one is up, which SitesDown reports. Or a host has just
-      # returned, and its servers are starting. Or the outage has paged together with SiteDown. An outage that began while
-      # this Prometheus could not see it. The host has just returned, and its servers get 55 s to start. Thresholds:
-      # postgres:unseen_outage_seconds = 65.
+      # break. Or it was lost with all its sites when SitesDown began. Or a host has just returned, and its servers are
+      # starting. Or the outage has paged together with SiteDown. An outage that began while this Prometheus could not see
+      # it. The host has just returned, and its servers get 55 s to start. Thresholds: postgres:unseen_outage_seconds = 65.
       - record: postgres:page_awaited
         expr: >-
           group by (namespace, env, environment, team, scope) (
@@ -358,7 +357,7 @@ groups:
               (
                 count by (namespace, env, environment, team, scope) (
                   label_join(postgres_ha_member_up, "scope", "", "pg_cluster")
-                  and on (namespace, env, environment, team, target_site) ALERTS{alertname="SiteLost",others="fail"}
+                  and on (namespace, env, environment, team, target_site) ALERTS{alertname="SiteLost"}
                 )
                 == count by (namespace, env, environment, team, scope) (
                   label_join(postgres_ha_member_up, "scope", "", "pg_cluster")
@@ -367,14 +366,10 @@ groups:
               and on (namespace, env, environment, team, scope) (
                 abs(
                   time() - ha_open_outage_seconds{service="postgres",exported_service=""}
-                  - on (namespace, env, environment, team, scope) group_left ()
-                    max by (namespace, env, environment, team, scope) (
-                      time() - 0 * label_join(postgres_ha_member_up, "scope", "", "pg_cluster")
-                      - on (namespace, env, environment, team, target_site) group_left ()
-                        min by (namespace, env, environment, team, target_site) (
-                          label_join(ha_open_outage_seconds{service="site",exported_service=""}, "target_site", "", "scope")
-                        )
-                    )
+                  - on (namespace, env, environment, team) group_left () max by (namespace, env, environment, team) (
+                    min_over_time(ALERTS_FOR_STATE{alertname="SitesDown"}[10m])
+                    and ignoring (alertstate) ALERTS{alertname="SitesDown",alertstate="firing"}
+                  )
                 ) < 240
               )
             )
@@ -4380,12 +4375,12 @@ groups:
                       postgres:cause_since_timestamp_seconds
                       - on (namespace, env, environment, team) group_left () max by (namespace, env, environment, team) (
                         (
-                          min_over_time(ALERTS_FOR_STATE{alertname=~"SiteDown|SitesDown|SiteLost|SiteLinkDown"}[10m])
+                          min_over_time(ALERTS_FOR_STATE{alertname=~"SiteDown|SitesDown|SiteLost|SiteLinkDown"}[30m])
                           and ignoring (alertstate)
                             ALERTS{alertname=~"SiteDown|SitesDown|SiteLost|SiteLinkDown",alertstate="firing"}
                         )
                         or (
-                          min_over_time(ALERTS_FOR_STATE{component="postgres",severity="critical",pg_cluster=""}[10m])
+                          min_over_time(ALERTS_FOR_STATE{component="postgres",severity="critical",pg_cluster=""}[30m])
                           and ignoring (alertstate)
                             ALERTS{component="postgres",severity="critical",pg_cluster="",alertstate="firing"}
                         )

@@ -263,10 +263,9 @@ groups:
           )
 
       # The service has failed with a site that no longer responds, and SiteDown decides whether that is more than a short
-      # break. Or it was lost together with its sites while no other one is up, which SitesDown reports. Or a host has just
-      # returned, and its servers are starting. Or the outage has paged together with SiteDown. An outage that began while
-      # this Prometheus could not see it. The host has just returned, and its servers get 55 s to start. Thresholds:
-      # redis:unseen_outage_seconds = 65.
+      # break. Or it was lost with all its sites when SitesDown began. Or a host has just returned, and its servers are
+      # starting. Or the outage has paged together with SiteDown. An outage that began while this Prometheus could not see
+      # it. The host has just returned, and its servers get 55 s to start. Thresholds: redis:unseen_outage_seconds = 65.
       - record: redis:page_awaited
         expr: >-
           group by (namespace, env, environment, team, scope) (
@@ -294,21 +293,17 @@ groups:
               (
                 count by (namespace, env, environment, team, scope) (
                   ha_holder_info{service="redis",exported_service=""}
-                  and on (namespace, env, environment, team, target_site) ALERTS{alertname="SiteLost",others="fail"}
+                  and on (namespace, env, environment, team, target_site) ALERTS{alertname="SiteLost"}
                 )
                 == count by (namespace, env, environment, team, scope) (ha_holder_info{service="redis",exported_service=""})
               )
               and on (namespace, env, environment, team, scope) (
                 abs(
                   time() - ha_open_outage_seconds{service="redis",exported_service=""}
-                  - on (namespace, env, environment, team, scope) group_left ()
-                    max by (namespace, env, environment, team, scope) (
-                      time() - 0 * ha_holder_info{service="redis",exported_service=""}
-                      - on (namespace, env, environment, team, target_site) group_left ()
-                        min by (namespace, env, environment, team, target_site) (
-                          label_join(ha_open_outage_seconds{service="site",exported_service=""}, "target_site", "", "scope")
-                        )
-                    )
+                  - on (namespace, env, environment, team) group_left () max by (namespace, env, environment, team) (
+                    min_over_time(ALERTS_FOR_STATE{alertname="SitesDown"}[10m])
+                    and ignoring (alertstate) ALERTS{alertname="SitesDown",alertstate="firing"}
+                  )
                 ) < 240
               )
             )
@@ -3836,12 +3831,12 @@ groups:
                       redis:cause_since_timestamp_seconds
                       - on (namespace, env, environment, team) group_left () max by (namespace, env, environment, team) (
                         (
-                          min_over_time(ALERTS_FOR_STATE{alertname=~"SiteDown|SitesDown|SiteLost|SiteLinkDown"}[10m])
+                          min_over_time(ALERTS_FOR_STATE{alertname=~"SiteDown|SitesDown|SiteLost|SiteLinkDown"}[30m])
                           and ignoring (alertstate)
                             ALERTS{alertname=~"SiteDown|SitesDown|SiteLost|SiteLinkDown",alertstate="firing"}
                         )
                         or (
-                          min_over_time(ALERTS_FOR_STATE{component="redis",severity="critical",master_name=""}[10m])
+                          min_over_time(ALERTS_FOR_STATE{component="redis",severity="critical",master_name=""}[30m])
                           and ignoring (alertstate)
                             ALERTS{component="redis",severity="critical",master_name="",alertstate="firing"}
                         )

@@ -285,8 +285,9 @@ groups:
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
       # The site responds with errors, and began to fail together with PostgreSQL. A restart or upgrade may take as long as
-      # its RTO, and the database pages if it takes longer. The value is the time at which the site failed. The shortest
-      # outage that an exporter reports. Thresholds: site:database_margin_seconds = 30.
+      # its RTO, but no longer than that of the site. After that, only a page on the database explains the site's outage. The
+      # value is the time at which the site failed. The shortest outage that an exporter reports. Thresholds:
+      # site:database_margin_seconds = 30.
       - record: site:database_awaited
         expr: >-
           (
@@ -330,14 +331,38 @@ groups:
               )
               - on (namespace, env, environment, team) group_left () max by (namespace, env, environment, team) (
                 (
-                  time()
-                  - (
-                    last_over_time(ha_open_outage_seconds{service="postgres",exported_service=""}[150s])
-                    < on (namespace, env, environment, team, scope) group_left () (
-                      max by (namespace, env, environment, team, scope) (
-                        ha_rto_objective_seconds{service="postgres",exported_service=""}
-                      ) + 30
+                  (
+                    time()
+                    - (
+                      last_over_time(ha_open_outage_seconds{service="postgres",exported_service=""}[150s])
+                      < on (namespace, env, environment, team, scope) group_left () (
+                        max by (namespace, env, environment, team, scope) (
+                          ha_rto_objective_seconds{service="postgres",exported_service=""}
+                        ) + 30
+                      )
                     )
+                  )
+                  and on (namespace, env, environment, team) (
+                    min by (namespace, env, environment, team) (
+                      label_join(
+                        (
+                          ha_open_outage_seconds{service="site",scope!="all",exported_service=""}
+                          and present_over_time(ha_open_outage_seconds[89s])
+                        )
+                        or (
+                          timestamp(ha_open_outage_start_timestamp_seconds{service="site",scope!="all",exported_service=""})
+                          - (
+                            ha_open_outage_start_timestamp_seconds{exported_service=""}
+                            and present_over_time(ha_open_outage_start_timestamp_seconds[89s])
+                          )
+                        ),
+                        "target_site", "", "scope"
+                      )
+                    )
+                    <
+                      max by (namespace, env, environment, team) (
+                        ha_rto_objective_seconds{service="site",exported_service=""}
+                      )
                   )
                 )
                 or (
@@ -766,22 +791,19 @@ groups:
               or site:up:fresh offset 3m == 0
             )
           )
-          or (
-            max by (namespace, env, environment, team, target_site) (
-              label_replace(
-                (
-                  min by (namespace, env, environment, team, scope) (
-                    ha_downtime_ratio{service="site_check",exported_service=""}
-                  ) > 0.12
-                )
-                and group by (namespace, env, environment, team, scope) (
-                  ha_cause_level_info{cause_alert="SiteStandbyNotReady",exported_service=""}
-                  and present_over_time(ha_cause_level_info[89s])
-                ),
-                "target_site", "$1", "scope", "(.+)/provider"
+          or max by (namespace, env, environment, team, target_site) (
+            label_replace(
+              (
+                min by (namespace, env, environment, team, scope) (
+                  ha_downtime_ratio{service="site_check",exported_service=""}
+                ) > 0.12
               )
+              and group by (namespace, env, environment, team, scope) (
+                ha_cause_level_info{cause_alert="SiteStandbyNotReady",exported_service=""}
+                and present_over_time(ha_cause_level_info[89s])
+              ),
+              "target_site", "$1", "scope", "(.+)/provider"
             )
-            and on (namespace, env, environment, team, target_site) site_info
           )
           or (
             (
@@ -898,7 +920,7 @@ groups:
 
       # The beginning of an outage that has its own page, and for which the users are waiting: that of the site to which DNS
       # sends them, that of PostgreSQL, or a promotion. A lost site that has taken them back without serving them does not
-      # count. The shortest outage that an exporter reports.
+      # count, and none of these explains a wrong record. The shortest outage that an exporter reports.
       - record: site:users_wait_since_timestamp_seconds
         expr: >-
           max by (namespace, env, environment, team) (
@@ -939,12 +961,17 @@ groups:
                 max by (namespace, env, environment, team, scope) (ha_service_up{service="postgres",exported_service=""})
                 == 0
               )
+              and on (namespace, env, environment, team) (site:up:fresh and present_over_time(site:up:fresh[89s])) == 0
             )
             or (
               min_over_time(ALERTS_FOR_STATE{alertname="PostgresPromoteByHand"}[10m])
               and ignoring (alertstate) ALERTS{alertname="PostgresPromoteByHand",alertstate="firing"}
               and on (namespace, env, environment, team) ha_cause_info{cause="sent_to_standby",exported_service=""}
             )
+          )
+          unless on (namespace, env, environment, team) (
+            site_dns_active{target_site="foreign"} == 1
+            or ha_cause_info{cause=~"name_gone|name_without_address",exported_service=""}
           )
 
       # The name is missing, or points to a wrong address or to a standby that was not promoted. After a site has returned,
@@ -1124,8 +1151,8 @@ groups:
   - name: site-probe-2
     interval: 5s
     rules:
-      # When the site failed to which a resolver still sends its clients. Its cache has yet to expire. The shortest outage
-      # that an exporter reports.
+      # When the site failed to which a resolver still sends its clients. Its cache may take until the site's RTO to expire.
+      # The shortest outage that an exporter reports.
       - record: site:cached_site_down_timestamp_seconds
         expr: >-
           max by (namespace, env, environment, team, scope) (
@@ -1159,6 +1186,11 @@ groups:
               and present_over_time(ha_cause_info[89s]),
               "scope", "", "who"
             )
+          )
+          unless on (namespace, env, environment, team, scope) (
+            ha_open_outage_seconds{service="site_path",exported_service=""}
+            > on (namespace, env, environment, team) group_left ()
+              max by (namespace, env, environment, team) (ha_rto_objective_seconds{service="site",exported_service=""})
           )
 
       # These users have an outage while all others are served. A resolver that fails for every name has another alert. Each
@@ -1394,7 +1426,11 @@ groups:
               site_address_up and present_over_time(site_address_up[89s])
             ) == 0
           )
-          unless on (namespace, env, environment, team, target_site) site:not_serving
+          unless on (namespace, env, environment, team, target_site) (
+            site:not_serving
+            unless on (namespace, env, environment, team, target_site)
+              ALERTS{alertname="SiteAddressDown",alertstate="firing"}
+          )
         for: 2m
         keep_firing_for: 1m
         labels:
@@ -3539,13 +3575,13 @@ groups:
                       - on (namespace, env, environment, team) group_left () max by (namespace, env, environment, team) (
                         (
                           min_over_time(
-                            ALERTS_FOR_STATE{alertname=~"SiteDown|SitesDown|SiteLost|SiteLinkDown|SiteRequestsFail|SiteAddressDown|Postgres(NoLeader|PromoteByHand|WriteRouteDown|WriteRouteReadOnly)|Redis(NoMaster|WriteRouteDown)|PostgresOftenDown|RedisOftenDown"}[10m]
+                            ALERTS_FOR_STATE{alertname=~"SiteDown|SitesDown|SiteLost|SiteLinkDown|SiteRequestsFail|SiteAddressDown|Postgres(NoLeader|PromoteByHand|WriteRouteDown|WriteRouteReadOnly)|Redis(NoMaster|WriteRouteDown)|PostgresOftenDown|RedisOftenDown"}[30m]
                           )
                           and ignoring (alertstate)
                             ALERTS{alertname=~"SiteDown|SitesDown|SiteLost|SiteLinkDown|SiteRequestsFail|SiteAddressDown|Postgres(NoLeader|PromoteByHand|WriteRouteDown|WriteRouteReadOnly)|Redis(NoMaster|WriteRouteDown)|PostgresOftenDown|RedisOftenDown",alertstate="firing"}
                         )
                         or (
-                          min_over_time(ALERTS_FOR_STATE{component="site",severity="critical",target_site=""}[10m])
+                          min_over_time(ALERTS_FOR_STATE{component="site",severity="critical",target_site=""}[30m])
                           and ignoring (alertstate)
                             ALERTS{component="site",severity="critical",target_site="",alertstate="firing"}
                         )

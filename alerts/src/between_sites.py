@@ -1,4 +1,5 @@
 """Tells a lost site from a broken link to it, for the rules of all exporters. Only site-probe reaches a site by another path."""
+from holds import firing
 from rule import Named, Rule, define, record, threshold
 
 # An exporter inside a site cannot see whether users reach it. It counts only while no exporter outside has a result.
@@ -125,7 +126,7 @@ def behind_link(service: str, sites: str, servers: str, responding: str = "") ->
 
 
 def cut_off(prefix: str) -> Named:
-    return define(f"{prefix}:cut_off", 'began(ALERTS{alertname="SiteLost",others="unknown"})', why="""
+    return define(f"{prefix}:cut_off", 'began(ALERTS{alertname="SiteLost",others="unknown"}[10m])', why="""
         This Prometheus has lost its own network, so it could notify only afterwards. The one on the other site reports the loss.""")
 
 
@@ -135,7 +136,7 @@ def failover_awaited(prefix: str) -> Named:
         f"{prefix}:failover_awaited",
         why="All servers that an exporter knows may have been on a lost site, whose failover can still meet its objective.",
         expr="""
-            began(ALERTS{alertname="SiteFailoverAwaited"})
+            began(ALERTS{alertname="SiteFailoverAwaited"}[10m])
             and on () ha_open_outage_seconds{service="site"} < ha_rto_objective_seconds - 30""")
 
 
@@ -160,8 +161,6 @@ def page_awaited(service: str, sites: str, servers: str, site_page: str) -> list
 
     sites: the `scope` and `target_site` of the sites with which a service may have failed. servers: those on which it may run.
     site_page: the page on the outage that also has a form in lost_site.py."""
-    site_outages = 'label_join(ha_open_outage_seconds{service="site"}, "target_site", "", "scope")'
-    lost_with_all = 'ALERTS{alertname="SiteLost",others="fail"}'
     # The offset gives SiteDown two evaluations in which to fire.
     overdue = """label_join(
         min by (scope) (ha_open_outage_seconds{service="site"} offset 10s) > on () group_left () max(site_down_objective_seconds),
@@ -170,7 +169,7 @@ def page_awaited(service: str, sites: str, servers: str, site_page: str) -> list
         f"{service}:page_awaited",
         why="""
             The service has failed with a site that no longer responds, and SiteDown decides whether that is more than a short break.
-            Or it was lost together with its sites while no other one is up, which SitesDown reports. Or a host has just returned, and its servers are starting.
+            Or it was lost with all its sites when SitesDown began. Or a host has just returned, and its servers are starting.
             Or the outage has paged together with SiteDown.""",
         expr=f"""
             group by (scope) (
@@ -178,10 +177,8 @@ def page_awaited(service: str, sites: str, servers: str, site_page: str) -> list
               unless on (target_site) (
                 {overdue}
                 or {RESPONDS_WITH_ERROR} unless on (target_site) ALERTS{{alertname="SiteLost"}})
-              or count by (scope) ({servers} and on (target_site) {lost_with_all}) == count by (scope) ({servers})
-                and on (scope) together(
-                  time() - ha_open_outage_seconds{{service="{service}"}},
-                  time() - 0 * {servers} - on (target_site) group_left () min by (target_site) ({site_outages}), "scope")
+              or count by (scope) ({servers} and on (target_site) ALERTS{{alertname="SiteLost"}}) == count by (scope) ({servers})
+                and on (scope) together(time() - ha_open_outage_seconds{{service="{service}"}}, began({firing("SitesDown")}[10m]), "")
               or {service}:newly_seen_outage
               or ALERTS{{alertname="{site_page}",target_site!="",alertstate="firing"}})""")]
 

@@ -69,12 +69,17 @@ def _holds(alert: Alert, file: RuleFile, rules: Sequence[Rule]) -> list[str]:
     query = one_line(simplified(compiler.rewriter.rewrite(holds.query_of(alert, file.prefix))))
     return ["These hold the alert back, so that it does not begin while they last:", "\n".join(items),
             *(["The recorded or shared conditions among them are:", "\n".join(_terms(expressions, rules))] if expressions else []),
-            _paragraph("""This query shows what holds it back right now, in the label `alertname`. Without a result, either nothing
-                       does, or the fault is not there."""), f"```promql\n{query}\n```"]
+            _paragraph("""This query shows what holds it back right now, in the label `alertname`. Without a result, no other
+                       alert does, and only the expression and the waiting time decide."""), f"```promql\n{query}\n```"]
 
 
-def _last_paragraph(alert: Alert, is_held: bool) -> str:
-    sentences = (alert.for_ and f"The rule has `for: {alert.for_}`.", "" if is_held else "No other alert holds it back.",
+def _without_holds(alert: Alert) -> list[str]:
+    return ["No other alert holds it back. This query has a result while it only waits for its own time:",
+            f'```promql\nALERTS{{alertname="{alert.name}",alertstate="pending"}}\n```']
+
+
+def _last_paragraph(alert: Alert) -> str:
+    sentences = (alert.for_ and f"The rule has `for: {alert.for_}`.",
                  "This section is generated from the rule's source. To run the expression, copy its longer form from Prometheus.")
     return " ".join(filter(None, sentences))
 
@@ -88,5 +93,6 @@ def section(forms: Sequence[tuple[Alert, RuleFile, Sequence[Rule]]]) -> str:
             raise SystemExit(f"{alert.name}: an alert that pages needs `why`, for its runbook")
         parts += [_paragraph(alert.why), "\n".join(["```text", *_source_lines(alert.expr), "```"]), "\n".join(_terms(alert.expr, rules))]
         parts += _holds(alert, file, rules) if alert.covered_by else []
-    parts.append(_paragraph(_last_paragraph(first, any(alert.covered_by for alert, _, _ in forms))))
+    parts += [] if any(alert.covered_by for alert, _, _ in forms) else _without_holds(first)
+    parts.append(_paragraph(_last_paragraph(first)))
     return HEADING + "".join(f"\n{part}\n" for part in dict.fromkeys(parts) if part)

@@ -59,7 +59,7 @@ def _causes(alert: Alert, reason: Reason, holders: Sequence[str], named: bool = 
     alerts = "|".join(name for name in holders if ":" not in name)
     parts = [f'label_replace({name}, "alertname", "{name}", "", "")' if named else name for name in holders if ":" in name]
     if alerts:
-        parts.insert(0, f"began({firing(alerts)})" if isinstance(reason, Together) else firing(alerts))
+        parts.insert(0, f"began({firing(alerts)}[{reason.memory}])" if isinstance(reason, Together) else firing(alerts))
     causes, same = " or ".join(parts), reason.same if isinstance(reason, Together) else reason
     if alert.labels.get(same) == "{{ $labels.scope }}":  # The expression has this label under its shared name.
         return f'label_join({causes}, "scope", "", "{same}")', "scope"
@@ -107,6 +107,8 @@ def _excluded_alerts(node: Node, named: Mapping[str, Named], excludes: bool, lab
     elif isinstance(node, Binary) and node.operator != "or":
         yield from _excluded_alerts(node.left, named, excludes, labelled)
         yield from _excluded_alerts(node.right, named, excludes != (node.operator == "unless"), node.matching != "on" or bool(node.labels))
+    elif isinstance(node, Call) and node.function == "began":
+        yield from _excluded_alerts(children(node.arguments[0])[0], named, excludes, labelled)
     elif isinstance(node, Call) and node.function == "together":
         yield from ((one, True) for child in children(node) for one, _ in _excluded_alerts(child, named, excludes))
     elif not (isinstance(node, Shifted) and "[" in node.suffix):

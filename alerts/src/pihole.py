@@ -56,6 +56,22 @@ RULES: list[Rule] = [
               pihole:dns_up:fresh == 0 or pihole:state:fresh{state="upstream_dead"} == 1
             )"""),
     record("pihole:route_down", "max by (route) (fresh(pihole_route_dns_up)) == 0"),
+    define(
+        "pihole:further_outage",
+        why="""
+            While the alert already fires, the last Pi-hole or a shared address has failed, too. The label `further` makes that a
+            page of its own.""",
+        expr="""
+            (
+              label_replace(count(pihole:not_resolving) == count(pihole:dns_up:fresh), "further", "all", "", "")
+              or label_replace(count(pihole:route_down), "further", "route", "", "")
+            )
+            and on (further) (
+              ALERTS{alertname="PiholesDown"}
+              or (
+                label_replace(max(pihole_resolving offset 1m) > 0, "further", "all", "", "")
+                or label_replace(min(pihole_route_dns_up offset 1m) > 0, "further", "route", "", "")
+              ) and on () ALERTS{alertname="PiholesDown",alertstate="firing"} offset 1m)"""),
     alert(
         "PiholesDown", P1, for_="90s",
         when="two Pi-holes, all of them, or their shared address have not resolved names for 90 s",
@@ -65,7 +81,8 @@ RULES: list[Rule] = [
         expr="""
             count(pihole:not_resolving) > 1
             or count(pihole:not_resolving) == count(pihole:dns_up:fresh) unless max(pihole_configured) > 1
-            or count(pihole:route_down)""",
+            or count(pihole:route_down)
+            or pihole:further_outage""",
         summary="""
             DNS: {{ with query "pihole:route_down" }}no name resolves at {{ first . | label "route" }}, which clients use{{ else
             }}no name resolves at{{ range query "pihole:not_resolving" | sortByLabel "pihole"

@@ -214,7 +214,7 @@ RULES: list[Rule] = [
               ha_open_outage_seconds{service="postgres"} < ha_rto_objective_seconds + scalar(postgres:freshness_seconds),
               "pg_cluster", "", "scope")"""),
     define(
-        "postgres:loss_reported", 'began(ALERTS{alertname="PostgresDataLost",kind!="size_collapsed"})',
+        "postgres:loss_reported", 'began(ALERTS{alertname="PostgresDataLost",kind!="size_collapsed"}[10m])',
         why="PostgresDataLost fires. The failed leader is now a missing standby, and may hold the lost writes."),
 
     record(
@@ -646,7 +646,7 @@ RULES: list[Rule] = [
         why="A page on a diverged member or on lost data has begun at this time, or is about to. That member is no standby.",
         expr="""
             max by (pg_cluster) (
-              began(ALERTS{alertname="PostgresMemberDiverged",alertstate="firing"})
+              began(ALERTS{alertname="PostgresMemberDiverged",alertstate="firing"}[10m])
               or postgres:divergence_page_pending or postgres:loss_reported)"""),
     alert(
         "PostgresNoFailoverCandidate", P1, for_="2m", keep="1m", site=TARGET_SITE,

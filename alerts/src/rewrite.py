@@ -12,7 +12,8 @@ Expressions may use the following beyond PromQL:
 
     fresh(SERIES)               the series without samples that are too old to be evidence
     true_time(SERIES)           a timestamp that an exporter took, corrected for the error of its clock
-    began(ALERTS{...})          the time at which each of these alerts began
+    began(ALERTS{...}[10m])     when each of these alerts began. A restart of Prometheus dates it anew, so the earliest beginning
+                                within the range counts. A fault that it does not explain must be able to fire in that time.
     together(A, B, "LABELS")    those times of A that are within a few minutes of the latest time of B with the same labels
     A or in_other_jobs(B)       B is left out if sentinel-rules wrote the scrape jobs
     scalar(THRESHOLD)           the number
@@ -40,8 +41,6 @@ SAME_EVERYWHERE = {"sentinel:links", "month:number", "month:rest_seconds", "mont
 KEYED = {"global:active_sample_timestamp_seconds", "global:newest_sample_timestamp_seconds"}
 TRUE_TIME = """({series}) - on (job, instance) group_left ()
     (sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)) or {series}"""
-# A restart of Prometheus dates each alert anew, so the earliest beginning of the last minutes counts.
-BEGAN = "min_over_time({times}[10m]) and ignoring (alertstate) {alerts}"
 TOGETHER = "abs(({own}) - on ({same}) group_left () max by ({same}) ({others})) < scalar({prefix}:same_event_seconds)"
 WAS_RENAMED = Matcher("exported_service", "!=", '""')
 LONGEST_FRESHNESS_SECONDS = 86400  # A threshold may be any number, but a range may not.
@@ -93,6 +92,13 @@ def _filtered(node: Node, matcher: Matcher) -> Node:
     if isinstance(node, Binary) and node.operator != "or" and node.matching == "on" and matcher.label not in node.labels:
         return replace(node, left=_filtered(node.left, matcher))
     return map_children(node, lambda child: _filtered(child, matcher))
+
+
+def _began(alerts: Node) -> Node:
+    if not isinstance(alerts, Shifted) or not isinstance(alerts.inner, Selector):
+        raise ValueError(f"began() needs a range of ALERTS, not {one_line(alerts)}")
+    times = Selector("ALERTS_FOR_STATE", tuple(one for one in alerts.inner.matchers if one.label != "alertstate"))
+    return parse(f"min_over_time({one_line(times)}{alerts.suffix}) and ignoring (alertstate) {one_line(alerts.inner)}")
 
 
 def _with_kept(labels: tuple[str, ...], wanted: bool) -> tuple[str, ...]:
@@ -157,9 +163,8 @@ class Rewriter:
             return self._fresh(node.arguments[0])
         if isinstance(node, Call) and node.function == "true_time":
             return self.expand(parse(TRUE_TIME.format(series=one_line(node.arguments[0]))))
-        if isinstance(node, Call) and node.function == "began" and isinstance(alerts := node.arguments[0], Selector):
-            times = Selector("ALERTS_FOR_STATE", tuple(one for one in alerts.matchers if one.label != "alertstate"))
-            return parse(BEGAN.format(times=one_line(times), alerts=one_line(alerts)))
+        if isinstance(node, Call) and node.function == "began":
+            return _began(node.arguments[0])
         if isinstance(node, Call) and node.function == "together":
             own, others, same = map(one_line, node.arguments)
             return self.expand(parse(TOGETHER.format(own=own, others=others, same=same[1:-1], prefix=self.prefix)))

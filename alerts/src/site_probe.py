@@ -332,7 +332,8 @@ RULES: list[Rule] = [
         "site:database_awaited",
         why="""
             The site responds with errors, and began to fail together with PostgreSQL. A restart or upgrade may take as long as its
-            RTO, and the database pages if it takes longer. The value is the time at which the site failed.""",
+            RTO, but no longer than that of the site. After that, only a page on the database explains the site's outage.
+            The value is the time at which the site failed.""",
         expr=f"""
             time() - site:outage_seconds
             and on (target_site) site:answering:fresh
@@ -342,7 +343,8 @@ RULES: list[Rule] = [
                 last_over_time(ha_open_outage_seconds{{service="postgres"}}[150s])
                 < on (scope) group_left () max by (scope) (ha_rto_objective_seconds{{service="postgres"}})
                   + scalar(site:database_margin_seconds))
-              or began({firing(POSTGRES_DOWN)}), "")"""),
+                and on () min(site:outage_seconds) < max(ha_rto_objective_seconds{{service="site"}})
+              or began({firing(POSTGRES_DOWN)}[10m]), "")"""),
     define("site:objective_if_down", "site:down + on () group_left () max(site_down_objective_seconds)"),
     define("site:returning", 'label_join(site:newly_seen_outage, "target_site", "", "scope")',
            why="The site's outage began while this Prometheus could not see it. A host has just returned, and its servers are starting."),
@@ -386,7 +388,7 @@ RULES: list[Rule] = [
         why="The site is one of those that SitesDown reports, or is about to. It may return a moment after the first of them.",
         expr=f"""
             site:down and on () site:all_down
-            or together(time() - site:outage_seconds, began({firing("SitesDown")}), "")"""),
+            or together(time() - site:outage_seconds, began({firing("SitesDown")}[10m]), "")"""),
     alert(
         "SiteDown", P0, site=TARGET_SITE, labels={"answers": "{{ $labels.answers }}"},
         when="""
@@ -424,7 +426,6 @@ RULES: list[Rule] = [
             or max by (target_site) (label_replace(
               min by (scope) (ha_downtime_ratio{{service="site_check"}}) > scalar(site:often_down_ratio)
               and {declared("SiteStandbyNotReady")}, "target_site", "$1", "scope", "(.+)/provider"))
-              and on (target_site) site_info
             or max by (target_site) (fresh(site_check_up{{check="provider"}})) == 0
               and max by (target_site) (site_check_up{{check="provider"}} offset 3m) == 0
               unless on (target_site) (
@@ -459,7 +460,8 @@ RULES: list[Rule] = [
         "site:users_wait_since_timestamp_seconds",
         why="""
             The beginning of an outage that has its own page, and for which the users are waiting: that of the site to which DNS
-            sends them, that of PostgreSQL, or a promotion. A lost site that has taken them back without serving them does not count.""",
+            sends them, that of PostgreSQL, or a promotion. A lost site that has taken them back without serving them does not count,
+            and none of these explains a wrong record.""",
         expr=f"""
             max(
               time() - site:outage_seconds
@@ -470,8 +472,11 @@ RULES: list[Rule] = [
                   ALERTS{{alertname="SiteDown",answers="no"}}
                   and on (target_site) site_http_status_code{{check="public"}}
                   and on (target_site) site_check_up{{check="provider"}} == 1)
-              or time() - ha_open_outage_seconds{{service="postgres"}} and on (scope) max by (scope) (ha_service_up{{service="postgres"}}) == 0
-              or began({firing("PostgresPromoteByHand")}) and on () {SENT_TO_STANDBY})"""),
+              or time() - ha_open_outage_seconds{{service="postgres"}}
+                and on (scope) max by (scope) (ha_service_up{{service="postgres"}}) == 0
+                and on () site:down
+              or began({firing("PostgresPromoteByHand")}[10m]) and on () {SENT_TO_STANDBY})
+            unless on () (site_dns_active{{target_site="foreign"}} == 1 or ha_cause_info{{cause=~"name_gone|name_without_address"}})"""),
     alert(
         "SiteUnreachable", P0, for_="45s",
         when="a site is up, but DNS has sent no client to a site that serves it for 45 s",
@@ -520,11 +525,12 @@ RULES: list[Rule] = [
               fresh(ha_cause_info{cause=~"name_server_keeps_failed_site|name_server_lacks_name"}), "scope", "", "who"))"""),
     record(
         "site:cached_site_down_timestamp_seconds",
-        why="When the site failed to which a resolver still sends its clients. Its cache has yet to expire.",
+        why="When the site failed to which a resolver still sends its clients. Its cache may take until the site's RTO to expire.",
         expr="""
             max by (scope) (label_join(
               (site_dns_active == 1) * on (target_site) group_left () (time() - site:outage_seconds), "scope", "", "resolver"))
-            unless site:name_servers_astray"""),
+            unless site:name_servers_astray
+            unless on (scope) ha_open_outage_seconds{service="site_path"} > on () group_left () max(ha_rto_objective_seconds{service="site"})"""),
     alert(
         "SiteClientsNotServed", P1, for_="2m", keep="1m", is_urgent=True,
         when="the clients of one resolver have not been served for 2 minutes",
@@ -549,15 +555,13 @@ RULES: list[Rule] = [
         "SiteAddressDown", P1, for_="2m", keep="1m", site=TARGET_SITE,
         when="one address of a site has been down for 2 minutes",
         why="Some users of the site fail, while its other addresses keep it up.",
-        expr="""
-            max by (target_site, address) (fresh(site_address_up)) == 0
-            unless on (target_site) site:not_serving""",
+        expr="max by (target_site, address) (fresh(site_address_up)) == 0",
         summary="{{ $labels.target_site }}: its address {{ $labels.address }} does not serve users, and another one does"
         + why_some_fail("$labels.address"),
         description="""
             DNS sends users to all addresses of a site in turn. Users who get this address see an error. Remove it from
             DNS, or repair the server behind it.""",
-        dashboard=FAILOVER),
+        dashboard=FAILOVER, covered_by={"site:not_serving": "target_site"}),
     *failing_again(FILE, "site_check", INSIDE),
     record(
         "site:single_failures:ratio",

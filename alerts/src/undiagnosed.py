@@ -28,8 +28,8 @@ def _unreported_faults(file: RuleFile, name: str, label: str, services: str, by_
     beginnings = since(f"{file.prefix}:cause_since_timestamp_seconds",
                        f'group by (scope, cause_alert) (ha_cause_level_info{{service=~"{services}",cause_level!="note"}})')
     incidents = f"""
-        began({firing("|".join(filter(None, (LOST_SITE_OR_LINK, held_by))))})
-        or began(ALERTS{{component="{file.component}",severity="critical",{label}="",alertstate="firing"}})"""
+        began({firing("|".join(filter(None, (LOST_SITE_OR_LINK, held_by))))}[30m])
+        or began(ALERTS{{component="{file.component}",severity="critical",{label}="",alertstate="firing"}}[30m])"""
     unreported = define(
         f"{file.prefix}:unreported_faults",
         why="""

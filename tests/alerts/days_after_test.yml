@@ -1,5 +1,5 @@
 # An alert that has been open for long hides no new outage. holds/pairs tries each page with each of its holders.
-rule_files: [../../alerts/site-probe.yml, ../../alerts/postgres-ha.yml, ../../alerts/redis-sentinel.yml, addresses.rules]
+rule_files: [../../alerts/site-probe.yml, ../../alerts/postgres-ha.yml, ../../alerts/redis-sentinel.yml, ../../alerts/pihole.yml, ../../alerts/backup-status.yml, addresses.rules]
 evaluation_interval: 15s
 tests:
   - name: "SitesDown: ends with a short outage after a takeover, SiteDown stays, and the only PostgreSQL then pages"
@@ -233,3 +233,176 @@ tests:
         expr: 'count by (scope) (ALERTS{alertname=~"PostgresNeedsAttention",alertstate="firing"})'
         exp_samples:
           - {labels: '{scope="b"}', value: 1}
+
+  - name: "SiteDown: waits for a planned shutdown of PostgreSQL only until the site's own RTO"
+    interval: 15s
+    input_series:
+      - {series: 'site_down_objective_seconds', values: 15x100}
+      - {series: 'ha_rto_objective_seconds{service="site",scope="all"}', values: 300x100}
+      - {series: 'ha_service_up{service="postgres",scope="db"}', values: 0x100}
+      - {series: 'ha_open_outage_seconds{service="postgres",scope="db"}', values: 0+15x100}
+      - {series: 'ha_rto_objective_seconds{service="postgres",scope="db"}', values: 1800x100}
+      - {series: 'ha_cause_info{service="postgres",scope="db",cause="shut_down"}', values: 1x100}
+      - {series: 'ha_service_up{service="site",scope="cloud"}', values: 1x100}
+      - {series: 'ha_service_up{service="site",scope="home"}', values: 0x100}
+      - {series: 'ha_open_outage_seconds{service="site",scope="home"}', values: 0+15x100}
+      - {series: 'ha_active{service="site",scope="all",holder="home"}', values: 1x100}
+      - {series: 'site_http_status_code{target_site="home",check="public"}', values: 503x100}
+    promql_expr_test:
+      - eval_time: 4m
+        expr: 'count by (alertname, site) (ALERTS{alertname=~"SiteDown|SitesDown|PostgresNoLeader",alertstate="firing"})'
+      - eval_time: 5m
+        expr: 'count by (alertname, site) (ALERTS{alertname=~"SiteDown|SitesDown|PostgresNoLeader",alertstate="firing"})'
+        exp_samples:
+          - {labels: '{alertname="SiteDown",site="home"}', value: 1}
+
+  - name: "PostgresNoLeader: does not wait for a SitesDown that waits for it"
+    interval: 15s
+    input_series:
+      - {series: 'site_down_objective_seconds', values: 15x100}
+      - {series: 'ha_rto_objective_seconds{service="site",scope="all"}', values: 300x100}
+      - {series: 'ha_service_up{service="postgres",scope="db"}', values: 0x100}
+      - {series: 'ha_open_outage_seconds{service="postgres",scope="db"}', values: 0+15x100}
+      - {series: 'ha_rto_objective_seconds{service="postgres",scope="db"}', values: 1800x100}
+      - {series: 'postgres_ha_member_up{pg_cluster="db",target_site="home",member="h"}', values: 0x100}
+      - {series: 'postgres_ha_member_state{pg_cluster="db",target_site="home",member="h",state="timeout"}', values: 1x100}
+      - {series: 'ha_service_up{service="site",scope="home"}', values: 0x100}
+      - {series: 'ha_open_outage_seconds{service="site",scope="home"}', values: 0+15x100}
+      - {series: 'ha_service_up{service="site",scope="cloud"}', values: 0x100}
+      - {series: 'ha_open_outage_seconds{service="site",scope="cloud"}', values: 0+15x100}
+      - {series: 'ha_active{service="site",scope="all",holder="home"}', values: 1x100}
+      - {series: 'site_http_status_code{target_site="cloud",check="public"}', values: 503x100}
+    promql_expr_test:
+      - eval_time: 1m
+        expr: 'count by (alertname, site) (ALERTS{alertname=~"SiteDown|SitesDown|PostgresNoLeader",alertstate="firing"})'
+        exp_samples:
+          - {labels: '{alertname="PostgresNoLeader",site="all"}', value: 1}
+      - eval_time: 10m
+        expr: 'count by (alertname, site) (ALERTS{alertname=~"SiteDown|SitesDown|PostgresNoLeader",alertstate="firing"})'
+        exp_samples:
+          - {labels: '{alertname="PostgresNoLeader",site="all"}', value: 1}
+
+  - name: "SiteUnreachable: a lost database and a resolver with its own record do not explain a mistyped record in a, or a deleted one in b"
+    interval: 15s
+    input_series:
+      - {series: 'site_down_objective_seconds{env="a"}', values: 15x100}
+      - {series: 'ha_service_up{service="site",scope="home",env="a"}', values: 0x100}
+      - {series: 'ha_open_outage_seconds{service="site",scope="home",env="a"}', values: 0+15x100}
+      - {series: 'ha_service_up{service="site",scope="cloud",env="a"}', values: 1x100}
+      - {series: 'ha_service_up{service="site_path",scope="r",env="a"}', values: 0x100}
+      - {series: 'ha_open_outage_seconds{service="site_path",scope="r",env="a"}', values: 0+15x100}
+      - {series: 'ha_active{service="site",scope="all",holder="home",env="a"}', values: 1x100}
+      - {series: 'ha_service_up{service="postgres",scope="db",env="a"}', values: 0x100}
+      - {series: 'ha_open_outage_seconds{service="postgres",scope="db",env="a"}', values: 0+15x100}
+      - {series: 'ha_rto_objective_seconds{service="postgres",scope="db",env="a"}', values: 1800x100}
+      - {series: 'site_dns_active{resolver="r",target_site="foreign",env="a"}', values: 0x31 1x68}
+      - {series: 'site_down_objective_seconds{env="b"}', values: 15x100}
+      - {series: 'ha_service_up{service="site",scope="home",env="b"}', values: 0x100}
+      - {series: 'ha_open_outage_seconds{service="site",scope="home",env="b"}', values: 0+15x100}
+      - {series: 'ha_service_up{service="site",scope="cloud",env="b"}', values: 1x100}
+      - {series: 'ha_service_up{service="site_path",scope="r",env="b"}', values: 0x100}
+      - {series: 'ha_open_outage_seconds{service="site_path",scope="r",env="b"}', values: 0+15x100}
+      - {series: 'ha_active{service="site",scope="all",holder="home",env="b"}', values: 1x100}
+      - {series: 'ha_service_up{service="postgres",scope="db",env="b"}', values: 0x100}
+      - {series: 'ha_open_outage_seconds{service="postgres",scope="db",env="b"}', values: 0+15x100}
+      - {series: 'ha_rto_objective_seconds{service="postgres",scope="db",env="b"}', values: 1800x100}
+      - {series: 'ha_cause_info{service="site",scope="all",who="r",cause="name_gone",env="b"}', values: _x32 1x68}
+    promql_expr_test:
+      - eval_time: 8m
+        expr: 'count by (env) (ALERTS{alertname=~"SiteUnreachable",alertstate="firing"})'
+      - eval_time: 9m
+        expr: 'count by (env) (ALERTS{alertname=~"SiteUnreachable",alertstate="firing"})'
+        exp_samples:
+          - {labels: '{env="a"}', value: 1}
+          - {labels: '{env="b"}', value: 1}
+
+  - name: "SiteUnreachable: a planned shutdown of PostgreSQL explains nothing while all sites are up"
+    interval: 15s
+    input_series:
+      - {series: 'site_down_objective_seconds', values: 15x100}
+      - {series: 'ha_service_up{service="site",scope="cloud"}', values: 1x100}
+      - {series: 'ha_service_up{service="postgres",scope="db"}', values: 0x100}
+      - {series: 'ha_open_outage_seconds{service="postgres",scope="db"}', values: 0+15x100}
+      - {series: 'ha_rto_objective_seconds{service="postgres",scope="db"}', values: 1800x100}
+      - {series: 'ha_cause_info{service="postgres",scope="db",cause="shut_down"}', values: 1x100}
+      - {series: 'ha_service_up{service="site_path",scope="r"}', values: 0x100}
+      - {series: 'ha_open_outage_seconds{service="site_path",scope="r"}', values: 0+15x100}
+    promql_expr_test:
+      - eval_time: 1m
+        expr: 'count by (alertname, site) (ALERTS{alertname=~"SiteUnreachable",alertstate="firing"})'
+        exp_samples:
+          - {labels: '{alertname="SiteUnreachable",site="all"}', value: 1}
+
+  - name: "SiteClientsNotServed: a resolver keeps the lost site for longer than the RTO"
+    interval: 15s
+    input_series:
+      - {series: 'site_down_objective_seconds', values: 15x100}
+      - {series: 'ha_service_up{service="site",scope="home"}', values: 0x100}
+      - {series: 'ha_open_outage_seconds{service="site",scope="home"}', values: 0+15x100}
+      - {series: 'ha_active{service="site",scope="all",holder="home"}', values: 1x7 0x92}
+      - {series: 'ha_active{service="site",scope="all",holder="cloud"}', values: 0x7 1x92}
+      - {series: 'ha_service_up{service="site",scope="cloud"}', values: 1x100}
+      - {series: 'ha_rto_objective_seconds{service="site",scope="all"}', values: 300x100}
+      - {series: 'ha_service_up{service="site_path",scope="b"}', values: 0x7 1x92}
+      - {series: 'ha_service_up{service="site_path",scope="r"}', values: 0x100}
+      - {series: 'ha_open_outage_seconds{service="site_path",scope="r"}', values: 0+15x100}
+      - {series: 'site_dns_active{resolver="r",target_site="home"}', values: 1x100}
+    promql_expr_test:
+      - eval_time: 7m
+        expr: 'count by (alertname, site) (ALERTS{alertname=~"SiteClientsNotServed",alertstate="firing"})'
+      - eval_time: 8m
+        expr: 'count by (alertname, site) (ALERTS{alertname=~"SiteClientsNotServed",alertstate="firing"})'
+        exp_samples:
+          - {labels: '{alertname="SiteClientsNotServed",site="all"}', value: 1}
+
+  - name: "BackupWalOld: an archive that stops just after a restart of Prometheus is no part of a forgotten PostgreSQL"
+    interval: 15s
+    input_series:
+      - {series: 'ALERTS{alertname="PostgresNoLeader",alertstate="firing",pg_cluster="db"}', values: 1x7 _x4 1x88}
+      - {series: 'ALERTS_FOR_STATE{alertname="PostgresNoLeader",pg_cluster="db"}', values: -86400x7 _x4 180x88}
+      - {series: 'backup_wal_newest_timestamp_seconds{backup="shop"}', values: 0+15x16 240x83}
+      - {series: 'backup_wal_age_objective_seconds{backup="shop"}', values: 900x100}
+    promql_expr_test:
+      - eval_time: 22m
+        expr: 'count by (alertname, site) (ALERTS{alertname=~"BackupWalOld",alertstate="firing"})'
+        exp_samples:
+          - {labels: '{alertname="BackupWalOld",site="all"}', value: 1}
+
+  - name: "PiholesDown: pages again when the last Pi-hole of a fails later, or the shared address of b; all of c fail at once"
+    interval: 15s
+    input_series:
+      - {series: 'pihole_dns_up{pihole="1",env="a"}', values: 0x100}
+      - {series: 'pihole_dns_up{pihole="2",env="a"}', values: 0x100}
+      - {series: 'pihole_dns_up{pihole="3",env="a"}', values: 1x39 0x19 1x40}
+      - {series: 'pihole_resolving{env="a"}', values: 1x39 0x19 1x40}
+      - {series: 'pihole_dns_up{pihole="1",env="b"}', values: 0x100}
+      - {series: 'pihole_dns_up{pihole="2",env="b"}', values: 0x100}
+      - {series: 'pihole_dns_up{pihole="3",env="b"}', values: 1x100}
+      - {series: 'pihole_resolving{env="b"}', values: 1x100}
+      - {series: 'pihole_route_dns_up{route="vip",env="b"}', values: 1x39 0x19 1x40}
+      - {series: 'pihole_dns_up{pihole="1",env="c"}', values: 1x3 0x96}
+      - {series: 'pihole_dns_up{pihole="2",env="c"}', values: 1x3 0x96}
+      - {series: 'pihole_dns_up{pihole="3",env="c"}', values: 1x3 0x96}
+      - {series: 'pihole_resolving{env="c"}', values: 3x3 0x96}
+      - {series: 'pihole_route_dns_up{route="vip",env="c"}', values: 1x3 0x96}
+    promql_expr_test:
+      - eval_time: 9m
+        expr: 'count by (env, further) (ALERTS{alertname=~"PiholesDown",alertstate="firing"})'
+        exp_samples:
+          - {labels: '{env="a"}', value: 1}
+          - {labels: '{env="b"}', value: 1}
+          - {labels: '{env="c"}', value: 1}
+      - eval_time: 14m
+        expr: 'count by (env, further) (ALERTS{alertname=~"PiholesDown",alertstate="firing"})'
+        exp_samples:
+          - {labels: '{env="a"}', value: 1}
+          - {labels: '{env="b"}', value: 1}
+          - {labels: '{env="c"}', value: 1}
+          - {labels: '{env="a",further="all"}', value: 1}
+          - {labels: '{env="b",further="route"}', value: 1}
+      - eval_time: 20m
+        expr: 'count by (env, further) (ALERTS{alertname=~"PiholesDown",alertstate="firing"})'
+        exp_samples:
+          - {labels: '{env="a"}', value: 1}
+          - {labels: '{env="b"}', value: 1}
+          - {labels: '{env="c"}', value: 1}
