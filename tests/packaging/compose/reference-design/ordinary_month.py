@@ -191,9 +191,13 @@ class Episode:
         return events
 
     def _repeats_event(self, alert):
-        """An event is an alert for an hour, so a host that returns within the month may send an earlier scenario's ticket again."""
-        earlier = {one["summary"] for message in self.world.messages[:self._first_message] for one in message.firing}
-        return alert["alertname"] in EVENTS and alert["summary"] in earlier
+        """An event is an alert for an hour, so a host that returns within the month may send an earlier scenario's ticket again.
+        If the first one came during its outage, the repeat has the final duration."""
+        def event(one):
+            return re.sub(r"at least [^,]+", "", one["summary"])
+
+        earlier = {event(one) for message in self.world.messages[:self._first_message] for one in message.firing}
+        return alert["alertname"] in EVENTS and event(alert) in earlier
 
     def _check_truth(self):
         events = self._true_events()
