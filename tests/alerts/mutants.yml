@@ -852,7 +852,7 @@
 - {rule: "site:overdue_seconds", alert: SiteDown, name: patience with a site that is lost,
    old: "unless site:answering:fresh", new: "unless site:up:fresh"}
 - {rule: "site:overdue_seconds", alert: SiteDown, name: a site that answers again is another alert,
-   old: "alertname=\"SiteDown\"", new: "alertname=\"none\""}
+   old: "alertname=\"SiteDown\"", new: "alertname=\"SiteDown\",answers=\"none\""}
 - {rule: SitesDown, name: only the last that returns ends it, old: "max(site:up:fresh) == 0", new: "min(site:up:fresh) == 0"}
 - {rule: "site:down_with_all", alert: SitesDown, name: the one that is left pages again,
    old: "alertname=\"SitesDown\"", new: "alertname=\"none\""}
@@ -914,8 +914,7 @@
 - {rule: SiteClientsNotServed, name: also of one that is silent, old: "unless on (scope) site:resolvers_without_address", new: ""}
 - {rule: SiteClientsNotServed, name: for too short, old: "for: 2m", new: "for: 1m"}
 - {rule: SiteAddressDown, name: minimum over observers, old: max by, new: min by}
-- {rule: SiteAddressDown, name: beside SiteDown,
-   old: "unless on (target_site) site:not_serving", new: ""}
+- {rule: "site:not_serving", alert: SiteAddressDown, name: beside SiteDown, old: "== 0", new: "< 0"}
 - {rule: "site:single_failures:ratio", alert: SiteRequestsFail, name: one observer is enough, old: min by, new: max by}
 - {rule: "site:single_failures:ratio", alert: SiteRequestsFail, name: any failure, old: "> scalar(site:failure_ratio)", new: "> 0"}
 - {rule: "site:single_failures:ratio", alert: SiteRequestsFail, name: beside SiteDown,
@@ -946,8 +945,7 @@
 - {rule: "postgres:down_with_site", alert: PostgresPromoteByHand, name: with a site that has returned, old: "fresh == 0", new: "fresh"}
 - {rule: "postgres:page_awaited", alert: PostgresNoLeader, name: during a boot, old: "or postgres:newly_seen_outage", new: ""}
 - {rule: "postgres:standby_page_pending", alert: PostgresDcsWithoutQuorum, name: held back for good, old: "> 0", new: "< 0"}
-- {rule: RedisFailoverNotPossible, name: held back for good,
-   old: "unless on (master_name) redis:alone", new: "unless on (master_name) (redis:alone or ALERTS_FOR_STATE{alertname=\"SiteLost\"})"}
+- {rule: RedisFailoverNotPossible, name: held back for good, old: Together, new: its labels alone}
 - {rule: "redis:rejections_have_ended", alert: RedisClientsRefused, name: after the end, old: "== 0", new: "< 0"}
 - {rule: "redis:rejections_have_ended", alert: RedisClientsRefused, name: every pause counts, old: "> 0", new: "< 0"}
 - {rule: SiteProviderCheckMisleads, name: any check, old: '{check="provider"}) == 1', new: ") >= 0"}
