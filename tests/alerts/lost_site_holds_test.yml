@@ -186,3 +186,18 @@ tests:
       - eval_time: 390s
         expr: 'group by (env) (ALERTS{alertname="PostgresNoLeader",alertstate="firing"})'
         exp_samples: [{labels: '{env="a"}', value: 1}]
+
+  - name: "PostgresNoLeader: SitesDown does not explain the outage if the sites of the members still respond"
+    interval: 15s
+    input_series:
+      - {series: 'ALERTS{alertname="SitesDown",alertstate="firing",answers="yes",env="a"}', values: 1x12}
+      - {series: 'ALERTS_FOR_STATE{alertname="SitesDown",answers="yes",env="a"}', values: 0x12}
+      - {series: 'ha_service_up{service="postgres",scope="db",env="a"}', values: 1x3 0x8}
+      - {series: 'ha_open_outage_seconds{service="postgres",scope="db",env="a"}', values: _x4 0+15x8}
+      - {series: 'ha_rto_objective_seconds{service="postgres",scope="db",env="a"}', values: 120x12}
+      - {series: 'postgres_ha_member_up{pg_cluster="db",target_site="home",env="a"}', values: 1x3 0x8}
+      - {series: 'postgres_ha_member_up{pg_cluster="db",target_site="cloud",env="a"}', values: 1x12}
+    promql_expr_test:
+      - eval_time: 90s
+        expr: 'group by (env) (ALERTS{alertname="PostgresNoLeader",alertstate="firing"})'
+        exp_samples: [{labels: '{env="a"}', value: 1}]
