@@ -81,3 +81,14 @@ tests:
       - eval_time: 7m
         expr: 'group by (env) (ALERTS{alertname="PiholesOftenDown",alertstate="firing"})'
         exp_samples: [{labels: '{env="c"}', value: 1}]
+
+  - name: "PiholesOftenDown: the last failure dates the fault if the exporter reports no length of an outage"
+    interval: 15s
+    input_series:
+      - {series: 'ha_downtime_ratio{service="dns",scope="all",env="a"}', values: _x24 0.6x8}
+      - {series: 'ha_cause_level_info{service="dns",scope="all",cause_level="outage",cause_alert="PiholesOftenDown",env="a"}', values: _x24 1x8}
+      - {series: 'ALERTS{alertname="PiholesDown",alertstate="firing",env="a"}', values: _x20 1x12}
+      - {series: 'ALERTS_FOR_STATE{alertname="PiholesDown",env="a"}', values: _x20 300x12}
+      - {series: 'ha_since_last_failure_seconds{service="dns",scope="all",env="a"}', values: _x22 0+15x10}
+    promql_expr_test:
+      - {eval_time: 7m, expr: 'max_over_time(ALERTS{alertname="PiholesOftenDown",alertstate="firing"}[420s])'}

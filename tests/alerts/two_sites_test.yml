@@ -299,3 +299,18 @@ tests:
       - eval_time: 2m
         expr: 'group by (env) (ALERTS{alertname="SiteCheckDown",alertstate="firing"})'
         exp_samples: [{labels: '{env="b"}', value: 1}]
+
+  - name: "SiteDown: a site that was down before this Prometheus started gets 75 s from its first response"
+    interval: 15s
+    input_series:
+      - {series: 'site_down_objective_seconds{env="a"}', values: 90x12}
+      - {series: 'ha_active{service="site",scope="all",holder="home",env="a"}', values: 1x12}
+      - {series: 'ha_service_up{service="site",scope="cloud",env="a"}', values: 1x12}
+      - {series: 'ha_service_up{service="site",scope="home",env="a"}', values: 0x12}
+      - {series: 'ha_open_outage_seconds{service="site",scope="home",env="a"}', values: 600+15x12}
+      - {series: 'site_http_status_code{target_site="home",check="public",env="a"}', values: _x3 503x9}
+    promql_expr_test:
+      - {eval_time: 105s, expr: 'ALERTS{alertname="SiteDown",alertstate="firing"}'}
+      - eval_time: 2m
+        expr: 'group by (env) (ALERTS{alertname="SiteDown",alertstate="firing"})'
+        exp_samples: [{labels: '{env="a"}', value: 1}]
