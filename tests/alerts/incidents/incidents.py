@@ -57,7 +57,8 @@ EXPECTED = {
     "backup-failed": [BACKUP_FAILED],
     # The Redis exporter does not know the sites, so its page is a separate one. The promotion proves that writes were lost.
     "lost-site": [LOSS_AND_PROMOTION, NO_MASTER, WRITES_LOST],
-    "lost-site-for-good": [LOSS_AND_PROMOTION, NO_MASTER],
+    # One resolver never leaves the lost site, so its clients are still not served after the site's RTO.
+    "lost-site-for-good": [LOSS_AND_PROMOTION, NO_MASTER, Page("SiteClientsNotServed", "pinned: clients of this resolver")],
     # Failures that are unrelated to the site still page.
     "lost-site-and-more": [LOSS_AND_PROMOTION, NO_MASTER, WRITES_LOST, BACKUP_FAILED, Page("PiholesDown", "pihole2 pihole3")],
     # The database on that site stays up, but loses its standby.
@@ -82,7 +83,7 @@ SITE_LOST = ["SiteDown", "PostgresPromoteByHand", "RedisNoMaster"]
 PLAIN_ROUTE = {
     "exporters-stopped": ["PiholeNoExporter", "SiteNoExporter"],
     "lost-site": [*SITE_LOST, "PostgresDataLost"],
-    "lost-site-for-good": SITE_LOST,
+    "lost-site-for-good": [*SITE_LOST, "SiteClientsNotServed"],
     "lost-site-and-more": [*SITE_LOST, "PostgresDataLost", "BackupFailed", "PiholesDown"],
 }
 # These incidents combine several recordings, or use only a part of one.
