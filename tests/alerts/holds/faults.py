@@ -164,7 +164,8 @@ FAULTS: dict[str, Fault] = {
     "PostgresSplitBrain": becomes('ha_split_brain{service="postgres",scope="$"}', 0, 1),
     "PostgresOftenDown": often_down("postgres", "PostgresOftenDown"),
     "PostgresClientsBlocked": becomes(f"postgres_ha_clients_blocked_seconds{{{CLUSTER}}}", 0, age),
-    "PostgresReplicationLag": (always("postgres_ha_member_up" + SECOND_MEMBER) + becomes("postgres_ha_replication_lag_seconds" + SECOND_MEMBER, 0, age)
+    "PostgresReplicationLag": (always("postgres_ha_member_up" + SECOND_MEMBER)
+                               + becomes("postgres_ha_replication_lag_seconds" + SECOND_MEMBER, 0, age)
                                + always(f"postgres_ha_replication_lag_objective_seconds{{{CLUSTER}}}", 10)),
     "PostgresNoFailoverCandidate": (always(f"postgres_ha_expected_members{{{ON_SITE}}}", 2) + always("postgres_ha_member_writable" + MEMBER)
                                     + becomes(f"postgres_ha_patroni_failover_candidates{{{ON_SITE}}}", 1, 0)),
@@ -312,5 +313,6 @@ TICKET_FAULTS: dict[str, Fault] = {
     "BackupPlaceUnreadable": becomes(f'backup_place_state{{{PLACE},state="ok"}}', 1, 0),
     "BackupNoExporter": exporter_down("backup-status"),
     "backup:all_exporters_out_of_reach": TAKEOVER + exporter_down("backup-status"),
-    "MonthBudgetBurning": outage("redis") + becomes('ha_unavailable_seconds_total{service="redis",scope="$"}', 0, lambda began, now: 100 * age(began, now)),
+    "MonthBudgetBurning": outage("redis") + becomes(
+        'ha_unavailable_seconds_total{service="redis",scope="$"}', 0, lambda began, now: 100 * age(began, now)),
     "month:redis_lost_with_site": TAKEOVER + NO_MASTER}
