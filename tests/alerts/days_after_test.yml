@@ -387,22 +387,29 @@ tests:
       - {series: 'pihole_route_dns_up{route="vip",env="c"}', values: 1x3 0x96}
     promql_expr_test:
       - eval_time: 9m
-        expr: 'count by (env, further) (ALERTS{alertname=~"PiholesDown",alertstate="firing"})'
+        expr: 'count by (env, further) (ALERTS{alertname=~"PiholesDown",alertstate="firing",further=""})'
+        exp_samples:
+          - {labels: '{env="a"}', value: 1}
+          - {labels: '{env="b"}', value: 1}
+          - {labels: '{env="c"}', value: 1}
+      - eval_time: 9m
+        expr: 'count by (env, further) (ALERTS{alertname=~"PiholesDown",alertstate="firing",further!=""})'
+      - eval_time: 14m
+        expr: 'count by (env, further) (ALERTS{alertname=~"PiholesDown",alertstate="firing",further=""})'
         exp_samples:
           - {labels: '{env="a"}', value: 1}
           - {labels: '{env="b"}', value: 1}
           - {labels: '{env="c"}', value: 1}
       - eval_time: 14m
-        expr: 'count by (env, further) (ALERTS{alertname=~"PiholesDown",alertstate="firing"})'
+        expr: 'count by (env, further) (ALERTS{alertname=~"PiholesDown",alertstate="firing",further!=""})'
         exp_samples:
-          - {labels: '{env="a"}', value: 1}
-          - {labels: '{env="b"}', value: 1}
-          - {labels: '{env="c"}', value: 1}
           - {labels: '{env="a",further="all"}', value: 1}
           - {labels: '{env="b",further="route"}', value: 1}
       - eval_time: 20m
-        expr: 'count by (env, further) (ALERTS{alertname=~"PiholesDown",alertstate="firing"})'
+        expr: 'count by (env, further) (ALERTS{alertname=~"PiholesDown",alertstate="firing",further=""})'
         exp_samples:
           - {labels: '{env="a"}', value: 1}
           - {labels: '{env="b"}', value: 1}
           - {labels: '{env="c"}', value: 1}
+      - eval_time: 20m
+        expr: 'count by (env, further) (ALERTS{alertname=~"PiholesDown",alertstate="firing",further!=""})'
