@@ -413,3 +413,41 @@ tests:
           - {labels: '{env="c"}', value: 1}
       - eval_time: 20m
         expr: 'count by (env, further) (ALERTS{alertname=~"PiholesDown",alertstate="firing",further!=""})'
+
+  - name: "SiteStandbyNotReady: a standby that still passes a check is not silent, and gets five minutes"
+    interval: 15s
+    input_series:
+      - {series: 'site_down_objective_seconds', values: 15x100}
+      - {series: 'ha_service_up{service="site",scope="cloud"}', values: 1x100}
+      - {series: 'ha_active{service="site",scope="all",holder="cloud"}', values: 1x100}
+      - {series: 'ha_service_up{service="site",scope="home"}', values: 0x100}
+      - {series: 'ha_open_outage_seconds{service="site",scope="home"}', values: 0+15x100}
+      - {series: 'site_check_failure_info{target_site="home",check="public",reason="connect_timeout"}', values: 1x100}
+      - {series: 'site_check_up{target_site="home",check="public"}', values: 0x100}
+      - {series: 'site_check_up{target_site="home",check="backend"}', values: 1x100}
+    promql_expr_test:
+      - eval_time: 4m
+        expr: 'count by (alertname, site) (ALERTS{alertname=~"SiteStandbyNotReady",alertstate="firing"})'
+      - eval_time: 6m
+        expr: 'count by (alertname, site) (ALERTS{alertname=~"SiteStandbyNotReady",alertstate="firing"})'
+        exp_samples:
+          - {labels: '{alertname="SiteStandbyNotReady",site="home"}', value: 1}
+
+  - name: "SiteUnreachable: an outage of PostgreSQL that only one exporter sees explains nothing"
+    interval: 15s
+    input_series:
+      - {series: 'site_down_objective_seconds', values: 15x100}
+      - {series: 'ha_service_up{service="site",scope="cloud"}', values: 1x100}
+      - {series: 'ha_active{service="site",scope="all",holder="cloud"}', values: 1x100}
+      - {series: 'ha_service_up{service="site",scope="home"}', values: 0x100}
+      - {series: 'ha_open_outage_seconds{service="site",scope="home"}', values: 0+15x100}
+      - {series: 'ha_service_up{service="site_path",scope="r"}', values: 0x100}
+      - {series: 'ha_open_outage_seconds{service="site_path",scope="r"}', values: 0+15x100}
+      - {series: 'ha_service_up{service="postgres",scope="db"}', values: 0x100}
+      - {series: 'ha_open_outage_seconds{service="postgres",scope="db"}', values: 0+15x100}
+      - {series: 'ha_service_up{service="postgres",scope="db",instance="y"}', values: 1x100}
+    promql_expr_test:
+      - eval_time: 2m
+        expr: 'count by (alertname, site) (ALERTS{alertname=~"SiteUnreachable",alertstate="firing"})'
+        exp_samples:
+          - {labels: '{alertname="SiteUnreachable",site="all"}', value: 1}
