@@ -72,7 +72,7 @@ def declared(service: str, alert: str, scope: str = "$", who: str = "", name: st
 def often_down(service: str, alert: str, scope: str = "$") -> Fault:
     labels = f'{{service="{service}",scope="{scope}"}}'
     return (becomes("ha_downtime_ratio" + labels, 0, 0.4) + appears("ha_since_last_failure_seconds" + labels, 10)
-            + declared(service, alert, scope))
+            + appears("ha_last_outage_seconds" + labels, age) + declared(service, alert, scope))
 
 
 def unknown(service: str, scope: str = "$") -> Fault:
@@ -171,7 +171,7 @@ FAULTS: dict[str, Fault] = {
                                     + becomes(f"postgres_ha_patroni_failover_candidates{{{ON_SITE}}}", 1, 0)),
     "PostgresSiteWithoutStandby": NO_STANDBY,
     "PostgresRpoAtRisk": (becomes("postgres_ha_prospective_loss_seconds" + MEMBER, 0, age)
-                          + always('ha_rpo_objective_seconds{service="postgres",scope="$"}', 60)),
+                          + always('ha_rpo_objective_seconds{service="postgres",scope="$"}', 30)),
     "PostgresMemberDiverged": DIVERGED,
     "PostgresSessionsRefused": NO_SESSIONS + declared("postgres", "PostgresSessionsRefused", who="@-1"),
     "PostgresHungPostmaster": NO_SESSIONS + always("postgres_ha_canary_session_duration_seconds" + MEMBER),

@@ -95,7 +95,7 @@ def _evaluated(files: Sequence[str], trials: Sequence[Trial], end: int) -> list[
             pathlib.Path(folder, name).write_text(json.dumps(content))
         run = subprocess.run(["promtool", "test", "rules", f"{folder}/test.yml"], capture_output=True, text=True, env=FAST_GO, timeout=7200)
     before, found, got = (run.stdout + run.stderr).partition("got: ")
-    if not found or "err: " in before:
+    if run.returncode and not found or "err: " in before:
         raise RuntimeError(before[-2000:])
     results: list[Results] = [{} for _ in trials]
     for text, value in re.findall(r"\{([^}]*)\} (\S+?)(?:,|$)", got, re.M):
