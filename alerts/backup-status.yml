@@ -881,7 +881,7 @@ groups:
                 unless (
                   ha_cause_level_info{cause_alert=~"BackupCopiesLate|BackupPlaceUnreadable",exported_service=""}
                   and on (namespace, env, environment, team, scope) label_join(
-                    backup_place_state
+                    backup_place_state{state="ok"}
                     and on (namespace, env, environment, team, target_site) (
                       backup:silent_sites or ALERTS{alertname=~"SiteLost|SiteLinkDown"}
                     ),

@@ -267,7 +267,7 @@ RULES: list[Rule] = [
     freshness("backup"),
     *needs_attention(FILE, "Backup", "backup", excused="""
         ha_cause_level_info{cause_alert=~"BackupCopiesLate|BackupPlaceUnreadable"} and on (scope) label_join(
-          backup_place_state and on (target_site) (backup:silent_sites or ALERTS{alertname=~"SiteLost|SiteLinkDown"}),
+          backup_place_state{state="ok"} and on (target_site) (backup:silent_sites or ALERTS{alertname=~"SiteLost|SiteLinkDown"}),
           "scope", "", "backup")"""),
 
     *exporter_faults("Backup", MARKER),
