@@ -27,8 +27,8 @@ void ReadConnection(Fields& fields, ConnectionOptions& c) {
   if (fields.Has("database")) c.is_default_database = false;
   c.sslmode = fields.String("sslmode", c.sslmode);
   if (!c.sslmode.empty())  // else libpq's default
-    fields.Choice("sslmode", "",
-                  {"disable", "allow", "prefer", "require", "verify-ca", "verify-full"});
+    c.sslmode = fields.Choice("sslmode", c.sslmode,
+                              {"disable", "allow", "prefer", "require", "verify-ca", "verify-full"});
   const bool system = fields.String("sslrootcert") == "system";  // no file: libpq 16
   c.sslrootcert = system ? "system" : fields.File("sslrootcert", c.sslrootcert);
   c.sslcert = fields.File("sslcert", c.sslcert);
