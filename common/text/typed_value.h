@@ -1,0 +1,20 @@
+#pragma once
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "common/text/strings.h"
+
+// Returns a value without the blanks and the pair of quotes around it, which `docker run --env-file` and the lists of a
+// Compose file leave in place. It suits keywords, numbers, addresses and paths, but not secrets or free text, in which
+// every character counts. The result points into `text`.
+inline std::string_view BareValue(std::string_view text) {
+  text = Trim(text);
+  const bool is_quoted = (text.starts_with('"') || text.starts_with('\'')) && text.find(text[0], 1) == text.size() - 1;
+  return is_quoted ? Trim(text.substr(1, text.size() - 2)) : text;
+}
+
+inline std::vector<std::string> BareValues(std::vector<std::string> texts) {
+  for (std::string& text : texts) text = std::string(BareValue(text));
+  return texts;
+}
