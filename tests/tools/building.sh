@@ -5,6 +5,8 @@ jobs=$(nproc)
 # shellcheck disable=SC2034  # The scripts use it.
 pool=$((4 * jobs + 1))  # Most tests wait.
 
+declare -A build_minutes=([test]='10 to 20' [edit]='20 to 30' [gate]='30 to 45' [address]='20 to 40' [thread]='20 to 40' [fuzz]='15 to 30')
+
 say() { printf '\n== %s (%d s)\n' "$*" "$SECONDS"; }
 
 # compile PRESET: builds everything of that preset, and sets $build to its folder.
@@ -15,7 +17,7 @@ compile() {
   say "building in $build"
   mkdir -p "$build"
   cmake --preset "$1" "${options[@]}" >"$build/cmake.log" || { cat "$build/cmake.log" && exit 1; }
-  ninja --quiet -C "$build" -j "$jobs"
+  packaging/compile "$build" "${build_minutes[$1]}" -j "$jobs"
 }
 
 # any LABEL...: the pattern for these labels.
