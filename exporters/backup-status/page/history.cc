@@ -1,5 +1,6 @@
 #include <algorithm>
 
+#include "common/text/quantity.h"
 #include "common/verdict/words.h"
 #include "exporters/backup-status/page/page.h"
 
@@ -29,7 +30,7 @@ std::vector<Story> EventsOf(const BackupHistory& history) {
 ReportStrip LastDayOf(const BackupHistory& history, const Now& now) {
   const double from = now.unix_seconds - BackupHistory::kDaySeconds;
   ReportStrip strip{history.name, history.since.value_or(now.unix_seconds), {}, ""};
-  int runs = 0;
+  std::size_t runs = 0;
   bool any_unverified = false;
   for (auto record = history.files.rbegin(); record != history.files.rend(); ++record) {
     if (record->file.modified < from) continue;
@@ -44,9 +45,13 @@ ReportStrip LastDayOf(const BackupHistory& history, const Now& now) {
     runs += !left_file;
     if (!left_file) strip.outages.emplace_back(run->started, run->ended());
   }
-  const std::string outcome = !strip.outages.empty() ? std::to_string(strip.outages.size()) + " failed"
-                              : any_unverified       ? "not verified"
-                                                     : "all good";
-  strip.words = runs == 0 ? "no run" : std::to_string(runs) + (runs == 1 ? " run, " : " runs, ") + outcome;
+  // A run that leaves no file is forgotten at the next one, and so is one whose file was deleted. So only the backups
+  // that still exist can be called good.
+  if (!strip.outages.empty())
+    strip.words = "at least " + Quantity(runs, "run", "runs") + ", " + std::to_string(strip.outages.size()) + " failed";
+  else if (runs == 0)
+    strip.words = "no backup seen";
+  else
+    strip.words = Quantity(runs, "backup", "backups") + (any_unverified ? ", not verified" : ", all good");
   return strip;
 }

@@ -26,7 +26,7 @@ TEST(BackupPage, AGoodBackupShowsItsRecoveryPoint) {
   EXPECT_EQ(report.now.title, "The backup of orders is good");
   ASSERT_EQ(report.next.rows.size(), 1u);
   EXPECT_EQ(report.next.rows[0].second, "As of 30 min ago. If its site is lost, as of 6 h 30 min ago.");
-  EXPECT_EQ(report.strips[0].words, "2 runs, all good");
+  EXPECT_EQ(report.strips[0].words, "2 backups, all good");
 }
 
 TEST(BackupPage, OnlyABackupThatHasShrunkAsksForACheckOfTheDatabase) {
@@ -54,7 +54,7 @@ TEST(BackupPage, AFailedBackupComesFirstWithItsReason) {
   EXPECT_EQ(report.now.rows[0].second, "No space left on /srv/backup");
   EXPECT_EQ(report.now.runbook, "BackupFailed");
   EXPECT_THAT(report.events[0].text, HasSubstr("No space left"));
-  EXPECT_EQ(report.strips[1].words, "3 runs, 1 failed");
+  EXPECT_EQ(report.strips[1].words, "at least 3 runs, 1 failed");
   EXPECT_TRUE(report.tables[0].rows[1][1].bad);
 }
 
