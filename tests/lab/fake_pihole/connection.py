@@ -8,6 +8,9 @@ import time
 from .answers import read
 from .request import Request
 
+# For the handshake, the first request and each response. The keep-alive time counts only between requests, so that a short one
+# does not cut off a client on a busy machine.
+PATIENCE_SECONDS = 60
 REASONS = {200: "OK", 204: "No Content", 308: "Permanent Redirect", 400: "Bad Request",
            401: "Unauthorized", 404: "Not Found", 429: "Too Many Requests",
            500: "Internal Server Error", 502: "Bad Gateway"}
@@ -60,12 +63,14 @@ class Connection:
         self.stream = client.makefile("rb")
 
     def serve(self):
-        alive = True
-        while alive:
+        request = Request(self.stream, self.address, self.tls)
+        while self.respond(request) and request.keeps_alive():
             begin = time.monotonic()
+            self.client.settimeout(self.switches.keep_alive_seconds)
             request = Request(self.stream, self.address, self.tls)
-            in_time = time.monotonic() - begin < self.switches.keep_alive_seconds
-            alive = in_time and self.respond(request) and request.keeps_alive()
+            if time.monotonic() - begin >= self.switches.keep_alive_seconds:
+                return
+            self.client.settimeout(PATIENCE_SECONDS)
 
     def respond(self, request):
         """Whether the connection may live on."""

@@ -95,7 +95,7 @@ class WebServer:
         plain = client
         number = id(client)
         try:
-            client.settimeout(self.switches.keep_alive_seconds)
+            client.settimeout(connection.PATIENCE_SECONDS)
             if kind == "https" and self.switches.api != "no-tls":
                 client = self.tls_context().wrap_socket(client, server_side=True)
                 with self.lock:
