@@ -104,6 +104,7 @@ checks(coverage_gaps_servers servers tests/common/coverage_test exporters/postgr
 checks(moved ${lab} exporters/postgres-ha exporters/redis-sentinel tests/common/moved_test
   COMMAND ${tests}/common/moved_test ${PROJECT_BINARY_DIR} PROPERTIES COST 200 PROCESSORS ${lab_slots})
 checks(understood programs COMMAND ${tests}/common/understood_test ${PROJECT_BINARY_DIR})
+checks(typed_values programs COMMAND ${tests}/common/typed_values_test ${PROJECT_BINARY_DIR})
 checks(secrets programs COMMAND ${tests}/common/secrets_test ${PROJECT_BINARY_DIR})
 checks(month_reports exporters/sentinelctl tests/alerts/month COMMAND ${tests}/alerts/month/reports ${PROJECT_BINARY_DIR})
 checks(month_totals alerts exporters/sentinelctl tests/alerts/month COMMAND ${idle} ${tests}/alerts/month/totals ${PROJECT_BINARY_DIR})

@@ -5,7 +5,9 @@
 #include "absl/strings/str_replace.h"
 #include "common/text/json_writer.h"
 #include "common/text/key_variable.h"
+#include "common/text/redact.h"
 #include "common/text/strings.h"
+#include "common/text/typed_value.h"
 
 bool HasOwnVariables(const Exporter& exporter) {
   if (exporter.from_variables == nullptr) return false;
@@ -13,18 +15,21 @@ bool HasOwnVariables(const Exporter& exporter) {
   return is_given(0) || (exporter.second_variable_suffices && is_given(1));
 }
 
-bool IsSet(const std::string& variable) {
-  const char* value = std::getenv(variable.c_str());
-  return value != nullptr && *value != '\0';
-}
+bool IsSet(const std::string& variable) { return !VariableText(variable).empty(); }
 
-std::string VariableText(const std::string& variable) { return IsSet(variable) ? std::getenv(variable.c_str()) : ""; }
+std::string VariableText(const std::string& variable) {
+  const char* value = std::getenv(variable.c_str());
+  if (value == nullptr) return "";
+  return std::string(NamesSecret(variable) ? value : BareValue(value));
+}
 
 std::vector<std::string> Listed(const std::string& variable) {
   std::vector<std::string> listed;
   const std::string value = VariableText(variable);
-  for (std::string_view item : Split(value, ','))
-    if (!Trim(item).empty()) listed.emplace_back(Trim(item));
+  for (std::string_view item : Split(value, ',')) {
+    item = NamesSecret(variable) ? Trim(item) : BareValue(item);
+    if (!item.empty()) listed.emplace_back(item);
+  }
   return listed;
 }
 
@@ -37,8 +42,10 @@ std::string QuotedList(const std::vector<std::string>& texts) {
 }
 
 std::string Given(const std::string& key, const std::string& variable, const std::string& or_else) {
-  if (IsSet(variable)) return key + ": \"${" + variable + "}\"";
-  return or_else.empty() ? "" : key + ": " + Quoted(or_else);
+  const std::string value = VariableText(variable);
+  if (value.empty()) return or_else.empty() ? "" : key + ": " + Quoted(or_else);
+  // A reference to the variable keeps a secret out of the text.
+  return key + ": " + (value == std::getenv(variable.c_str()) ? "\"${" + variable + "}\"" : Quoted(value));
 }
 
 std::string GivenSecret(const std::string& key, const std::string& variable) {

@@ -8,6 +8,7 @@
 #include "absl/strings/str_format.h"
 #include "common/text/redact.h"
 #include "common/text/strings.h"
+#include "common/text/typed_value.h"
 
 namespace {
 
@@ -18,6 +19,21 @@ std::string Dashed(const Flag& flag) {
                       : flag.value_name.empty() ? ""
                                                 : "=" + flag.value_name;
   return "--" + flag.name + value;
+}
+
+// The kinds of values in which quotes and blanks mean nothing. In a query, a command or a secret they do.
+constexpr std::string_view kKeywords[] = {"LEVEL", "FORMAT", "[connect]", "[json]"};
+constexpr std::string_view kAmounts[] = {"DURATION", "N", "PERCENT", "SECONDS", "TIME"};
+constexpr std::string_view kLocations[] = {"ADDRESS", "DIR", "DIRECTORY", "FILE", "FOLDER", "PATH", "URL"};
+
+// An empty keyword or amount, as an unset variable leaves it, keeps the default.
+std::string MeantValue(const Flag& flag, std::string_view typed) {
+  const bool is_keyword = std::ranges::count(kKeywords, flag.value_name) > 0;
+  if (!is_keyword && std::ranges::count(kAmounts, flag.value_name) == 0)
+    return std::string(std::ranges::count(kLocations, flag.value_name) > 0 ? BareValue(typed) : typed);
+  const std::string_view bare = BareValue(typed);
+  if (bare.empty()) return IsOptional(flag) ? "true" : flag.value;
+  return is_keyword ? AsciiLower(bare) : std::string(bare);
 }
 
 constexpr int kFirstFlag = 256;  // what getopt returns for flags[0]: above all characters
@@ -72,7 +88,7 @@ absl::Status ParseArguments(int argc, char** argv, std::vector<Flag>& flags, std
     Flag& flag = flags[got - kFirstFlag];
     bool given = optarg != nullptr && (*optarg != '\0' || !IsOptional(flag));
     const bool again = flag.repeats && !flag.given.empty();
-    flag.given.push_back(given ? optarg : "true");
+    flag.given.push_back(given ? MeantValue(flag, optarg) : "true");
     flag.value = (again ? flag.value + "," : "") + flag.given.back();
   }
   if (optind >= argc) return absl::OkStatus();

@@ -8,6 +8,7 @@
 #include "common/forecast/differences.h"
 #include "common/net/net.h"
 #include "common/text/strings.h"
+#include "common/text/typed_value.h"
 
 namespace {
 
@@ -27,7 +28,7 @@ struct MachineEntry {
 
 MachineEntry ReadMachine(Fields fields) {
   const std::string name = fields.Required("name");
-  DeclaredMachine machine{name, fields.String("site"), fields.Strings("addresses")};
+  DeclaredMachine machine{name, fields.String("site"), BareValues(fields.Strings("addresses"))};
   if (!name.empty() && !IsHostOrAddress(name)) {
     if (const auto server = ParseHostPort(name); server.ok() && IsHostOrAddress(server->host))
       machine.name = server->host;

@@ -11,6 +11,7 @@
 #include "common/text/quantity.h"
 #include "common/text/redact.h"
 #include "common/text/strings.h"
+#include "common/text/typed_value.h"
 
 using config_internal::DidYouMean;
 using config_internal::DurationText;
@@ -113,7 +114,7 @@ std::string Reveal(ConfigNode& node) {
 }
 
 absl::StatusOr<bool> ParseBool(const std::string& text) {
-  const std::string word = AsciiLower(text);
+  const std::string word = AsciiLower(BareValue(text));
   if (word == "true" || word == "yes" || word == "on") return true;
   if (word == "false" || word == "no" || word == "off") return false;
   return absl::InvalidArgumentError("neither true nor false: " + Shown(text));
@@ -174,7 +175,7 @@ Fields Fields::FromFile(const std::string& file) {
 }
 
 Fields Fields::Include(std::string_view key) {
-  const std::string name = String(key);
+  const std::string name(BareValue(String(key)));
   if (name.empty()) return FromText("", "");
   const std::string file = std::filesystem::path(document_->file).parent_path() / name;
   const auto text = ReadFile(file, kMaxConfigBytes);
@@ -204,7 +205,10 @@ std::pair<int, int> Fields::Position(std::string_view key) const {
 bool Fields::Has(std::string_view key) const {
   node_->asked.emplace(key);
   auto entry = node_->entries.find(key);
-  return entry != node_->entries.end() && entry->second.value->kind != ConfigNode::kNull;
+  if (entry == node_->entries.end()) return false;
+  const ConfigNode& node = *entry->second.value;
+  const bool may_be_empty = NamesSecret(key);  // A login with an empty password is still a login.
+  return node.kind != ConfigNode::kNull && (may_be_empty || !node.is_empty_variable);
 }
 
 template <class T, class Parse>
@@ -275,7 +279,9 @@ bool Fields::Bool(std::string_view key, bool or_else) { return Read(key, or_else
 std::string Fields::Choice(std::string_view key, std::string_view or_else,
                            const std::vector<std::string_view>& words) {
   const std::string chosen = String(key, or_else);
-  if (!Has(key) || std::count(words.begin(), words.end(), chosen) > 0) return chosen;
+  if (!Has(key)) return chosen;
+  for (const std::string_view word : words)
+    if (EqualsIgnoringCase(word, BareValue(chosen))) return std::string(word);
   std::string all;
   for (std::size_t i = 0; i < words.size(); ++i)
     all += std::string(i == 0 ? "" : i + 1 == words.size() ? " or " : ", ") + std::string(words[i]);
@@ -285,7 +291,7 @@ std::string Fields::Choice(std::string_view key, std::string_view or_else,
 
 double Fields::Number(std::string_view key, double or_else, double min, double max) {
   return Read(key, or_else, [&](const std::string& text) -> absl::StatusOr<double> {
-    auto number = ParseNumber(text);
+    auto number = ParseNumber(BareValue(text));
     if (!number.ok() || (*number >= min && *number <= max)) return number;
     return NotWithin(text, absl::StrFormat("%g", min), absl::StrFormat("%g", max));
   });
@@ -293,8 +299,8 @@ double Fields::Number(std::string_view key, double or_else, double min, double m
 
 int Fields::Integer(std::string_view key, int or_else, int min, int max) {
   return Read(key, or_else, [&](const std::string& text) -> absl::StatusOr<int> {
-    auto number = ParseNumber(text);
-    if (!number.ok() || text.find_first_not_of("-0123456789") != text.npos) {
+    auto number = ParseNumber(BareValue(text));
+    if (!number.ok() || BareValue(text).find_first_not_of("-0123456789") != text.npos) {
       return absl::InvalidArgumentError("not a whole number: " + Shown(text));
     }
     if (*number >= min && *number <= max) return static_cast<int>(*number);
@@ -363,11 +369,11 @@ std::vector<Fields> Fields::Maps(std::string_view key) {
 
 Secret Fields::Secret(std::string_view key) {
   std::string file_key = std::string(key) + "_file";
-  std::string value = Confidential(key), file = String(file_key);
+  std::string value = Confidential(key), file(BareValue(String(file_key)));
   // A password that is also a key, such as "password", would be revealed by its mask in "did you mean".
   if (value.size() >= kShortestSecretBytes && !node_->asked.contains(value)) document_->secrets.insert(value);
   if (!Has(file_key) || IsLeftEmpty(file_key)) return {value, ""};
-  if (Has(key) && !IsLeftEmpty(key)) {
+  if (Has(key) && !node_->entries.find(key)->second.value->is_empty_variable) {
     Error(file_key, absl::StrFormat("give %s or %s, not both", key, file_key));
     return {};
   }
@@ -397,7 +403,7 @@ bool Fields::IsLeftEmpty(std::string_view key) const {
 }
 
 std::string Fields::File(std::string_view key, std::string_view or_else) {
-  const std::string file = String(key, or_else);
+  const std::string file(BareValue(String(key, or_else)));
   if (!Has(key) || file.empty()) return file;
   if (auto read = ReadFile(file, kMaxCertificateBytes); !read.ok())
     Warn(key, Shown(file) + ": " + std::string(read.status().message()));

@@ -13,6 +13,7 @@
 #include "common/config/document.h"
 #include "common/text/redact.h"
 #include "common/text/strings.h"
+#include "common/text/typed_value.h"
 #include "common/utf8.h"
 
 namespace {
@@ -181,6 +182,7 @@ class YamlBuilder : public YAML::EventHandler {
     if (!expanded.ok()) return document_.Add(node.line, node.column, std::string(expanded.status().message()));
     node.value = *std::move(expanded);
     node.is_left_empty = node.value.empty() && written.ends_with(":-}");
+    node.is_empty_variable = node.value != written && BareValue(node.value).empty();
     if (HoldsCredentials(node.value)) node.with_credentials = std::exchange(node.value, Redacted(node.value));
     const std::string variable = config_internal::SecretVariableIn(written);
     const std::string shown = variable.empty() ? RedactedValue(node.value) : "${" + variable + "}";

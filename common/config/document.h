@@ -42,6 +42,7 @@ struct ConfigNode {
   bool lacks_secret = false;                 // that variable's name or place in the value shows it to be a secret
   bool is_only_variable = false;             // that variable is the whole value
   bool is_left_empty = false;                // kScalar, and empty because its ${NAME:-} has no value
+  bool is_empty_variable = false;            // kScalar, and its variables have yielded only blanks or quotes
   bool has_alias = false;                    // it has an anchor that is used
   bool is_secret = false;                    // its key may hold credentials
   bool handed_out = false;                   // as Fields: unknown keys are errors

@@ -2,6 +2,7 @@
 
 #include "common/http/client.h"
 #include "common/text/strings.h"
+#include "common/text/typed_value.h"
 
 namespace {
 
@@ -52,7 +53,9 @@ TlsOptions ReadTls(Fields fields) {
 }
 
 std::string ReadExactUrl(Fields& fields, std::string_view key, std::string url, const std::string& example) {
-  url = std::string(Trim(url));
+  url = std::string(BareValue(url));
+  if (const std::size_t end = url.find("://"); end <= std::string_view("https").size())
+    url.replace(0, end, AsciiLower(url.substr(0, end)));
   const std::string problem = UrlProblem(url, example);
   if (problem.empty()) return url;
   fields.Error(key, problem);
@@ -71,15 +74,16 @@ std::string ReadUrl(Fields& fields, std::string_view key, std::string url, const
 
 std::string ReadHost(Fields& fields, std::string_view key, const std::string& text) {
   if (text.empty()) return "";
-  const auto address = ParseHostPort(text, kNoPort);
+  const auto address = ParseHostPort(BareValue(text), kNoPort);
   if (address.ok() && address->port == kNoPort) return address->host;
   fields.Error(key, "not a name or an address: '" + text + "' (like 10.0.0.1)");
   return "";
 }
 
 std::optional<HostPort> ReadHostPort(Fields& fields, std::string_view key, const std::string& text) {
-  auto address = ParseHostPort(text);
-  if (address.ok()) address = ParseHostPort(text, kNoPort);  // This form also refuses an empty host and port 0.
+  const std::string_view bare = BareValue(text);
+  auto address = ParseHostPort(bare);
+  if (address.ok()) address = ParseHostPort(bare, kNoPort);  // This form also refuses an empty host and port 0.
   if (address.ok()) return *address;
   fields.Error(key, std::string(address.status().message()));
   return std::nullopt;

@@ -10,6 +10,7 @@
 #include "common/config/document.h"
 #include "common/text/redact.h"
 #include "common/text/strings.h"
+#include "common/text/typed_value.h"
 
 namespace config_internal {
 namespace {
@@ -211,13 +212,14 @@ std::string DidYouMean(std::string_view word, const std::set<std::string, std::l
 absl::StatusOr<Duration> ParseDuration(std::string_view text) {
   using namespace config_internal;
   double seconds = 0;
-  std::string_view rest = text;
+  std::string_view rest = BareValue(text);
   const Unit* unit = std::begin(kUnits);  // the largest that may still come
   do {
     auto number = TakeNumber(rest);
     std::string_view name = rest.substr(0, rest.find_first_of("0123456789."));
-    unit = std::find_if(unit, std::end(kUnits), [&](const Unit& u) { return u.name == name; });
-    if (!number.ok() || unit == std::end(kUnits)) break;
+    unit = std::find_if(unit, std::end(kUnits), [&](const Unit& u) { return EqualsIgnoringCase(u.name, Trim(name)); });
+    const bool may_mean_months = Trim(name) == "M";
+    if (!number.ok() || unit == std::end(kUnits) || may_mean_months) break;
     seconds += *number * unit++->seconds;
     rest.remove_prefix(name.size());
     if (rest.empty() && seconds <= kMaxSeconds)
@@ -228,6 +230,7 @@ absl::StatusOr<Duration> ParseDuration(std::string_view text) {
 }
 
 absl::StatusOr<double> ParseSize(std::string_view text) {
+  text = BareValue(text);
   // The number may have an exponent, because Helm's templates print a large one as 1.073741824e+09.
   const std::size_t end = text.find_last_of("0123456789") + 1;
   const auto number = config_internal::ParseNumber(text.substr(0, end));

@@ -8,6 +8,7 @@
 #include "common/log.h"
 #include "common/endpoint/host_port.h"
 #include "common/text/strings.h"
+#include "common/text/typed_value.h"
 #include "exporters/pihole/verdict/drift.h"
 
 using namespace std::chrono_literals;
@@ -27,7 +28,7 @@ bool IsBadIpv4(const std::string& host) {
 
 DnsServer ReadServer(Fields& fields, std::string_view key = "dns") {
   std::string text = fields.Required(key);
-  auto address = ParseHostPort(text, 53);
+  auto address = ParseHostPort(BareValue(text), 53);
   if (address.ok() && IsBadIpv4(address->host))
     return fields.Error(key, "not an address: '" + text + "' (each number must be at most 255)"), DnsServer();
   if (address.ok()) return {address->host, address->port};
@@ -98,7 +99,7 @@ PiholeOptions ReadPihole(Fields& fields) {
   if (!dns_follows_api) o.dns = ReadServer(fields);
   ReadTargetLabels(fields, {"hostname"}, o.labels);
   for (auto& text : fields.Strings("upstreams")) {
-    auto address = ParseHostPort(text, 53);
+    auto address = ParseHostPort(BareValue(text), 53);
     if (address.ok() && ParseIpAddress(address->host)) o.upstreams.push_back({address->host, address->port});
     else fields.Error("upstreams", "not a numeric address: '" + text + "' (like 9.9.9.9 or 10.0.0.2:5335)");
   }
@@ -143,9 +144,10 @@ PiholeObjectives ReadObjectives(Fields fields) {
 // Not all are meant to be alike everywhere: upstreams often are not.
 std::vector<std::string> ReadComponents(Fields& fields, bool comments) {
   if (!fields.Has("components")) return {};
-  const std::vector<std::string> components = fields.Strings("components");
+  std::vector<std::string> components = fields.Strings("components");
   const std::string known = Join({kDriftComponents.begin(), kDriftComponents.end()}, ", ");
   for (auto& component : components) {
+    component = AsciiLower(BareValue(component));
     if (component == "server_settings")
       fields.Warn("components", "server_settings has no effect: the settings that a failover needs are always compared");
     else if (std::count(kDriftComponents.begin(), kDriftComponents.end(), component) == 0)
@@ -212,7 +214,7 @@ absl::StatusOr<PiholesOptions> ReadPiholes(Fields& fields) {
   PiholesOptions all;
   ReadList(fields, all);
   ReadRoutes(fields.Map("routes"), all);
-  all.routers = fields.Strings("routers");
+  all.routers = BareValues(fields.Strings("routers"));
   for (auto& router : all.routers)
     if (!ParseIpAddress(router)) fields.Error("routers", "not a numeric address: '" + router + "' (like 10.0.0.1)");
   const bool is_drop_in = std::ranges::all_of(all.piholes, [](auto& pihole) { return pihole.api.drop_in; });

@@ -5,6 +5,9 @@
 #include <algorithm>
 #include <set>
 
+#include "common/text/strings.h"
+#include "common/text/typed_value.h"
+
 using namespace std::chrono_literals;
 
 namespace {
@@ -12,7 +15,7 @@ namespace {
 constexpr std::size_t kMaxProbes = 32;
 
 void ReadType(Fields& fields, ProbeOptions& probe) {
-  auto type = ParseDnsType(fields.String("type", "A"));
+  auto type = ParseDnsType(BareValue(fields.String("type", "A")));
   if (type) probe.type = *type;
   else fields.Error("type", "not a record type: '" + fields.String("type") + "' (like AAAA)");
   bool addresses = probe.type == DnsType::kA || probe.type == DnsType::kAaaa;
@@ -23,7 +26,7 @@ void ReadType(Fields& fields, ProbeOptions& probe) {
 // An address of the probe's type, as answers have it; "" with an error if it is none.
 std::string ReadAddress(Fields& fields, std::string_view key, const ProbeOptions& probe,
                         const char* what) {
-  const std::string text = fields.String(key);
+  const std::string text(BareValue(fields.String(key)));
   const int family = probe.type == DnsType::kAaaa ? AF_INET6 : AF_INET;
   unsigned char bytes[16];
   char plain[INET6_ADDRSTRLEN];
@@ -41,7 +44,7 @@ void ReadExpected(Fields& fields, ProbeOptions& probe) {
     else probe.address = ReadAddress(fields, "address", probe, "an address");
   }
   if (!fields.Has("blocked_as")) return;
-  const std::string as = fields.String("blocked_as");
+  const std::string as = AsciiLower(BareValue(fields.String("blocked_as")));
   if (probe.expect != ProbeExpectation::kBlocked)
     fields.Error("blocked_as", "applies only to a probe that expects 'blocked'");
   else if (as == "nxdomain") probe.blocked_as = ProbeOutcome::kNxdomain;

@@ -1,6 +1,7 @@
 #include "common/app/app.h"
 #include "common/app/configuration.h"
 #include "common/endpoint/host_port.h"
+#include "common/text/strings.h"
 #include "exporters/pihole/advised_keys.h"
 #include "exporters/pihole/groups.h"
 #include "exporters/pihole/usual_exporter.h"
@@ -11,7 +12,7 @@ namespace {
 std::string FromVariables() {
   std::vector<NamedPihole> all;
   for (auto& address : Listed("PIHOLE_ADDRESS")) {
-    const std::string scheme = address.starts_with("https://") ? "https://" : "http://";
+    const std::string scheme = AsciiLower(address).starts_with("https://") ? "https://" : "http://";
     const int usual = scheme == "https://" ? 443 : 80;
     const auto web = ParseHostPort(address.find("://") == address.npos ? address : HostPortOf(address), usual);
     const std::string host = web.ok() ? web->host : address;

@@ -4,6 +4,7 @@
 
 #include "absl/strings/str_format.h"
 #include "common/text/strings.h"
+#include "common/text/typed_value.h"
 
 namespace {
 
@@ -34,6 +35,7 @@ absl::StatusOr<HostPort> ParseSocket(std::string_view text) {
 }  // namespace
 
 absl::StatusOr<RedisAddress> ParseRedisAddress(std::string_view text, int default_port) {
+  text = BareValue(text);
   if (NamesSocket(text)) {
     const auto socket = ParseSocket(text);
     if (!socket.ok()) return socket.status();
@@ -45,7 +47,7 @@ absl::StatusOr<RedisAddress> ParseRedisAddress(std::string_view text, int defaul
     return absl::InvalidArgumentError(
         "an address must not contain a user or password: use the keys user and password_file");
   if (std::size_t end = text.find("://"); end != text.npos) {
-    const std::string_view scheme = text.substr(0, end);
+    const std::string scheme = AsciiLower(text.substr(0, end));
     tls = scheme == "rediss" || scheme == "valkeys";
     if (!tls && scheme != "redis" && scheme != "valkey")
       return Bad(text, "the scheme must be redis, rediss, valkey, valkeys or unix");
@@ -62,7 +64,7 @@ absl::StatusOr<RedisAddress> ParseRedisAddress(std::string_view text, int defaul
 }
 
 absl::StatusOr<Cidr> ParseRedisNetwork(std::string_view text) {
-  auto network = ParseCidr(text);
+  auto network = ParseCidr(BareValue(text));
   if (!network || text.find('/') == text.npos) return Bad(text, "expected a network, such as 172.19.0.0/24");
   return *network;
 }
@@ -85,6 +87,8 @@ int AddressMap::Rule::Rank() const {
 }
 
 absl::Status AddressMap::Add(std::string_view announced, std::string_view dialled) {
+  announced = BareValue(announced);
+  dialled = BareValue(dialled);
   Rule rule;
   if (announced.find('/') != announced.npos) {
     auto network = ParseRedisNetwork(announced);

@@ -8,6 +8,7 @@
 #include "common/dns/message.h"
 #include "common/net/net.h"
 #include "common/text/strings.h"
+#include "common/text/typed_value.h"
 #include "exporters/site-probe/config_checks.h"
 
 using namespace std::chrono_literals;
@@ -86,7 +87,7 @@ SiteOptions ReadSite(Fields& fields, const SitesOptions& all, const CheckDefault
   SiteOptions site;
   site.name = fields.Required("name");
   if (kReserved.count(site.name)) fields.Error("name", "a site cannot be called '" + site.name + "'");
-  site.addresses = fields.Strings("addresses");
+  site.addresses = BareValues(fields.Strings("addresses"));
   if (site.addresses.empty())
     fields.Error("addresses",
                  "needs the address that the public name has while this site serves it, or a name of the site itself");
@@ -141,7 +142,7 @@ void ReadResolvers(Fields& fields, SitesOptions& all) {
     ResolverOptions o;
     o.name = item.Required("name");
     const std::string text = item.Required("address");
-    auto address = ParseHostPort(text, 53);
+    auto address = ParseHostPort(BareValue(text), 53);
     if (address.ok())
       o.server = {address->host, address->port};
     else if (!text.empty())
@@ -226,7 +227,7 @@ WireguardOptions ReadWireguard(Fields fields, const SitesOptions& all) {
 std::vector<Cidr> ReadNetworks(Fields& fields, std::string_view key) {
   std::vector<Cidr> networks;
   for (auto& text : fields.Strings(key)) {
-    auto network = ParseCidr(text);
+    auto network = ParseCidr(BareValue(text));
     if (network)
       networks.push_back(*network);
     else

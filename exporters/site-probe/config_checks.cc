@@ -9,6 +9,7 @@
 #include "common/net/net.h"
 #include "common/text/redact.h"
 #include "common/text/strings.h"
+#include "common/text/typed_value.h"
 
 using namespace std::chrono_literals;
 
@@ -94,7 +95,8 @@ std::vector<int> ReadStatuses(Fields& fields) {
 // Reads an address such as "10.0.0.1:5432". It needs a port if `default_port` is 0.
 HostPort ReadAddress(Fields& fields, std::string_view key, int default_port) {
   const std::string text = fields.Required(key);
-  auto address = default_port > 0 ? ParseHostPort(text, default_port) : ParseHostPort(text);
+  const std::string_view bare = BareValue(text);
+  auto address = default_port > 0 ? ParseHostPort(bare, default_port) : ParseHostPort(bare);
   if (address.ok() && !address->host.empty() && address->port != 0) return *address;
   if (!text.empty()) fields.Error(key, "not an address: '" + text + "' (like 10.0.0.1:5432)");
   return {};
@@ -203,7 +205,7 @@ void ReadCheckLabels(Fields& fields, CheckOptions& check, bool for_prometheus) {
 
 std::string ReadCheckedUrl(Fields& fields, std::string_view key, const std::string& url, const std::string& example) {
   if (ReadExactUrl(fields, key, url, example).empty()) return "";
-  const std::string unmasked(Trim(fields.Confidential(key)));
+  const std::string unmasked(BareValue(fields.Confidential(key)));
   if (!IsRequestable(unmasked)) fields.Error(key, "its password or token has a character that needs percent-encoding");
   return unmasked;
 }

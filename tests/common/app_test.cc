@@ -110,10 +110,10 @@ TEST(App, TheCheckFailsOnlyForTimeoutsThatLast) {
 }
 
 TEST(App, ReadsVariablesIfThereIsNoFile) {
-  const Environment given = {{"TEST_TARGETS", " a$b, \"c\" ,"}, {"TEST_LINES", ""}};
+  const Environment given = {{"TEST_TARGETS", " a$b, \"c\"d , 'e',"}, {"TEST_LINES", ""}};
   Process checked(Words({"--check-config"}), given);
   EXPECT_EQ(checked.Await(), 0);
-  EXPECT_TRUE(checked.Out().starts_with("  a$b\n  \"c\"\n")) << checked.Out();
+  EXPECT_TRUE(checked.Out().starts_with("  a$b\n  \"c\"d\n  e\n")) << checked.Out();
 }
 
 TEST(App, DoesNotStartWithoutAGoodConfigurationOrAPort) {

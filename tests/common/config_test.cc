@@ -359,6 +359,13 @@ TEST(Config, AChoiceIsOneOfSomeWords) {
 }
 
 // It may come later, as a renewed certificate does: the configuration is valid.
+TEST(Config, QuotesAndBlanksCountInASecretAndInFreeText) {
+  setenv("CONFIG_TEST_QUOTED", " \"up\" ", 1);
+  Fields fields = Fields::FromText("c.yml", "{password: '${CONFIG_TEST_QUOTED}', contains: '${CONFIG_TEST_QUOTED}'}");
+  EXPECT_EQ(*fields.Secret("password").Read(), " \"up\" ");
+  EXPECT_EQ(fields.String("contains"), " \"up\" ");
+}
+
 TEST(Config, AFileThatIsMissingIsAWarning) {
   TemporaryFile there("x");
   Fields top = Fields::FromText("c.yml", "a: " + there.name() + "\nb: /nonexistent/b.pem\nc: /\n");
@@ -375,13 +382,14 @@ TEST(Config, AFileThatIsMissingIsAWarning) {
 TEST(ParseDuration, ReadsUnits) {
   for (auto [text, duration] : std::vector<std::pair<std::string, Duration>>{
            {"250ms", 250ms}, {"5s", 5s}, {"1.5m", 90s}, {"2h", 2h}, {"1d", 24h}, {"0s", 0s},
-           {"0.1s", 100ms}, {"1w", 7 * 24h}, {"1h30m", 90min}, {"1w2d3h4m5s6ms", 219h + 4min + 5s + 6ms}}) {
+           {"0.1s", 100ms}, {"1w", 7 * 24h}, {"1h30m", 90min}, {"1w2d3h4m5s6ms", 219h + 4min + 5s + 6ms},
+           {"5 s", 5s}, {"5S", 5s}, {" 5s ", 5s}, {"'250MS'", 250ms}}) {
     auto parsed = ParseDuration(text);
     ASSERT_TRUE(parsed.ok()) << text << parsed.status();
     EXPECT_EQ(*parsed, duration);
   }
-  for (std::string text : {"", "5", "s", "-5s", "+5s", "5 s", "5S", "5us", "30m1h", "1h1h", "1h30", "1e3s", "..s",
-                           "1.2.3s", "inf", "nans", "99999999999d", " 5s", "5s "}) {
+  for (std::string text : {"", "5", "s", "-5s", "+5s", "5M", "1M5MS", "5us", "30m1h", "1h1h", "1h30", "1e3s", "..s",
+                           "1.2.3s", "inf", "nans", "99999999999d", "'5s"}) {
     EXPECT_FALSE(ParseDuration(text).ok()) << text;
   }
 }
@@ -392,13 +400,13 @@ TEST(ParseSize, ReadsUnits) {
            {"2GiB", 2147483648}, {"64KiB", 65536}, {"1MiB", 1048576}, {"1TB", 1e12},
            {"1TiB", 1099511627776}, {"0.0001kB", 0}, {"0.5", 1}, {"2G", 2e9}, {"2gb", 2e9}, {"2Gi", 2147483648},
            {"512KB", 512e3}, {"512k", 512e3}, {"1 GB", 1e9}, {"1.5 mib", 1572864}, {"100B", 100},
-           {"1.073741824e+09", 1073741824}}) {
+           {"1.073741824e+09", 1073741824}, {" 1 ", 1}}) {
     auto parsed = ParseSize(text);
     ASSERT_TRUE(parsed.ok()) << text << parsed.status();
     EXPECT_EQ(*parsed, bytes) << text;
   }
   for (std::string text : {"", "kB", "-1", "+1", "1,5GB", "1iB", "1Gbit", "1e", "-0", "0x10", "..MB",
-                           "1.2.3", "inf", "nan", "99999999TB", " 1", "1 ", "1kBkB"}) {
+                           "1.2.3", "inf", "nan", "99999999TB", "1 1", "1kBkB"}) {
     EXPECT_FALSE(ParseSize(text).ok()) << text;
   }
 }

@@ -45,8 +45,9 @@ TEST(ServerConfig, ABaseUrlHasNoQuery) {
 TEST(ServerConfig, AHostIsANameOrAnAddress) {
   const auto read = [](Fields& fields, auto& host) { return ReadHost(fields, "host", host); };
   EXPECT_EQ(Result("[::1]", read), "::1");
+  EXPECT_EQ(Result("db\n", read), "db");
   for (const std::string host : {"db_1.example.", "10.0.0.1", "fe80::1%eth0"}) EXPECT_EQ(Result(host, read), host);
-  for (const std::string host : {"db:5432", "db\n", "a,b", "a;b", "“db”", "*.example", "10.0.0.256", "http://db"})
+  for (const std::string host : {"db:5432", "d\nb", "a,b", "a;b", "“db”", "*.example", "10.0.0.256", "http://db"})
     EXPECT_TRUE(Result(host, read).starts_with("c.yml:1:1: host: not a name or an address")) << host;
 }
 
