@@ -1,10 +1,11 @@
+#include "common/pages/service_map.h"
+
 #include <algorithm>
 #include <functional>
 #include <map>
 #include <set>
 
 #include "common/pages/report_parts.h"
-#include "common/pages/service_page.h"
 #include "common/pages/site_failure.h"
 #include "common/text/quantity.h"
 #include "common/verdict/words.h"

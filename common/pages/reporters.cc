@@ -1,0 +1,79 @@
+#include "common/pages/reporters.h"
+
+#include <algorithm>
+#include <set>
+
+#include "common/endpoint/host_port.h"
+#include "common/endpoint/machines.h"
+#include "common/pages/report_json.h"
+#include "common/pages/report_parts.h"
+#include "common/verdict/words.h"
+
+namespace {
+
+constexpr double kFreshSeconds = 60;  // How long the response of a peer counts. Peers are polled every 10 s.
+
+Report UnknownReport(std::string title, std::string lead = "") {
+  Report report;
+  report.now = {Grade::kUnknown, std::move(title), std::move(lead), {}, ""};
+  return report;
+}
+
+// Describes a peer without a fresh response: why there is none, and what the peer reported last.
+Reporter UnresponsivePeer(const PeerState& peer, const Now& now) {
+  if (!peer.response && peer.error.empty())
+    return {peer.url + "/", peer.url, "", {UnknownReport(peer.url + " has not been polled yet")}};
+  Report report = UnknownReport(peer.url + " does not respond", "It has never responded.");
+  if (!peer.error.empty()) report.now.rows.emplace_back("Why", peer.error);
+  if (!peer.response) return {peer.url + "/", peer.url, "", {std::move(report)}};
+  const PeerReports& last = *peer.response;
+  report.now.title = last.program + " on " + last.host + " does not respond";
+  report.now.lead = "Its last response arrived " + AgoText(peer.responded_unix_seconds, now) + ".";
+  for (auto& old : last.reports) report.now.rows.emplace_back("Last report", old.now.title + ". " + old.next.title);
+  return {peer.url + "/", last.program, last.host, {std::move(report)}};
+}
+
+// A service that is down has nothing more to lose, but no failure is harmless then: it may hit the server that is about
+// to take over.
+void DoubtForecastsDuringOutage(Report& report) {
+  if (report.now.grade != Grade::kDown) return;
+  for (Forecast& forecast : report.forecasts) {
+    forecast.after = After::kUnknown;
+    forecast.why = "It is down already or keeps failing, and its recovery may be delayed.";
+  }
+}
+
+}  // namespace
+
+std::vector<Reporter> ReportersOf(std::vector<Report> own, const std::vector<PeerState>& peers,
+                                  const ExporterState& exporter, const Now& now) {
+  std::vector<Reporter> reporters;
+  Machines machines = MachinesOf(own);
+  reporters.push_back({"./", exporter.program, HostName(), std::move(own), std::move(machines), DeclaredMachines(),
+                       exporter.unmatched});
+  reporters.at(0).responded_unix_seconds = now.unix_seconds;
+  std::set<std::string> ids = {ProcessId()};
+  for (auto& peer : peers) {
+    const PeerReports* last = peer.response.get();
+    if (last != nullptr && last->id == ProcessId()) reporters.at(0).address = HostOfUrl(peer.url);
+    if (last != nullptr && !last->id.empty() && !ids.insert(last->id).second) continue;
+    const bool fresh =
+        last != nullptr && peer.error.empty() && now.unix_seconds - peer.responded_unix_seconds < kFreshSeconds;
+    Reporter& reporter =
+        reporters.emplace_back(fresh ? Reporter{peer.url + "/", last->program, last->host, last->reports,
+                                                last->machines, last->declared_machines, last->unmatched}
+                                     : UnresponsivePeer(peer, now));
+    reporter.address = HostOfUrl(peer.url);
+    reporter.responds = fresh;
+    reporter.responded_unix_seconds = peer.responded_unix_seconds;
+  }
+  for (Reporter& reporter : reporters) {
+    std::ranges::for_each(reporter.reports, DoubtForecastsDuringOutage);
+    if (reporter.reports.empty()) {
+      const std::string& name = reporter.program.empty() ? reporter.url : reporter.program;
+      reporter.reports.push_back(UnknownReport(name + " reports no service", "Check its configuration."));
+    }
+    if (!reporter.unmatched.empty()) reporter.reports.push_back(UnmatchedReport(reporter.unmatched));
+  }
+  return reporters;
+}
