@@ -63,7 +63,7 @@ std::optional<ReportCell> CheckProblem(const CheckSnapshot& check, const Now& no
   const std::optional<double> warning = check.certificate_warning_unix_seconds;
   if (warning && *warning < now.unix_seconds)
     return ReportCell{
-        "a certificate expires: " + ClockText(check.certificate.value().chain_not_after_unix_seconds, now), true};
+        "a certificate is valid until " + ClockText(check.certificate.value().chain_not_after_unix_seconds, now), true};
   return std::nullopt;
 }
 

@@ -31,6 +31,17 @@ std::optional<double> Days(const Sites& sites, double at, const std::string& kin
   return value.empty() ? std::nullopt : std::optional((std::stod(value) - kOrigin) / kDay);
 }
 
+// A check with `verify: none` passes with such a certificate.
+TEST(Certificates, ThePageDoesNotPutAPastExpiryIntoTheFuture) {
+  Sites sites(TwoSites());
+  Step(sites, Handshake(0, "backend", -1));
+  std::string cells;
+  for (const ReportTable& table : ReportAt(sites, 1).tables)
+    for (const auto& row : table.rows)
+      for (const ReportCell& cell : row) cells += cell.text + "\n";
+  EXPECT_NE(cells.find("valid until"), cells.npos) << cells;
+}
+
 TEST(Certificates, OneServerOfAPoolIsNotHiddenByTheOthers) {
   for (const std::string check : {"public", "backend"}) {
     Sites sites(TwoSites());
