@@ -3,6 +3,8 @@
 defaults:
   user: sentinel_exporter
   password: ${SENTINEL_POSTGRES_PASSWORD}   # from /etc/default/postgres-ha-exporter
+  # The application's database, whose loss then pages. Write its name here, or set the variable in that file.
+  database: ${?SENTINEL_POSTGRES_DATABASE}
 clusters:
   - name: postgres                                   # Patroni's scope
     patroni: http://127.0.0.1:8008

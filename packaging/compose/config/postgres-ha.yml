@@ -1,6 +1,6 @@
 # Both exporters monitor both sites, through the ports that your project publishes. All keys: ../../examples/postgres-ha.yml
 include: shared.yml
-defaults: {user: sentinel_exporter, password: "${POSTGRES_EXPORTER_PASSWORD}"}
+defaults: {user: sentinel_exporter, password: "${POSTGRES_EXPORTER_PASSWORD}", database: "${?POSTGRES_DATABASE}"}
 clusters:
   - name: ${PATRONI_SCOPE}
     site: on-premise

@@ -33,6 +33,7 @@ FORMS = [
     (["S3_PREFIX"], "[^/].*/|[^/]/", "a folder that ends with a slash and does not begin with one, such as postgres/"),
     (["S3_REGION"], r"[\w-]+", "a region such as eu-central-1"),
     (["S3_SITE"], "on-premise|cloud|s3", "on-premise, cloud or s3"),
+    (["REDIS_PERSISTENCE"], "(?i:any|aof|rdb|none)", "any, aof, rdb, or none for a cache"),
     (["NETWORK", "REDIS_SENTINEL"], r"[\w.-]+", "one name, without a port"),
     (["BACKUP_USER"], r"\d{1,9}", "the number of a user, as `ls -ln` shows it"),
     (["HAPROXY_STATS_PORT"], PORT, "the number of a port"),

@@ -9,6 +9,7 @@ postgres-ha:
     defaults:
       user: sentinel_exporter
       password_file: /secrets/sentinel-exporter/password
+      database: app          # The application's database, whose loss pages. This is the operator's default.
       sslmode: require       # For verify-full, add main-pods to the Cluster's certificates.serverAltDNSNames.
     clusters:
       - name: main

@@ -7,6 +7,7 @@ redis-sentinel:
     deployments:
       - name: redis
         sentinels: ["redis-headless:26379"]
+        persistence: aof                        # The data must last, so its loss pages. Write none for a cache.
         expected: {sentinels: 3, replicas: 2}   # For replica.replicaCount=3.
         sentinel_auth: {password_file: /secrets/redis/redis-password}
         redis_auth: {password_file: /secrets/redis/redis-password}

@@ -8,5 +8,6 @@ redis-sentinel:
     deployments:
       - name: redis
         sentinels: ["redis-ha-announce-0:26379", "redis-ha-announce-1:26379", "redis-ha-announce-2:26379"]
+        persistence: rdb                        # The data must last, so its loss pages. Write none for a cache.
         expected: {sentinels: 3, replicas: 2}   # For replicas=3.
         redis_auth: {password_file: /secrets/redis-ha/auth}

@@ -7,6 +7,7 @@ postgres-ha:
     defaults:
       user: sentinel_exporter
       password_file: /secrets/sentinel-exporter.acid-main.credentials.postgresql.acid.zalan.do/password
+      database: shop        # The application's database, whose loss pages: one of the manifest's `databases`.
       sslmode: require
     clusters:
       - name: acid-main

@@ -25,7 +25,7 @@ RESOLVER = "192.0.2.53"
 BACKUPS = "/var/backups/sentinel/postgres"
 # What the owner types into .env, beside the folder of the project.
 VALUES = {"PAGE_URL": "http://10.77.0.1:9999/page", "TICKET_URL": "http://10.77.0.1:9999/ticket",
-          "POSTGRES_EXPORTER_PASSWORD": "'exporter $ecret #1'", "REDIS_PASSWORD": "redis-secret",
+          "POSTGRES_DATABASE": "postgres", "POSTGRES_EXPORTER_PASSWORD": "'exporter $ecret #1'", "REDIS_PASSWORD": "redis-secret",
           "PIHOLE_1": "10.1.0.10", "PIHOLE_2": "10.1.0.11", "PIHOLE_3": "10.1.0.12", "PIHOLE_PASSWORD": "pihole-secret",
           "HAPROXY_STATS_PORT": "7000", "S3_PREFIX": "postgres/", "S3_ACCESS_KEY": "owner", "S3_SECRET_KEY": "bucket-secret", "PUBLIC_URL": "http://" + PUBLIC_NAME}
 # At each end of an outage, the exporter may be one poll of 5 s and one timeout away from the user.
