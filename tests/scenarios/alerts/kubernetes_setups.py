@@ -109,6 +109,7 @@ def kubernetes_cloudnative_pg(scene: Scene) -> None:
         servers.append(server)
     first, second, _ = servers
     first.sql(CREATE_ROLE)
+    first.sql("create database app")
     names = [server.name for server in servers]
 
     def promote(pod: Machine) -> None:
@@ -159,6 +160,7 @@ def kubernetes_zalando(scene: Scene) -> None:
     cluster = patroni.Cluster(pods, [scene.machine("api", "postgres")], settings=SPILO, local_settings=tls)
     cluster.start()
     postgres.sql(first.address, CREATE_ROLE)
+    postgres.sql(first.address, "create database shop")
 
     def label_roles() -> None:
         roles = cluster.roles()
