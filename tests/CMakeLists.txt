@@ -37,6 +37,15 @@ precompiled(test_kit test_headers)
 # A lab test that waits for the exporter parses its page many times a second.
 set_source_files_properties(support/page.cc PROPERTIES COMPILE_OPTIONS -O2 SKIP_PRECOMPILE_HEADERS ON)
 
+# The programs that link this wait on a simulated clock. The sanitizers keep the real one, and allow for that with kSlower.
+add_library(simulated_clock INTERFACE)
+if(NOT SANITIZE)
+  add_library(simulated_clock_code OBJECT support/clock/simulated_clock.cc)
+  target_link_libraries(simulated_clock_code PRIVATE flags)
+  target_link_libraries(simulated_clock INTERFACE $<TARGET_OBJECTS:simulated_clock_code> ${CMAKE_DL_LIBS})
+  add_dependencies(simulated_clock simulated_clock_code)
+endif()
+
 # unit_tests(FOLDER SHARDS): the tests of the library in FOLDER, as the programs NAME_test and NAME_simulation_test. The
 # tests mostly wait, so `ctest -j` runs their shards side by side. The simulations are a program of their own, because the
 # linker would otherwise take functions that other tests did not optimise.
@@ -52,7 +61,7 @@ function(unit_tests folder shards)
     checks(${name}_simulation_short unit COMMAND ${name}_simulation_test PROPERTIES ENVIRONMENT SIMULATION_STRIDE=13)
   endif()
   add_executable(${name}_test ${sources})
-  target_link_libraries(${name}_test PRIVATE test_kit ${name})
+  target_link_libraries(${name}_test PRIVATE simulated_clock test_kit ${name})
   precompiled(${name}_test test_headers)
   foreach(shard RANGE 1 ${shards})
     math(EXPR index "${shard} - 1")
@@ -70,7 +79,7 @@ unit_tests(exporters/site-probe 2)
 unit_tests(exporters/sentinelctl 1)
 
 add_executable(test-exporter common/test_exporter.cc)
-target_link_libraries(test-exporter PRIVATE flags common)
+target_link_libraries(test-exporter PRIVATE simulated_clock flags common)
 add_dependencies(common_test test-exporter)
 target_compile_definitions(common_test PRIVATE TEST_EXPORTER="$<TARGET_FILE:test-exporter>")
 target_link_libraries(common_test PRIVATE PkgConfig::SECCOMP)

@@ -20,7 +20,7 @@ TEST(ApiPoll, KnowsEverythingAfterTheFirst) {
   EXPECT_EQ(look.snapshot->config.value->count("domains"), 1u);
   EXPECT_EQ(look.snapshot->seats_max.value ? *look.snapshot->seats_max.value : 0, 16);
   EXPECT_EQ(look.traffic.logins["ok"], 1);
-  EXPECT_LT(polls.took, 2s);
+  EXPECT_LT(polls.took.simulated, 2s);
 }
 
 TEST(ApiPoll, ComparesWhatItIsTold) {
@@ -163,7 +163,7 @@ TEST(ApiPoll, ASlowAnswerInNineteenPiecesIsAnAnswer) {
   fake.Tell(R"({"faults": {"/api/history": "slow"}})");
   ApiLook look = polls.Poll();
   EXPECT_EQ(look.state, ApiState::kOk) << polls.status;
-  EXPECT_GE(polls.took, 300ms);
+  EXPECT_GE(polls.took.real, 300ms);
   EXPECT_TRUE(look.snapshot->history.value);
 }
 
@@ -183,7 +183,7 @@ TEST(ApiPoll, AFaultOfTheWholeEndsThePoll) {
     fake.Tell(switches);
     ApiLook look = polls.Poll();
     EXPECT_EQ(ApiStateName(look.state), state) << switches << polls.status;
-    EXPECT_LT(polls.took, 2s) << switches;
+    EXPECT_LT(polls.took.simulated, 2s) << switches;
     EXPECT_LE(fake.Count({"requests_total"}), 2);  // a kept connection may have been closed
     EXPECT_EQ(look.snapshot->history.at, before.snapshot->history.at);
     EXPECT_EQ(look.snapshot->history.value, before.snapshot->history.value);

@@ -7,6 +7,7 @@
 
 #include "exporters/pihole/eyes/api_poll.h"
 #include "tests/exporters/pihole/fake_pihole.h"
+#include "tests/support/clock/stopwatch.h"
 
 // Parts that are known, by their paths; but for the drift, which is "drift".
 inline std::set<std::string> Known(const ApiSnapshot& s) {
@@ -53,9 +54,9 @@ struct Polls {
       means.chance = [] { return 0.0; };
       Open(std::move(means));
     }
-    Instant begin = Clock::now();
+    const Stopwatch stopwatch;
     auto result = poll->Poll(Deadline::In(ApiPoll::LookDeadline(pihole.api)));
-    took = Clock::now() - begin;
+    took = stopwatch.Read();
     status = result.status;
     EXPECT_EQ(status.ok(), result.look.state == ApiState::kOk) << status;
     return result.look;
@@ -65,7 +66,8 @@ struct Polls {
   PiholeOptions pihole;
   ApiIntervals intervals;
   DriftOptions drift;
-  Duration later{}, took{};
+  Duration later{};
+  Stopwatch::Reading took;
   absl::Status status;
   std::unique_ptr<ApiPoll> poll;
 };

@@ -2,10 +2,10 @@
 
 #include <gtest/gtest.h>
 
-#include <chrono>
 #include <cstdio>
 
 #include "common/http/client.h"
+#include "tests/support/clock/stopwatch.h"
 
 // That tests can rely on the fake Pi-hole; what it does in detail is tested in tests/lab.
 
@@ -70,23 +70,23 @@ TEST(FakePihole, RenewsItsCertificatesWhileOneIsConnected) {
   EXPECT_EQ(fake.Count({"connections", "https"}), 2);
 }
 
-// Milliseconds of a request on a kept connection.
-double Kept(FakePihole& fake, HttpOptions options, bool quick_ack) {
+// The time of ten requests on a kept connection.
+Stopwatch::Reading Kept(FakePihole& fake, HttpOptions options, bool quick_ack) {
   options.quick_ack = quick_ack;
   HttpClient client(std::move(options));
   auto ask = [&] { return client.Get(fake.Url() + "/api/dns/blocking", Deadline::In(5s)); };
   for (int i = 0; i < 20; ++i) EXPECT_EQ(ask()->code, 200);  // a new one is acknowledged at once
-  auto begin = std::chrono::steady_clock::now();
+  const Stopwatch stopwatch;
   for (int i = 0; i < 10; ++i) EXPECT_EQ(ask()->code, 200);
-  std::chrono::duration<double, std::milli> all = std::chrono::steady_clock::now() - begin;
-  return all.count() / 10;
+  return stopwatch.Read();
 }
 
 TEST(FakePihole, MakesClientsWaitThatDelayTheirAcknowledgements) {
   for (bool tls : {false, true}) {
     FakePihole fake("{}", tls);
     HttpOptions options = tls ? Trusting(fake) : HttpOptions{};
-    double with = Kept(fake, options, true), without = Kept(fake, options, false);
+    double with = 1e3 * Seconds(Kept(fake, options, true).simulated) / 10;
+    double without = 1e3 * Seconds(Kept(fake, options, false).real) / 10;
     std::printf("%s: %.1f ms a request, %.1f ms with quick_ack\n", tls ? "https" : "http", without,
                 with);
     EXPECT_GT(without, 30);

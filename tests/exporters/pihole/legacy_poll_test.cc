@@ -129,7 +129,7 @@ TEST(LegacyPoll, HangsNoLongerThanItsTimeout) {
   EXPECT_EQ(polls.StateName(), "ok");
   fake.Freeze();
   EXPECT_EQ(polls.StateName(), "timeout");
-  EXPECT_LT(polls.took, 1500ms);
+  EXPECT_LT(polls.took.simulated, 1500ms);
   fake.Thaw();
 }
 

@@ -24,9 +24,9 @@ TEST(SlowPoll, HasEverythingInTurnsAndIsWell) {
   for (int i = 0; i < 8; ++i, polls.later += 15s) {
     look = polls.Poll();
     EXPECT_EQ(look.state, ApiState::kOk) << polls.status;
-    EXPECT_GT(polls.took, 400ms) << "that was not slow";
+    EXPECT_GT(polls.took.real, 400ms) << "that was not slow";
     // A login, two timeouts, and what was begun by then.
-    EXPECT_LT(polls.took, (3 + 2 + 5) * polls.pihole.api.timeout);
+    EXPECT_LT(polls.took.simulated, (3 + 2 + 5) * polls.pihole.api.timeout);
   }
   EXPECT_EQ(Known(*look.snapshot).size(), kAllParts);
   EXPECT_TRUE(look.snapshot->seats_max.value);
