@@ -26,6 +26,13 @@ namespace {
 const Metric kValue("bench_value", Type::kGauge, "One value.", "target");
 constexpr int kFamilies = 40, kSeries = 50;
 constexpr double kTargetRatio = 1.5;  // Of the time for a Registry, which holds its series already.
+constexpr Duration kScrapeTimeout = 2s;
+
+// Prints the ratio, and returns whether it is at most half above its target.
+bool RatioPasses(const char* what, double ratio, double target) {
+  std::printf("  %-48s ratio %.2f, target %.1f\n", what, ratio, target);
+  return ratio <= 1.5 * target;
+}
 
 double Milliseconds(Duration d) { return 1e3 * Seconds(d); }
 
@@ -151,7 +158,7 @@ bool BenchPage(const Families& families) {
   return line("collected, rendered, over HTTP", http, http_stock) && page_passes;
 }
 
-void BenchIdleConnections() {
+bool BenchIdleConnections() {
   auto server = HttpServer::Start("127.0.0.1:0", [](const HttpRequest&) {
     return HttpResponse{200, "text/plain", "healthy\n"};
   });
@@ -164,10 +171,16 @@ void BenchIdleConnections() {
   auto open = std::count_if(idle.begin(), idle.end(), [](auto& s) { return s.open(); });
   std::printf("/-/healthy alone %.2f [%.2f] ms, among %ld silent connections %.2f [%.2f] ms\n",
               alone.median, alone.worst, static_cast<long>(open), among.median, among.worst);
+  return RatioPasses("among them, to alone", among.median / alone.median, 3);
 }
 
-// A thousand targets, healthy ones take 20 ms.
-void BenchHung(const char* what, std::function<absl::Status(const Deadline&, Samples&)> hang) {
+absl::Status RespondIn20Milliseconds(const Deadline&, Samples&) {
+  Deadline::In(20ms).Sleep();
+  return absl::OkStatus();
+}
+
+// Ten scrapes of a thousand targets, of which 600 call `hang`. The healthy ones take 20 ms.
+Times BenchHung(const char* what, std::function<absl::Status(const Deadline&, Samples&)> hang) {
   long before = ResidentKilobytes();
   Scraper scraper;
   scraper.Set({{"g", nullptr, [&] {
@@ -184,16 +197,23 @@ void BenchHung(const char* what, std::function<absl::Status(const Deadline&, Sam
                   return targets;
                 }}});
   std::printf("1,000 targets, 600 %s; scrapes (ms, healthy targets in the page):\n ", what);
-  for (int i = 0; i < 10; ++i) {
+  const Times scrapes = Measure(10, [&] {
     Instant begin = Clock::now();
-    std::string page = scraper.Scrape(Deadline::In(2s), Format::kText);
+    std::string page = scraper.Scrape(Deadline::In(kScrapeTimeout), Format::kText);
     double took = Milliseconds(Clock::now() - begin);
     int there = 0;
     for (std::size_t at = 0; (at = page.find("\nbench_value{", at)) != page.npos; ++at) ++there;
     std::printf(" %.0f (%d)", took, there);
-  }
+  });
   std::printf("\n  resident: %ld kB more than before, %ld kB in all\n",
               ResidentKilobytes() - before, ResidentKilobytes());
+  return scrapes;
+}
+
+// Only the first scrapes wait for targets that hang, and none waits beyond its timeout.
+bool HungPass(Times hung, Times healthy) {
+  const bool worst_passes = RatioPasses("the slowest scrape, to its timeout", hung.worst / Milliseconds(kScrapeTimeout), 1);
+  return RatioPasses("the median scrape, to that without a hung target", hung.median / healthy.median, 2) && worst_passes;
 }
 
 }  // namespace
@@ -206,17 +226,19 @@ int main() {
   setrlimit(RLIMIT_NOFILE, &limit);
   std::printf("resident at the start: %ld kB\n", ResidentKilobytes());
   auto* families = new Families;
-  const bool passes = BenchPage(*families);
-  BenchIdleConnections();
-  BenchHung("answer nothing until their deadline",
-            [](const Deadline& deadline, Samples&) -> absl::Status {
-              deadline.Sleep();
-              return absl::DeadlineExceededError("no answer");
-            });
+  bool passes = BenchPage(*families);
+  passes &= BenchIdleConnections();
+  const Times healthy = BenchHung("are healthy too", RespondIn20Milliseconds);
+  const Times silent = BenchHung("answer nothing until their deadline", [](const Deadline& deadline, Samples&) {
+    deadline.Sleep();
+    return absl::DeadlineExceededError("no answer");
+  });
+  passes &= HungPass(silent, healthy);
   Deadline end = Deadline::In(8s);
-  BenchHung("do not return for 8 s", [end](const Deadline&, Samples&) {
+  const Times stuck = BenchHung("do not return for 8 s", [end](const Deadline&, Samples&) {
     end.Sleep();
     return absl::OkStatus();
   });
+  passes &= HungPass(stuck, healthy);
   return passes ? 0 : 1;
 }
