@@ -10,8 +10,15 @@ namespace {
 // A connection limit of -2 marks a database whose DROP was interrupted.
 constexpr char kListDatabases[] =
     "SELECT datname FROM pg_catalog.pg_database WHERE datallowconn AND datconnlimit <> -2 AND datname <> 'template1'";
+// For the table of an extension, the second column is the transaction that created the extension. If users may add
+// rows, the third is the clause with which pg_dump selects those. The chunks of TimescaleDB are not part of their
+// extension.
 constexpr char kListTables[] =
-    "SELECT c.oid::regclass FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace "
+    "SELECT c.oid::regclass, e.xmin, "
+    "(SELECT e.extcondition[i] FROM generate_subscripts(e.extconfig, 1) i WHERE e.extconfig[i] = c.oid LIMIT 1) "
+    "FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace "
+    "LEFT JOIN pg_depend d ON d.classid = 'pg_class'::regclass AND d.objid = c.oid AND d.deptype = 'e' "
+    "LEFT JOIN pg_extension e ON e.oid = d.refobjid "
     "WHERE c.relkind = 'r' AND c.relpersistence <> 't' AND n.nspname NOT IN ('pg_catalog', 'information_schema')";
 
 // A prepared transaction keeps its locks through recovery, and would block the count forever.
@@ -29,14 +36,24 @@ absl::Status CountDatabase(Session& session, Census& census) {
   if (absl::Status rolled_back = RollBackPrepared(session); !rolled_back.ok()) return rolled_back;
   const auto tables = session.Query(kListTables);
   if (!tables.ok()) return tables.status();
+  const long long tables_before = census.tables;
   for (const auto& row : *tables) {
     const std::string table = row[0].value_or("");
-    const auto count = session.QueryValue("SELECT count(*) FROM ONLY " + table);
+    const auto& extension_xid = row[1];
+    const auto& users_rows = row[2];
+    std::string source = "ONLY " + table;
+    // A table without rows of users is read too, because that reveals damaged pages.
+    if (extension_xid && users_rows)
+      source = "(SELECT xmin AS xid FROM " + source + " " + *users_rows +
+               "\n) r WHERE NOT xid = " + session.QuoteLiteral(*extension_xid);
+    const auto count = session.QueryValue("SELECT count(*) FROM " + source);
     if (!count.ok()) return Named("table " + table, count.status());
-    census.rows += std::atoll(count->value_or("0").c_str());
+    const long long rows = std::atoll(count->value_or("0").c_str());
+    if (extension_xid && (!users_rows || rows == 0)) continue;
+    census.rows += rows;
+    ++census.tables;
   }
-  census.tables += std::ssize(*tables);
-  if (!tables->empty()) census.databases_with_tables.push_back(session.database());
+  if (census.tables > tables_before) census.databases_with_tables.push_back(session.database());
   return absl::OkStatus();
 }
 

@@ -19,7 +19,7 @@ struct Census {
 // `first_database` is any database that exists.
 absl::Status ForEachDatabase(const ScratchServer& server, const std::string& first_database,
                              const std::function<absl::Status(Session&)>& visit);
-// Reads every ordinary table.
+// Reads every ordinary table. Of the tables of extensions, only the rows that users have added count.
 absl::StatusOr<Census> TakeCensus(const ScratchServer& server, const std::string& first_database);
 
 // Evaluates the operator's --newest query, and returns Unix seconds.

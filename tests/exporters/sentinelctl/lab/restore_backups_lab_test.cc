@@ -26,6 +26,13 @@ const std::string kAllOrders = "1 table with 1501 rows";
 const std::string kOldDump = kOrders + " | gzip >shop-1.sql.gz; touch -d '20 days ago' shop-1.sql.gz; ";
 const std::string kPhoto = "head -c 9999 /dev/zero | tr '\\0' x >photo.jpg; ";
 const std::string kEncrypt = "openssl enc -aes-256-cbc -pbkdf2 -pass pass:key";
+// Appends what extensions such as PostGIS create: a table of their own, and one to which users may add rows above 10.
+const std::string kExtension =
+    "echo \"BEGIN; CREATE EXTENSION hstore SCHEMA public; CREATE TABLE public.own AS SELECT 1; "
+    "CREATE TABLE public.settings AS SELECT 11 AS n; "
+    "ALTER EXTENSION hstore ADD TABLE public.own; ALTER EXTENSION hstore ADD TABLE public.settings; "
+    "UPDATE pg_extension SET extconfig = ARRAY['public.settings'::regclass::oid], extcondition = ARRAY['WHERE n > 10'] "
+    "WHERE extname = 'hstore'; COMMIT; INSERT INTO public.settings VALUES (1);\" >>new.sql; ";
 
 class GoodBackupLab : public RestoreDrillLab, public testing::WithParamInterface<BackupCase> {};
 
@@ -48,6 +55,11 @@ INSTANTIATE_TEST_SUITE_P(
          kOrders + " --clean --create --use-set-session-authorization --inserts >shop.sql",
          kAllOrders,
          {"--newest", "select max(made) from orders;"}},
+        {"RowsThatUsersGaveToAnExtension",
+         kOrders + " -s >new.sql; " + kExtension +
+             "echo 'INSERT INTO public.settings VALUES (12); CREATE TABLE public.chunk () INHERITS (public.own); "
+             "INSERT INTO public.chunk VALUES (1), (2);' >>new.sql",
+         "3 tables with 3 rows"},
         {"CustomWithTablespace", kOrders + " -Fc >shop.dump", kAllOrders},
         {"DirectoryInDatedFolder", kOldDump + "mkdir -p 2026/12; " + kOrders + " -Fd -f 2026/12/shop", "2026/12/shop"},
         {"TarFormat", "pg_dump -Ft | bzip2 >shop.tar.bz2", "1503 rows"},
@@ -127,6 +139,7 @@ INSTANTIATE_TEST_SUITE_P(
          "cannot judge the backup: install that locale"},
         {"MoneyOfAnotherLocale", kOrders + " | sed \"/^CREATE TABLE/a price money DEFAULT '1.234,50 EUR',\" >new.sql",
          "--setting lc_monetary="},
+        {"OnlyRowsOfAnExtension", kOrders + " -s >new.sql; " + kExtension + "true", "restored 0 rows"},
         {"CutInsideData", kOrders + " >new.sql; truncate -s 9000 new.sql", "has no end"},
         {"CutBetweenDatabases", "pg_dumpall | sed -n '1,/dump complete/p' >new.sql", "has no end"},
         {"CutGlobals", "pg_dumpall -g | sed -n 1,15p >globals.sql", "has no end"},
