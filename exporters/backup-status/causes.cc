@@ -6,6 +6,7 @@ const Cause kRunFailed{"run_failed", "the last run failed", "", "BackupFailed", 
 const Cause kTooSmall{"too_small", "the last backup is too small", "", "BackupFailed", FaultLevel::kDanger};
 const Cause kShrunk{"shrunk", "the last backup has shrunk", "", "BackupDataMayBeLost", FaultLevel::kDefect};
 const Cause kNotDumped{"not_dumped", "a database is no longer dumped", "", "BackupDataMayBeLost", FaultLevel::kDefect};
+const Cause kNoData{"no_data", "no dump has any data", "", "BackupNeedsAttention", FaultLevel::kDefect};
 const Cause kAcceptanceAhead{"acceptance_ahead", "accept_sizes_until lies in the future, so it accepts nothing", "",
                              "BackupNeedsAttention", FaultLevel::kDefect};
 const Cause kDamagedFile{"damaged_file", "a file beside the dump is cut off or corrupt", "", "BackupNeedsAttention",

@@ -9,6 +9,7 @@ extern const Cause kRunFailed;
 extern const Cause kTooSmall;
 extern const Cause kShrunk;
 extern const Cause kNotDumped;
+extern const Cause kNoData;
 extern const Cause kAcceptanceAhead;
 extern const Cause kDamagedFile;
 extern const Cause kNoValidBackup;

@@ -2,7 +2,9 @@
 
 #include <array>
 
-bool FileNames::Token::Takes(char c) const {
+std::size_t FileNames::Token::Takes(std::string_view name, std::size_t at) const {
+  if (kind == kZone) return ZoneAt(name, at).value_or(WrittenZone()).text.size();
+  const char c = name[at];
   if (kind == kLetter) return c == letter;
   return kind == kDigit ? c >= '0' && c <= '9' : c != '/';
 }
@@ -26,6 +28,8 @@ void FileNames::AddTime(char field) {
 }
 
 absl::StatusOr<FileNames> FileNames::Parse(const std::string& pattern, const Zone& zone) {
+  // A backup may be a folder, whose name a shell completes with a slash.
+  if (pattern.size() > 1 && pattern.ends_with('/')) return Parse(pattern.substr(0, pattern.size() - 1), zone);
   FileNames names;
   names.zone_ = zone;
   for (std::size_t i = 0; i < pattern.size(); ++i) {
@@ -45,9 +49,12 @@ absl::StatusOr<FileNames> FileNames::Parse(const std::string& pattern, const Zon
       names.tokens_.push_back({Token::kLetter, '%'});
     } else if (i < pattern.size() && std::string_view("YmdHMSyFTs").find(pattern[i]) != std::string_view::npos) {
       names.AddTime(pattern[i]);
+    } else if (pattern[i] == 'z' || pattern[i] == 'Z' || pattern.substr(i, 2) == ":z") {
+      names.tokens_.push_back({Token::kZone, 'z'});
+      i += pattern[i] == ':';
     } else {
       return absl::InvalidArgumentError("not a pattern: '" + pattern +
-                                        "' (% must be followed by one of Y m d H M S y F T s %)");
+                                        "' (% must be followed by one of Y m d H M S y F T s z :z Z %)");
     }
   }
   if (pattern.empty() || pattern[0] == '/' || pattern.find("..") != pattern.npos)
@@ -78,8 +85,9 @@ std::optional<std::vector<std::size_t>> FileNames::Places(std::string_view name)
       all = token++;
       all_end = at;
       star = tokens_.size();
-    } else if (token < tokens_.size() && tokens_[token].Takes(name[at])) {
-      places[token++] = at++;
+    } else if (const std::size_t taken = token < tokens_.size() ? tokens_[token].Takes(name, at) : 0; taken > 0) {
+      places[token++] = at;
+      at += taken;
     } else if (star < tokens_.size() && name[star_end] != '/') {
       token = star + 1;
       at = ++star_end;
@@ -96,19 +104,46 @@ std::optional<std::vector<std::size_t>> FileNames::Places(std::string_view name)
   return places;
 }
 
-std::string FileNames::WithoutTime(std::string_view name, std::size_t* after_time) const {
-  std::string rest(name);
-  const auto places = Places(name);
-  std::size_t end = name.npos;
+std::vector<WrittenZone> FileNames::ZonesIn(std::string_view name, const std::vector<std::size_t>& places) const {
+  std::vector<WrittenZone> zones;
+  for (std::size_t i = 0; i < places.size(); ++i)
+    if (const auto zone = tokens_[i].kind == Token::kZone ? ZoneAt(name, places[i]) : std::nullopt)
+      zones.push_back(*zone);
+  if (!zones.empty()) return zones;
+  zones = ZonesAfterTimes(name);
+  for (std::size_t i = 0; i < places.size(); ++i)
+    if (tokens_[i].kind == Token::kDigit)
+      std::erase_if(zones, [&](auto& zone) { return zone.at <= places[i] && places[i] < zone.end(); });
+  return zones;
+}
+
+std::string FileNames::WithoutTime(std::string_view name, std::size_t* after_time, Zones zones) const {
+  const std::vector<std::size_t> places = Places(name).value_or(std::vector<std::size_t>());
+  std::vector<bool> is_of_time(name.size());
+  std::size_t last_digit = name.npos;
   bool has_clock = false;
-  for (std::size_t i = tokens_.size(); places && i-- > 0;) {
+  for (std::size_t i = 0; i < places.size(); ++i) {
     if (tokens_[i].kind != Token::kDigit) continue;
-    rest.erase((*places)[i], 1);
-    end = end == name.npos ? (*places)[i] : end - 1;
+    last_digit = places[i];
+    is_of_time[last_digit] = true;
     has_clock = has_clock || tokens_[i].letter == 'H' || tokens_[i].letter == 's';
+  }
+  if (zones == kRemoveZones)
+    for (const WrittenZone& zone : ZonesIn(name, places))
+      for (std::size_t at = zone.at; at < zone.end(); ++at) is_of_time[at] = true;
+  std::string rest;
+  std::size_t end = name.npos;
+  for (std::size_t at = 0; at < name.size(); ++at) {
+    if (at == last_digit) end = rest.size();
+    if (!is_of_time[at]) rest += name[at];
   }
   if (after_time != nullptr) *after_time = has_clock ? name.npos : end;
   return rest;
+}
+
+bool FileNames::SpellsOut(std::string_view text) const {
+  auto is_same = [](const Token& token, char c) { return token == Token{Token::kLetter, c}; };
+  return !std::ranges::search(tokens_, text, is_same).empty();
 }
 
 std::optional<std::string> FileNames::NameBelow(std::string_view folder) const {
@@ -153,6 +188,17 @@ std::optional<FileNames::Match> FileNames::Find(std::string_view name) const {
     match.start = zone_.ToUnix(t);
     match.span = !digits['H'] ? kOfDay : !digits['M'] ? kOfHour : !digits['S'] ? kOfMinute : 1;
     if (const double utc = Zone().ToUnix(t); utc != *match.start) match.utc_start = utc;
+    // The zone follows the minutes or the seconds.
+    const auto minute = std::find(tokens_.rbegin(), tokens_.rend(), Token{Token::kDigit, 'M'});
+    if (minute == tokens_.rend()) return match;
+    const std::size_t after_minute = (*places)[static_cast<std::size_t>(tokens_.rend() - minute) - 1] + 1;
+    for (const WrittenZone& zone : ZonesIn(name, *places)) {
+      if (zone.at < after_minute || name.find_first_not_of("0123456789:.,-_ ms", after_minute) < zone.at) continue;
+      match.has_zone = zone.offset_seconds.has_value();
+      match.start = match.has_zone ? Zone().ToUnix(t) - *zone.offset_seconds : zone_.ToUnix(t, zone.text);
+      if (match.has_zone) match.utc_start.reset();
+      break;
+    }
   }
   return match;
 }

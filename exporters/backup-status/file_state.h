@@ -41,7 +41,8 @@ enum class FindingKind {
   kNeedsParent,   // The state is due to the earlier backup that this incremental one needs.
   kAwaitsWal,     // Barman has the data, and waits for the WAL that was written during the backup.
   kNeedsArchive,  // A base backup has no WAL, and no archive is configured.
-  kWithoutDump,   // A damaged archive, in whose readable part is no dump.
+  kWithoutDump,   // An archive, in whose readable part is no dump.
+  kOnlyRoles,     // A valid dump of roles and tablespaces.
 };
 
 // The result of reading a file. It is never kTooSmall, because that depends on other files.
@@ -66,6 +67,7 @@ struct Finding {
   std::string damage{};              // Of a valid archive: another file in it that is damaged, and how.
   // Of a valid dump or archive: its contents without any compression, and without the schema.
   std::optional<std::int64_t> data_bytes{};
+  bool has_no_data = false;  // It is valid, and has no row or key. `data_bytes` also counts the ends of empty tables.
   bool operator==(const Finding&) const = default;
 };
 

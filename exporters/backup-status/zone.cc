@@ -22,6 +22,13 @@ double Zone::ToUnix(const CivilTime& t) const {
   return absl::ToDoubleSeconds((skipped ? info.trans : info.pre) - absl::UnixEpoch());
 }
 
+double Zone::ToUnix(const CivilTime& t, std::string_view abbreviation) const {
+  const auto info = zone_.At(absl::CivilSecond(t.year, t.month, t.day, t.hour, t.minute, t.second));
+  const bool is_second =
+      info.kind == absl::TimeZone::TimeInfo::REPEATED && zone_.At(info.post).zone_abbr == abbreviation;
+  return is_second ? absl::ToDoubleSeconds(info.post - absl::UnixEpoch()) : ToUnix(t);
+}
+
 CivilTime Zone::ToCivil(double unix_seconds) const {
   const auto seconds = static_cast<std::int64_t>(std::floor(unix_seconds));
   const absl::CivilSecond s = absl::ToCivilSecond(absl::FromUnixSeconds(seconds), zone_);

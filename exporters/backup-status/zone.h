@@ -22,6 +22,8 @@ class Zone {
   // A skipped time becomes the moment of the change, and a repeated time becomes its first occurrence. Fields out of
   // range carry over, so 32 January is 1 February.
   double ToUnix(const CivilTime& t) const;
+  // The same, but a repeated time becomes the occurrence that has this abbreviation, such as "CET".
+  double ToUnix(const CivilTime& t, std::string_view abbreviation) const;
   CivilTime ToCivil(double unix_seconds) const;
   bool operator==(const Zone& other) const { return zone_ == other.zone_; }
 

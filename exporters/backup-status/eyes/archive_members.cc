@@ -75,6 +75,7 @@ void ArchiveMembers::NoteFacts(const Finding& found, Payload payload) {
   if (base_backup_.first_wal.empty() && !found.first_wal.empty()) base_backup_ = found;
   const bool is_schema = BaseName(name_) == "toc.dat" || (BaseName(name_) == "restore.sql" && !required_parts_.empty());
   if (!is_schema) data_bytes_ += found.data_bytes.value_or(found.contents_bytes);
+  may_have_data_ |= !is_schema && !found.has_no_data && member_bytes_ > 0;
   data_time_ = std::max(data_time_, found.data_time);
   // The append-only file of Redis may be much newer than the snapshot beside it.
   const bool is_data = (payload != Payload::kNone && !member_->has_only_globals()) || name_.ends_with(".aof");
@@ -87,6 +88,7 @@ Finding ArchiveMembers::Valid(std::int64_t bytes) const {
   finding.state = FileState::kValid;
   finding.contents_bytes = bytes;
   finding.data_bytes = data_bytes_;
+  finding.has_no_data = !may_have_data_;
   if (!is_base_backup && !has_undated_data_) finding.data_time = data_time_;
   // A deeper file belongs to an application, whose users may have uploaded anything.
   if (damaged_ && !is_base_backup && layout_.IsAmongDumps(damaged_->name)) finding.damage = damaged_->finding.damage;
@@ -169,5 +171,8 @@ Finding ArchiveMembers::Finish(const std::string& format, std::int64_t bytes) co
   if (opaque_) return {.state = opaque_->state, .contents_bytes = bytes, .note = opaque_->note, .kind = opaque_->kind};
   if (wanted_ == Contents::kPgDump)
     return {FileState::kIncomplete, bytes, {}, "no PostgreSQL dump is in the " + format + " archive"};
-  return {FileState::kNotCheckable, bytes, {}, "an intact " + format + " archive without a database dump"};
+  return {.state = FileState::kNotCheckable,
+          .contents_bytes = bytes,
+          .note = "an intact " + format + " archive without a database dump",
+          .kind = FindingKind::kWithoutDump};
 }

@@ -64,6 +64,7 @@ class ArchiveMembers {
   std::string text_;  // Of the current member, if it is one that is parsed.
   std::int64_t member_bytes_ = 0;
   std::int64_t data_bytes_ = 0;  // Of all members.
+  bool may_have_data_ = false;
 
   Payload payload_ = Payload::kNone;
   ArchiveLayout layout_;

@@ -12,6 +12,9 @@ namespace {
 constexpr std::size_t kBeginning = 512;  // The size of a tar header.
 constexpr int kMaxNesting = 4;
 
+// The data of an empty table consists of an end marker and blank lines.
+bool ContainsRows(std::string_view data) { return data.find_first_not_of("\\.\n") != data.npos; }
+
 }  // namespace
 
 ContentsCheck::ContentsCheck(std::string name, Contents wanted, int depth, MemberVisitor visitor)
@@ -54,8 +57,14 @@ void ContentsCheck::Begin() {
 
 void ContentsCheck::TakeTableData(std::string_view data) {
   bytes_ += static_cast<std::int64_t>(data.size());
+  has_rows_ = has_rows_ || ContainsRows(data);
   tail_ += data.substr(data.size() - std::min<std::size_t>(data.size(), 2));
   if (tail_.size() > 2) tail_.erase(0, tail_.size() - 2);
+}
+
+void ContentsCheck::TakeCustomDump(std::string_view contents) {
+  has_rows_ = has_rows_ || (bytes_ >= decoder_->schema_bytes() && ContainsRows(contents));
+  bytes_ += static_cast<std::int64_t>(contents.size());
 }
 
 void ContentsCheck::Take(std::string_view piece) {
@@ -68,7 +77,7 @@ void ContentsCheck::Take(std::string_view piece) {
       else if (is_table_data_)
         TakeTableData(contents);
       else
-        bytes_ += static_cast<std::int64_t>(contents.size());
+        TakeCustomDump(contents);
     });
     if (state != FileState::kValid) broken_ = {state, 0, {}, std::string(decoder_->why())};
   } else if (tar_) {
@@ -116,7 +125,7 @@ Finding ContentsCheck::Judge() {
   // pg_dump writes blank lines after the rows of each table, even of an empty one.
   if (is_table_data_ && HasRows(name_) && tail_ != "\n\n")
     return {FileState::kIncomplete, bytes_, {}, "its last rows are missing"};
-  if (is_table_data_) return {FileState::kValid, bytes_};
+  if (is_table_data_) return {.state = FileState::kValid, .contents_bytes = bytes_, .has_no_data = !has_rows_};
   if (inner_) {
     // The compression is intact, so the contents were cut off before they were compressed.
     if (in.state == FileState::kTruncated) in.state = FileState::kIncomplete;
@@ -128,7 +137,8 @@ Finding ContentsCheck::Judge() {
     return {.state = FileState::kValid,
             .contents_bytes = bytes_,
             .data_time = dump_time(),
-            .data_bytes = bytes_ - decoder_->schema_bytes()};
+            .data_bytes = bytes_ - decoder_->schema_bytes(),
+            .has_no_data = !has_rows_};
   if (tar_) return tar_->Finish();
   if (zip_) return zip_->Finish();
   if (!rdb_) return JudgePlain();
@@ -152,8 +162,12 @@ Finding ContentsCheck::JudgePlain() {
     if (dump_.has_messages()) return {FileState::kCorrupt, bytes_, {}, "program messages are mixed into the SQL"};
     // Only `pg_dump --verbose` writes the time.
     const auto started = LatestTimeOf(LineAfter(dump_.head().substr(0, 1024), "-- Started on "));
-    return {
-        .state = FileState::kValid, .contents_bytes = bytes_, .data_time = started, .data_bytes = dump_.data_bytes()};
+    return {.state = FileState::kValid,
+            .contents_bytes = bytes_,
+            .kind = dump_.has_only_globals() ? FindingKind::kOnlyRoles : FindingKind::kOther,
+            .data_time = started,
+            .data_bytes = dump_.data_bytes(),
+            .has_no_data = !dump_.has_data()};
   }
   Finding is = KindOf(name_, dump_.head(), wanted_);
   is.contents_bytes = bytes_;

@@ -30,6 +30,7 @@ class ContentsCheck {
   void Begin();
   void Take(std::string_view piece);
   void TakeTableData(std::string_view data);
+  void TakeCustomDump(std::string_view contents);
   Finding Judge();
   Finding JudgePlain();
   bool IsArchiveWithoutDump() const;
@@ -45,6 +46,7 @@ class ContentsCheck {
   bool begun_ = false;
   Finding broken_{FileState::kValid};
   std::int64_t bytes_ = 0;
+  bool has_rows_ = false;  // Of table data, or of a custom-format dump.
 
   // The format selects one of these. A decoder passes its output to `inner_`, unless it reads a custom-format dump.
   std::unique_ptr<Decoder> decoder_;

@@ -20,6 +20,7 @@ class SqlMessages {
   bool found() const { return found_; }
   // The size of the rows and large objects that it has passed.
   std::int64_t data_bytes() const { return static_cast<std::int64_t>(data_bytes_); }
+  bool has_data() const { return data_bytes_ > end_marker_bytes_; }
 
  private:
   bool SkipRows(std::string_view& text);
@@ -34,6 +35,7 @@ class SqlMessages {
   bool is_insert_ = false;
   bool found_ = false;
   std::size_t data_bytes_ = 0;
+  std::size_t end_marker_bytes_ = 0;  // The part of `data_bytes_` that even empty tables have.
 };
 
 // Checks that a plain SQL dump is complete. Only the last lines of pg_dump and pg_dumpall show that, because a dump
@@ -51,6 +53,7 @@ class DumpEnd {
   bool has_only_globals() const { return is_dump_ && !has_database_; }
   bool has_messages() const { return messages_.found(); }
   std::int64_t data_bytes() const { return messages_.data_bytes(); }
+  bool has_data() const { return messages_.has_data(); }
   bool has_hole() const { return has_hole_; }
   bool has_only_zeros() const { return only_zeros_; }
   std::string_view head() const { return head_; }  // The first 64 KiB.

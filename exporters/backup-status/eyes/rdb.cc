@@ -41,6 +41,21 @@ std::optional<double> SnapshotTime(std::string_view head) {
   return std::nullopt;
 }
 
+// Whether the end of the file follows its auxiliary fields, each of which is a mark, a name and a value.
+bool HasNoKeys(std::string_view head) {
+  constexpr unsigned char kShortTexts = 0x40, kInt8 = 0xC0, kInt32 = 0xC2;
+  std::size_t at = kRdbHeaderBytes;
+  while (at < head.size() && head[at] == '\xFA') {
+    ++at;
+    for (int part = 0; part < 2 && at < head.size(); ++part) {
+      const auto first = static_cast<unsigned char>(head[at]);
+      if (first >= kShortTexts && (first < kInt8 || first > kInt32)) return false;
+      at += 1 + (first < kShortTexts ? first : 1U << (first - kInt8));
+    }
+  }
+  return at < head.size() && head[at] == '\xFF';
+}
+
 }  // namespace
 
 void RdbCheck::Add(std::string_view piece) {
@@ -57,7 +72,10 @@ Finding RdbCheck::Finish() const {
   const bool has_delimiter =
       tail.size() == kRdbTailBytes && tail.find_first_not_of("0123456789abcdef", 1 + kCrcBytes) == tail.npos;
   if (has_delimiter) tail.remove_suffix(kDelimiterBytes);
-  const Finding valid{.state = FileState::kValid, .contents_bytes = bytes_, .data_time = SnapshotTime(head_)};
+  const Finding valid{.state = FileState::kValid,
+                      .contents_bytes = bytes_,
+                      .data_time = SnapshotTime(head_),
+                      .has_no_data = HasNoKeys(head_)};
   Finding no_checksum = valid;
   no_checksum.state = FileState::kNotCheckable;
   no_checksum.note = "an RDB file without a checksum";

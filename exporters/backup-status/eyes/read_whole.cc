@@ -67,7 +67,8 @@ absl::StatusOr<Finding> ReadFolder(const BackupFile& dump, const Parts& parts, F
   Finding found{.state = FileState::kValid,
                 .contents_bytes = static_cast<std::int64_t>(text.size()),
                 .data_time = toc->data_time(),
-                .data_bytes = 0};
+                .data_bytes = 0,
+                .has_no_data = true};
   std::vector<std::string> names = PartsInToc(text);
   for (std::size_t i = 0; i < names.size(); ++i) {
     auto part = parts.end();
@@ -89,6 +90,7 @@ absl::StatusOr<Finding> ReadFolder(const BackupFile& dump, const Parts& parts, F
     }
     found.contents_bytes += in.contents_bytes;
     *found.data_bytes += in.contents_bytes;
+    found.has_no_data &= in.has_no_data;
     std::istringstream lines(text);
     for (std::string line; std::getline(lines, line);) names.push_back(line.substr(line.rfind(' ') + 1));
   }

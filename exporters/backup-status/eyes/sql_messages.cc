@@ -50,6 +50,7 @@ bool SqlMessages::SkipRows(std::string_view& text) {
     }
     if (text[at + 1] != '\\' || text[at + 2] != '.' || (text[at + 3] != '\n' && text[at + 3] != '\r')) continue;
     text.remove_prefix(at + 3);
+    end_marker_bytes_ += 3;
     in_rows_ = false;
     return true;
   }

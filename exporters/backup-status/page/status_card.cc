@@ -4,6 +4,7 @@
 #include <set>
 
 #include "common/system/internal_error.h"
+#include "common/text/strings.h"
 #include "common/utf8.h"
 #include "common/verdict/lost_data.h"
 #include "common/verdict/words.h"
@@ -61,6 +62,97 @@ std::string WhyNoBackup(const BackupSnapshot& backup) {
   return place.name + " is empty" + (s3 && !s3->prefix.empty() ? " below " + s3->prefix : "") + ".";
 }
 
+std::string SizesOf(const FileRecord& file) {
+  constexpr std::array<const char*, kMeasureCount> kUnits = {"", " unpacked", " of data"};
+  const Shrink& shrink = file.shrink.value();
+  return "from " + BytesInWords(shrink.usual_bytes) + " to " + BytesInWords(shrink.bytes) + kUnits.at(shrink.measure);
+}
+
+constexpr std::size_t kMaxNamed = 10;
+
+bool IsDeleted(const BackupSnapshot& backup, const std::string& name) {
+  return !backup.options.pgbackrest && std::ranges::all_of(backup.places, [&](const PlaceSnapshot& place) {
+    return place.listing && std::ranges::count(place.listing->files, name, &BackupFile::name) == 0;
+  });
+}
+
+// The key accepts all backups of the run, so the text names each that has shrunk, or at least counts it.
+void AddShrunkFiles(const BackupSnapshot& backup, const std::string& already_named, Problem& problem) {
+  for (std::size_t i = 0; i < std::min(kMaxNamed, backup.shrunk.size()); ++i) {
+    const FileRecord& file = backup.shrunk.at(i);
+    if (file.file.name != already_named)
+      problem.rows.emplace_back("Shrunk", file.file.name + ", " + SizesOf(file) + ".");
+    if (const std::string& last = file.shrink.value().last_normal; !last.empty())
+      problem.rows.emplace_back("Last of the usual size",
+                                last + (IsDeleted(backup, last) ? ", which has been deleted" : ""));
+  }
+  if (backup.shrunk.size() > kMaxNamed)
+    problem.rows.emplace_back("Shrunk", std::to_string(backup.shrunk.size() - kMaxNamed) + " more.");
+}
+
+void AddMissingDatabases(const std::vector<MissingDatabase>& missing, Problem& problem) {
+  for (std::size_t i = 0; i < std::min(kMaxNamed, missing.size()); ++i) {
+    const std::string& left = missing.at(i).newest_left;
+    const std::string backups = left.empty() ? "None of its backups is left." : "Its last backup is " + left + ".";
+    problem.rows.emplace_back("No longer dumped", missing.at(i).last.database + ". " + backups);
+  }
+  if (missing.size() > kMaxNamed)
+    problem.rows.emplace_back("No longer dumped", std::to_string(missing.size() - kMaxNamed) + " more.");
+}
+
+std::string MissingInWords(const BackupSnapshot& backup) {
+  std::vector<std::string> names;
+  for (const MissingDatabase& database : backup.missing) names.push_back(database.last.database);
+  return Joined(names) + (names.size() == 1 ? " is" : " are") + " no longer dumped";
+}
+
+// Both keys cover all that has shrunk, and the databases in `missing`.
+void AddHowToAccept(const BackupSnapshot& backup, const std::vector<MissingDatabase>& missing, Problem& problem) {
+  double until = 0;
+  std::set<std::string> names;
+  for (const FileRecord& file : backup.shrunk) {
+    // The start is corrected if the names turn out to be in another time zone, but not beyond the end.
+    until = std::max({until, file.file.start, file.file.modified});
+    names.insert(AsConfiguredPattern(file.database));
+  }
+  for (const MissingDatabase& database : missing) {
+    until = std::max(until, database.since);
+    names.insert(AsConfiguredPattern(database.last.database));
+  }
+  const std::string time = Rfc3339Utc(std::ceil(until));
+  problem.rows.emplace_back(
+      missing.empty() ? "If the size is intended" : "If that is intended",
+      "Add `accept_sizes_until: " + time +
+          "` to the entry of this backup, and reload the exporter. Without a file, set SENTINEL_ACCEPT_SIZES_UNTIL=" +
+          time + " and restart it.");
+  problem.rows.emplace_back(
+      "For good", "Or, " + TransientAdvice(backup.options.files.transient, {names.begin(), names.end()}) + ".");
+}
+
+// The job goes on, but writes only files without lasting data.
+void AddAbandonedDatabases(const BackupSnapshot& backup, const Now& now, Problem& problem) {
+  AddMissingDatabases(backup.abandoned, problem);
+  problem.rows.emplace_back(kAdviceHeading, kCheckDataFirst);
+  problem.rows.emplace_back("If it does", "Check why the job leaves it out or deletes it, and start the backup again.");
+  // An acceptance cannot be given in advance.
+  auto is_overdue = [&](const MissingDatabase& database) { return database.since <= now.unix_seconds; };
+  if (!std::ranges::all_of(backup.abandoned, is_overdue)) return;
+  std::vector<MissingDatabase> all = backup.missing;
+  all.insert(all.end(), backup.abandoned.begin(), backup.abandoned.end());
+  AddHowToAccept(backup, all, problem);
+}
+
+Problem NoDataProblem(const BackupSnapshot& backup) {
+  std::vector<std::string> names = backup.options.files.transient;
+  for (const FileRecord& file : backup.without_data) names.push_back(AsConfiguredPattern(file.database));
+  return {"No dump of " + backup.options.name + " has any data",
+          "The files hold only roles or empty databases.",
+          {{"Newest", LastOf(backup.without_data).file.name},
+           {kAdviceHeading, "Check that the database has its data, and that the job dumps it."},
+           {"If that is intended", "Add `transient: \"" + Join(names, ",") +
+                                       "\"` to the entry of this backup, or set SENTINEL_TRANSIENT without a file."}}};
+}
+
 Problem NoBackupProblem(const BackupSnapshot& backup, const Now& now) {
   const std::string& name = backup.options.name;
   if (backup.has_earlier_cluster)
@@ -73,6 +165,14 @@ Problem NoBackupProblem(const BackupSnapshot& backup, const Now& now) {
         wal->backup + " is intact, but no server starts from it without the WAL that was written while it ran.",
         {{"Not all archived", wal->first + (wal->last > wal->first ? " to " + wal->last : "")},
          {kAdviceHeading, "Check pg_stat_archiver, and whether a clean-up job deletes WAL. Then make a new backup."}}};
+  if (!backup.abandoned.empty()) {
+    Problem problem{
+        "No backup of " + name + " with data is left",
+        "The remaining files hold only roles, other files, or databases that are empty, transient or retired."};
+    AddLastGood(backup, now, problem);
+    AddAbandonedDatabases(backup, now, problem);
+    return problem;
+  }
   if (const std::optional<double> last = backup.last_success_at ? backup.last_success_at : backup.last_file_at)
     return {"No backup of " + name + " is left",
             "Backups existed, but they have disappeared, or so has the WAL that they need.",
@@ -90,75 +190,16 @@ Problem NoBackupProblem(const BackupSnapshot& backup, const Now& now) {
   return problem;
 }
 
-std::string SizesOf(const FileRecord& file) {
-  constexpr std::array<const char*, kMeasureCount> kUnits = {"", " unpacked", " of data"};
-  const Shrink& shrink = file.shrink.value();
-  return "from " + BytesInWords(shrink.usual_bytes) + " to " + BytesInWords(shrink.bytes) + kUnits.at(shrink.measure);
-}
-
-constexpr std::size_t kMaxNamed = 10;
-
-// The key accepts all backups of the run, so the text names each that has shrunk, or at least counts it.
-void AddShrunkFiles(const BackupSnapshot& backup, const std::string& already_named, Problem& problem) {
-  for (std::size_t i = 0; i < std::min(kMaxNamed, backup.shrunk.size()); ++i) {
-    const FileRecord& file = backup.shrunk.at(i);
-    if (file.file.name != already_named)
-      problem.rows.emplace_back("Shrunk", file.file.name + ", " + SizesOf(file) + ".");
-    if (const std::string& last = file.shrink.value().last_normal; !last.empty())
-      problem.rows.emplace_back("Last of the usual size", last);
-  }
-  if (backup.shrunk.size() > kMaxNamed)
-    problem.rows.emplace_back("Shrunk", std::to_string(backup.shrunk.size() - kMaxNamed) + " more.");
-}
-
-void AddMissingDatabases(const BackupSnapshot& backup, Problem& problem) {
-  for (std::size_t i = 0; i < std::min(kMaxNamed, backup.missing.size()); ++i) {
-    const FileRecord& last = backup.missing.at(i).last;
-    problem.rows.emplace_back("No longer dumped", last.database + ". Its last backup is " + last.file.name + ".");
-  }
-  if (backup.missing.size() > kMaxNamed)
-    problem.rows.emplace_back("No longer dumped", std::to_string(backup.missing.size() - kMaxNamed) + " more.");
-}
-
-std::string MissingInWords(const BackupSnapshot& backup) {
-  std::vector<std::string> names;
-  for (const MissingDatabase& database : backup.missing) names.push_back(database.last.database);
-  return Joined(names) + (names.size() == 1 ? " is" : " are") + " no longer dumped";
-}
-
-// Both keys cover all that has shrunk or is missing.
-void AddHowToAccept(const BackupSnapshot& backup, Problem& problem) {
-  double until = 0;
-  std::set<std::string> names;
-  for (const FileRecord& file : backup.shrunk) {
-    // The start is corrected if the names turn out to be in another time zone, but not beyond the end.
-    until = std::max({until, file.file.start, file.file.modified});
-    names.insert(AsConfiguredPattern(file.database));
-  }
-  for (const MissingDatabase& database : backup.missing) {
-    until = std::max(until, database.since);
-    names.insert(AsConfiguredPattern(database.last.database));
-  }
-  const std::string time = Rfc3339Utc(std::ceil(until));
-  problem.rows.emplace_back(
-      backup.missing.empty() ? "If the size is intended" : "If that is intended",
-      "Add `accept_sizes_until: " + time +
-          "` to the entry of this backup, and reload the exporter. Without a file, set SENTINEL_ACCEPT_SIZES_UNTIL=" +
-          time + " and restart it.");
-  problem.rows.emplace_back(
-      "For good", "Or, " + TransientAdvice(backup.options.files.transient, {names.begin(), names.end()}) + ".");
-}
-
 Problem LostDataProblem(const BackupSnapshot& backup, const BackupFault& fault) {
   const bool has_shrunk = fault.cause == &cause::kShrunk;
   Problem problem{has_shrunk ? "The backup of " + backup.options.name + " has shrunk"
                              : "In the backup of " + backup.options.name + ", " + MissingInWords(backup)};
   AddShrunkFiles(backup, "", problem);
-  AddMissingDatabases(backup, problem);
+  AddMissingDatabases(backup.missing, problem);
   problem.rows.emplace_back(kAdviceHeading, kCheckDataFirst);
   problem.rows.emplace_back("If it does", has_shrunk ? "Check whether the job leaves out tables."
                                                      : "Check why the job leaves it out, and start the backup again.");
-  AddHowToAccept(backup, problem);
+  AddHowToAccept(backup, backup.missing, problem);
   return problem;
 }
 
@@ -177,7 +218,7 @@ Problem FailedRunProblem(const BackupSnapshot& backup, const Now& now) {
                   "The last run ended " + AgoAt(run.end, now) + ".",
                   {{"Why", reason.empty() ? "Unknown. See the log of the run." : reason}}};
   AddShrunkFiles(backup, run.file.shrink ? run.file.file.name : "", problem);
-  if (!backup.shrunk.empty()) AddMissingDatabases(backup, problem);
+  if (!backup.shrunk.empty()) AddMissingDatabases(backup.missing, problem);
   AddLastGood(backup, now, problem);
   if (const auto& due = backup.punctuality)
     problem.rows.emplace_back(IsPastDeadline(backup, now) ? "Overdue since" : "Needed by",
@@ -185,7 +226,7 @@ Problem FailedRunProblem(const BackupSnapshot& backup, const Now& now) {
   const bool has_shrunk = run.file.state == FileState::kTooSmall || !backup.shrunk.empty();
   if (has_shrunk) problem.rows.emplace_back(kAdviceHeading, kCheckDataFirst);
   problem.rows.emplace_back(has_shrunk ? "If it does" : kAdviceHeading, "Fix the cause, then start the backup again.");
-  if (!backup.shrunk.empty()) AddHowToAccept(backup, problem);
+  if (!backup.shrunk.empty()) AddHowToAccept(backup, backup.missing, problem);
   if (run.file.state == FileState::kWrongFormat && run.file.kind != FindingKind::kErrorOutput)
     problem.rows.emplace_back("If that file is not a backup",
                               "Let files.names match only the backups, such as with the ending '*.dump'.");
@@ -213,6 +254,9 @@ Problem OverdueProblem(const BackupSnapshot& backup, const Now& now) {
         holds_lock ? " pgBackRest reports that it is still running." : " Its report says that it is still running.";
     problem.rows.emplace_back(kAdviceHeading,
                               "Check that the run makes progress. If it only needs more time, raise schedule.grace.");
+  } else if (!backup.abandoned.empty()) {
+    problem.lead += " The job goes on, but no longer dumps a database with data that must last.";
+    AddAbandonedDatabases(backup, now, problem);
   } else {
     problem.rows.emplace_back(kAdviceHeading, "Check whether it is still running. If not, start it.");
   }
@@ -358,6 +402,7 @@ Problem ProblemOf(const BackupSnapshot& backup, const BackupFault& fault, const 
   const Cause* found = fault.cause;
   if (found == &kRunFailed || found == &kTooSmall) return FailedRunProblem(backup, now);
   if (found == &kShrunk || found == &kNotDumped) return LostDataProblem(backup, fault);
+  if (found == &kNoData) return NoDataProblem(backup);
   if (found == &kDamagedFile) return DamageProblem(backup);
   if (found == &kNoValidBackup) return NoBackupProblem(backup, now);
   if (found == &kRunOverdue || found == &kFirstRunOverdue) return OverdueProblem(backup, now);

@@ -136,6 +136,7 @@ std::vector<BackupFault> FaultsOf(const BackupSnapshot& backup, const Now& now) 
   add(UncheckedFault(backup, now));
   if (!backup.shrunk.empty() && !IsTooSmall(backup.last_run)) faults.push_back({&cause::kShrunk});
   if (!backup.missing.empty()) faults.push_back({&cause::kNotDumped});
+  if (!backup.without_data.empty()) faults.push_back({&cause::kNoData});
   if (backup.damaged) faults.push_back({&cause::kDamagedFile});
   add(CopiesFault(backup));
   if (backup.retained_seconds && *backup.retained_seconds < Seconds(backup.options.retention))

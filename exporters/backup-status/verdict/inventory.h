@@ -40,6 +40,7 @@ struct Item {
   bool is_damaged_side_file = false;  // It is broken, but is no dump. Its state is that of an intact one.
   bool is_preview = false;            // See FileTracker::Preview().
   bool is_transient = false;          // Its database may be emptied or dropped at any time.
+  Tri has_lasting_data = true;        // See MarkLastingData().
 
   BackupSize Size() const;
   // Whether it has been read, and is neither a dump nor encrypted.

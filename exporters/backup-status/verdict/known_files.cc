@@ -27,6 +27,8 @@ constexpr int kStandbyCheckpointTag = -9;
 constexpr int kDamageTag = -10;
 constexpr int kWithoutDumpTag = -11;
 constexpr int kDataBytesTag = -12;
+constexpr int kNoDataTag = -13;
+constexpr int kOnlyRolesTag = -14;
 
 KnownFiles::Key KeyOf(const BackupFile& file) { return {std::llround(file.start * 1000), file.name}; }
 
@@ -81,6 +83,8 @@ JsonValue EncodeFile(const BackupFile& file, const Finding& finding) {
   if (finding.kind == FindingKind::kEncrypted) add(kEncryptedTag, "1");
   if (finding.kind == FindingKind::kWithoutDump) add(kWithoutDumpTag, "1");
   if (finding.data_bytes) add(kDataBytesTag, std::to_string(*finding.data_bytes));
+  if (finding.kind == FindingKind::kOnlyRoles) add(kOnlyRolesTag, "1");
+  if (finding.has_no_data) add(kNoDataTag, "1");
   add(kDamageTag, finding.damage);
   if (!finding.note.empty()) fields.push_back(finding.note);
   return JsonValue(fields);
@@ -99,6 +103,8 @@ void DecodeTagged(long long tag, std::string_view text, Finding& finding) {
   if (tag == kEncryptedTag) finding.kind = FindingKind::kEncrypted;
   if (tag == kWithoutDumpTag) finding.kind = FindingKind::kWithoutDump;
   if (tag == kDataBytesTag) finding.data_bytes = ParseExact<std::int64_t>(text);
+  if (tag == kOnlyRolesTag) finding.kind = FindingKind::kOnlyRoles;
+  if (tag == kNoDataTag) finding.has_no_data = true;
   if (tag == kDamageTag) finding.damage = DecodeName(text);
 }
 
@@ -174,8 +180,8 @@ void KnownFiles::Restore(JsonView saved, long long reader_version) {
     if (known == kFileStates.end()) continue;
     BackupFile file{DecodeName(*name), *bytes, static_cast<double>(*modified) / 1000,
                     static_cast<double>(*start) / 1000, std::string(*version)};
-    // Version 1 interpreted a date without a time as midnight.
-    if (auto match = names_.Find(file.name); reader_version < 2 && match && !file.name.empty())
+    // Version 1 interpreted a date without a time as midnight, and releases up to 0.7.0 ignored a zone in the name.
+    if (auto match = names_.Find(file.name); match && (reader_version < 2 || match->has_zone) && !file.name.empty())
       file = ListedFile(file.name, file.bytes, file.modified, file.version, *match);
     Finding finding{static_cast<FileState>(known - kFileStates.begin()), *contents};
     for (std::size_t i = 7; i + 1 < fields.size(); i += 2) {

@@ -75,10 +75,14 @@ LocationFailures FailuresOf(const std::vector<BackupLocation>& locations) {
 }  // namespace
 
 Tri HasValidFile(const std::vector<Item>& items, const std::vector<PlaceSnapshot>& places, PlaceSet from) {
-  if (std::any_of(items.begin(), items.end(), [&](auto& item) { return item.IsRestorableFrom(from); })) return true;
+  Tri has_valid_file = false;
+  for (const Item& item : items)
+    if (item.IsRestorableFrom(from)) has_valid_file = Either(has_valid_file, item.has_lasting_data);
+  if (!has_valid_file.IsNo()) return has_valid_file;
   std::unordered_set<std::string_view> verified;
   for (const Item& item : items) {
-    if ((item.state == FileState::kValid && !item.has_unseen_wal) || IsBroken(item.state))
+    if ((item.state == FileState::kValid && !item.has_unseen_wal) || IsBroken(item.state) ||
+        item.has_lasting_data.IsNo())
       verified.insert(item.file->name);
     else if ((item.places & from).any())
       return {};

@@ -7,13 +7,6 @@
 
 namespace {
 
-// Databases are dumped one after another, so each may take as long after the scheduled time as it did before.
-double OverdueAt(const BackupFile& last, const Schedule& schedule) {
-  const double delay = last.modified - TimeOf(schedule, last.start);
-  const double deadline = DeadlineAfter(schedule, GoodRun{last.start, last.modified}, 0);
-  return std::max(deadline, DueAfter(schedule, last.start) + kRunTimeMargin * delay);
-}
-
 // Whether the last backups of a database came with at least three quarters of the runs.
 bool CameWithEveryRun(const std::vector<const Item*>& backups, const Schedule& schedule) {
   constexpr std::size_t kCompared = 6;
@@ -41,6 +34,13 @@ std::unordered_set<const Item*> FaultsBeingOverwritten(const std::vector<Item>& 
 
 }  // namespace
 
+// Databases are dumped one after another, so each may take as long after the scheduled time as it did before.
+double OverdueAt(const BackupFile& last, const Schedule& schedule) {
+  const double delay = last.modified - TimeOf(schedule, last.start);
+  const double deadline = DeadlineAfter(schedule, GoodRun{last.start, last.modified}, 0);
+  return std::max(deadline, DueAfter(schedule, last.start) + kRunTimeMargin * delay);
+}
+
 double PreviousStart(const std::vector<Item>& items, const Item& newest, const Schedule& schedule) {
   double start = -std::numeric_limits<double>::infinity();
   for (const Item& item : items)
@@ -51,7 +51,7 @@ double PreviousStart(const std::vector<Item>& items, const Item& newest, const S
 }
 
 NewestRun::NewestRun(const std::vector<Item>& items, const BackupOptions& options, bool is_listed, double now)
-    : items_(items) {
+    : items_(items), is_listed_(is_listed) {
   const std::unordered_set<const Item*> overwritten = FaultsBeingOverwritten(items);
   for (const Item& item : items) {
     ++series_sizes_[item.series];
@@ -80,6 +80,7 @@ NewestRun::NewestRun(const std::vector<Item>& items, const BackupOptions& option
   });
   for (auto& [series, item] : last_of_series) files_.push_back(item);
   if (options.schedule.given()) FindMissingDatabases(options, now);
+  FindLastRunWithData(options.schedule);
   FindRequiredBackups();
 }
 
@@ -131,8 +132,39 @@ void NewestRun::FindMissingDatabases(const BackupOptions& options, double now) {
     if (is_retired || last.is_transient) continue;
     if (any_is_current && backups.size() == 1 && last.listed && last.has_fixed_name && !IsBroken(last.state))
       not_renewed_.push_back(last.file->name);
-    if (CameWithEveryRun(backups, schedule)) missing_.push_back({last.Record(), overdue_at});
+    if (CameWithEveryRun(backups, schedule)) missing_.push_back(Missing(last, schedule));
   }
+}
+
+MissingDatabase NewestRun::Missing(const Item& last, const Schedule& schedule) const {
+  MissingDatabase missing{last.Record(), OverdueAt(*last.file, schedule)};
+  for (const Item& item : items_) {
+    const bool exists = item.listed || item.places.any() || !is_listed_;
+    const bool is_alike = item.database == last.database && item.has_lasting_data == last.has_lasting_data;
+    if (exists && is_alike && &item <= &last) missing.newest_left = item.file->name;
+  }
+  return missing;
+}
+
+void NewestRun::FindLastRunWithData(const Schedule& schedule) {
+  auto has_data = [](const Item& item) {
+    return item.has_lasting_data.IsYes() && (item.IsPresumedGood() || item.state == FileState::kUnchecked);
+  };
+  auto is_other = [](const Item& item) { return item.has_lasting_data.IsNo(); };
+  const auto newest = std::find_if(items_.rbegin(), items_.rend(), has_data);
+  if (newest == items_.rend() || std::ranges::none_of(items_, is_other)) return;
+  const double previous_start = PreviousStart(items_, *newest, schedule);
+  std::map<std::string_view, const Item*> last_of_database;
+  for (const Item& item : items_)
+    if (has_data(item) && item.file->start > previous_start) last_of_database[item.database] = &item;
+  for (auto& [database, item] : last_of_database) last_with_data_.push_back(item);
+
+  const double next_run = schedule.given() ? (newest->file->start + DueAfter(schedule, newest->file->start)) / 2
+                                           : newest->file->start + kSameRunSeconds;
+  const bool job_went_on = std::ranges::any_of(checked_, [&](auto* item) { return item->file->start > next_run; });
+  const bool has_only_others = std::ranges::all_of(checked_, [&](auto* item) { return is_other(*item); });
+  if (!job_went_on && !has_only_others) return;
+  for (const Item* item : last_with_data_) abandoned_.push_back(Missing(*item, schedule));
 }
 
 void NewestRun::FindRequiredBackups() {
@@ -153,11 +185,22 @@ void NewestRun::FindRequiredBackups() {
     const bool is_expected = !item.is_transient && !stopped_.contains(item.database);
     if ((was_deleted && is_expected) || &item == hanging_) databases[database_of(item)];
   }
+  // A run without lasting data does not move the recovery point.
+  const bool has_data = std::ranges::any_of(files_, [&](const Item* item) {
+    return !item->has_lasting_data.IsNo() && databases.contains(database_of(*item));
+  });
+  if (!has_data)
+    for (const Item* item : last_with_data_) databases[database_of(*item)];
   for (const Item& item : items_) {
     const auto database = is_numbered ? databases.find(database_of(item)) : databases.find(item.database);
     if (database != databases.end()) database->second.push_back(&item);
   }
-  for (auto& [database, backups] : databases) required_.push_back(std::move(backups));
+  for (auto& [database, backups] : databases) {
+    // A dump of only its schema does not restore a database with data.
+    auto is_other = [](const Item* item) { return item->has_lasting_data.IsNo(); };
+    if (!std::ranges::all_of(backups, is_other)) std::erase_if(backups, is_other);
+    required_.push_back(std::move(backups));
+  }
 }
 
 const Item* NewestRun::BrokenFile() const {
@@ -189,7 +232,8 @@ const Item* NewestRun::LastSuccess(const Schedule& schedule, double failing_sinc
          ++item) {
       has_failed |= item->file->modified >= failing_since || (is_failing && IsBroken(item->state) && IsRegular(*item));
       is_complete |= fault != nullptr && item->database == fault->database && item->IsPresumedGood();
-      if (last_valid == nullptr && item->state == FileState::kValid) last_valid = &*item;
+      if (last_valid == nullptr && item->state == FileState::kValid && !item->has_lasting_data.IsNo())
+        last_valid = &*item;
     }
     if (last_valid != nullptr && is_complete && !has_failed) return last_valid;
   }
@@ -218,7 +262,7 @@ std::optional<double> NewestRun::RecoveryPoint(PlaceSet from) const {
   for (auto& backups : required_) {
     const auto newest =
         std::find_if(backups.rbegin(), backups.rend(), [&](auto* item) { return item->IsRestorableFrom(from); });
-    if (newest == backups.rend()) return std::nullopt;
+    if (newest == backups.rend() || (*newest)->has_lasting_data.IsUnknown()) return std::nullopt;
     point = std::min(point.value_or((*newest)->data_at), (*newest)->data_at);
   }
   return point;

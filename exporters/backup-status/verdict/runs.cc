@@ -106,13 +106,18 @@ std::vector<GoodRun> CompletedRuns(const std::vector<Item>& items, const Sources
                                    bool is_running) {
   std::vector<GoodRun> runs;
   std::vector<GoodRun> deleted;
+  bool has_had_data = false;
   for (const Item& item : items) {
+    // The runs before the first lasting data lacked nothing. They may have had a database that is now retired.
+    has_had_data |= !item.has_lasting_data.IsNo();
+    if (has_had_data && item.has_lasting_data.IsNo()) continue;
     // A file that predates the first poll and has not settled may have been copied into the place a moment ago.
     const bool was_copied = !is_running && item.state == FileState::kWriting && item.file->modified < watched_since;
     const GoodRun run =
         item.has_old_data ? GoodRun{item.data_at, item.data_at} : GoodRun{item.file->start, item.file->modified};
+    const bool may_set_deadline = (item.listed || item.places.any()) && has_had_data;
     if (item.IsPresumedGood() || item.state == FileState::kUnchecked || was_copied)
-      (item.listed || item.places.any() ? runs : deleted).push_back(run);
+      (may_set_deadline ? runs : deleted).push_back(run);
   }
   if (const auto info = sources.pgbackrest.Last())
     for (auto& backup : info->backups)
@@ -182,6 +187,7 @@ void EvaluateRuns(const std::vector<Item>& items, const NewestRun& run, const So
   const bool has_unlisted = sources.primary() != nullptr && !sources.primary()->unlisted.ok();
   // A database may be in the folder that cannot be listed.
   if (!has_unlisted) snapshot.missing = run.missing();
+  snapshot.abandoned = run.abandoned();
   const std::optional<LastRun> by_files = run.Result();
   snapshot.last_run = LatestResult(by_files, sources, now);
   const bool is_failing = snapshot.last_run && snapshot.last_run->failed() && !snapshot.options.HasOnlyReports();
@@ -196,6 +202,7 @@ void EvaluateRuns(const std::vector<Item>& items, const NewestRun& run, const So
   for (const Item* item : run.files()) {
     const FileRecord record = item->Record();
     if (record.shrink) snapshot.shrunk.push_back(record);
+    if (item->has_lasting_data.IsUnknown() && item->listed && !has_unlisted) snapshot.without_data.push_back(record);
     if (!record.damage.empty()) snapshot.damaged = record;
   }
   if (newest_listed != nullptr) {

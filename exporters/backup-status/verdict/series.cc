@@ -115,12 +115,12 @@ std::string WithOnlyWords(std::string_view name, const std::function<bool(std::s
   return rest;
 }
 
-std::string SeriesOf(const FileNames& names, const std::string& name) {
+std::string SeriesOf(const FileNames& names, const std::string& name, FileNames::Zones zones) {
   // WAL-G names a backup after its first segment, which is neither a time nor a database.
   if (const auto layout = LayoutOf(name); layout && layout->kind == Layout::kWalg)
     return std::string(FolderOf(name)) + "base";
   std::size_t clock = name.npos;  // The position after a date, where a time of day may follow.
-  const std::string text = names.WithoutTime(name, &clock);
+  const std::string text = names.WithoutTime(name, &clock, zones);
   const bool has_date = text.size() < name.size() || HasDate(text);
   std::string series;
   for (std::size_t at = 0; at < text.size();) {
@@ -182,8 +182,8 @@ std::string DatabaseOf(std::string series) {
   return database;
 }
 
-NameKeys KeysOf(const FileNames& names, const std::string& name) {
-  const std::string series = SeriesOf(names, name);
+NameKeys KeysOf(const FileNames& names, const std::string& name, FileNames::Zones zones) {
+  const std::string series = SeriesOf(names, name, zones);
   NameKeys keys{series, DatabaseOf(series), series, std::string(FormatEndingOf(series)), ReadableNameOf(series)};
   keys.format.erase(keys.format.find_last_not_of(".0123456789") + 1);
   if (series == name) std::erase_if(keys.size_group, IsDigit);

@@ -8,7 +8,7 @@
 // A run may write one file for each database. These functions derive from the names which files belong together.
 
 // Returns the name without its time, even if the pattern does not say how the time is written.
-std::string SeriesOf(const FileNames& names, const std::string& name);
+std::string SeriesOf(const FileNames& names, const std::string& name, FileNames::Zones zones = FileNames::kRemoveZones);
 
 // Returns the endings that state the format, such as ".sql.gz".
 std::string_view FormatEndingOf(std::string_view name);
@@ -30,4 +30,4 @@ struct NameKeys {
   std::string format;      // Without a number at its end, which a rotation may add.
   std::string name;        // The database as the user writes it: "my-app" for daily/my-app_2026-01-01.sql.gz.
 };
-NameKeys KeysOf(const FileNames& names, const std::string& name);
+NameKeys KeysOf(const FileNames& names, const std::string& name, FileNames::Zones zones = FileNames::kRemoveZones);

@@ -13,8 +13,6 @@ constexpr std::size_t kRecentSizes = 5;
 // A median that followed each backup downwards would never notice a gradual shrink.
 constexpr double kHighestMedianSeconds = 30 * 86'400;
 constexpr double kCollapse = 0.2;  // As a share of min_ratio.
-// A database with less is as good as empty, and its few rows may come and go.
-constexpr double kFewBytes = 10'000;
 constexpr double kCompressionFactor = 10;
 constexpr double kSavedTimeErrorSeconds = 0.002;
 // The rest of the state file belongs to KnownFiles.

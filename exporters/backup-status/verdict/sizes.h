@@ -12,6 +12,9 @@
 // Compares the size of each backup with the usual size of its database. A backup that has shrunk never changes the
 // usual size, unless the user accepts it. Times are Unix seconds, and are the starts of backups.
 
+// A database with less is as good as empty, and its few rows may come and go.
+inline constexpr double kFewBytes = 10'000;
+
 using BackupSize = std::array<std::optional<double>, kMeasureCount>;  // In bytes, by Measure.
 
 // The normal backups of one database, in one measure.

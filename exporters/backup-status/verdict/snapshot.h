@@ -35,8 +35,9 @@ struct FileRecord {
 
 // A database that used to be part of every run.
 struct MissingDatabase {
-  FileRecord last;   // Its last backup.
-  double since = 0;  // When the next one became overdue.
+  FileRecord last;            // Its last backup.
+  double since = 0;           // When the next one became overdue.
+  std::string newest_left{};  // The name of its newest backup that still exists, or "".
 };
 
 struct LastRun {
@@ -114,9 +115,12 @@ struct BackupSnapshot {
   std::optional<OldData> old_data;               // Set if the newest file is, or may be, a fresh copy of old data.
   std::vector<FileRecord> shrunk;                // The backups of the newest run that have shrunk or collapsed.
   std::vector<MissingDatabase> missing;          // Without those that are retired, accepted or transient.
-  std::optional<FileRecord> damaged;             // A file of the newest run that has FileRecord::damage.
-  bool is_acceptance_ahead = false;              // accept_sizes_until lies in the future.
-  int unsaved_files = 0;                         // Listed files that do not fit into the state file.
+  // The databases of the last run with lasting data, if only other files have come since, or are left.
+  std::vector<MissingDatabase> abandoned;
+  std::vector<FileRecord> without_data;  // The files of the newest run, if no file is known to have had data.
+  std::optional<FileRecord> damaged;     // A file of the newest run that has FileRecord::damage.
+  bool is_acceptance_ahead = false;      // accept_sizes_until lies in the future.
+  int unsaved_files = 0;                 // Listed files that do not fit into the state file.
 
   std::optional<FileState> newest_state;  // Of the newest file, or of a worse file of the same run.
   std::optional<FileRecord> unreadable;   // That file, if its state is kUnreadable.

@@ -45,6 +45,20 @@ std::map<std::string, CopyCounts> CompareRepositories(const PgbackrestInfo& info
 std::vector<const BackupFile*> FilesWithoutEtag(const Listing& originals, const KnownFiles& known,
                                                 const Listing& copies, std::int64_t part_bytes);
 
+// When the database of this file is overdue, unless a later file arrives.
+double OverdueAt(const BackupFile& last, const Schedule& schedule);
+
+// Sets Item::has_lasting_data, which decides whether a file keeps the backup current and restorable.
+//
+// - Beside a database with data, it is no for the roles, other files, and databases that are empty, transient or
+// retired.
+// - If there is no such database, these files are the backup, and it is yes.
+// - It is unknown if no known file has had data, and the user has not said that this is intended. The exporter may have
+//   lost its state.
+//
+// The databases that were overdue by `retired_until` are retired.
+void MarkLastingData(std::vector<Item>& items, const BackupOptions& options, double retired_until);
+
 // The start of the previous run: that of the previous file in the series of `newest`, but at most one interval ago.
 double PreviousStart(const std::vector<Item>& items, const Item& newest, const Schedule& schedule);
 
@@ -70,24 +84,31 @@ class NewestRun {
   // For each database that a restore needs, its backups.
   const std::vector<std::vector<const Item*>>& required() const { return required_; }
   const std::vector<MissingDatabase>& missing() const { return missing_; }
+  // See BackupSnapshot::abandoned.
+  const std::vector<MissingDatabase>& abandoned() const { return abandoned_; }
   const std::vector<std::string>& not_renewed() const { return not_renewed_; }
   const std::vector<std::string>& retired_but_current() const { return retired_but_current_; }
 
  private:
   void FindMissingDatabases(const BackupOptions& options, double now);
+  void FindLastRunWithData(const Schedule& schedule);
   void FindRequiredBackups();
+  MissingDatabase Missing(const Item& last, const Schedule& schedule) const;
   const Item* BrokenFile() const;
   bool IsRegular(const Item& item) const;
 
   const std::vector<Item>& items_;
+  const bool is_listed_;
   std::vector<const Item*> checked_;  // Of the primary place or, if that has none, of the copies.
   bool only_copies_ = false;
   double previous_start_ = 0;       // Files that began after this belong to the run.
   std::vector<const Item*> files_;  // The run's last file of each series.
   std::unordered_map<std::string_view, int> series_sizes_;
   std::unordered_set<std::string_view> stopped_;  // The databases that runs no longer include.
-  std::vector<MissingDatabase> missing_;  // Those that every run had, unless they are in files.retired or transient.
-  const Item* hanging_ = nullptr;         // A file that began in time, and is overdue without being complete.
+  std::vector<MissingDatabase> missing_;     // Those that every run had, unless they are in files.retired or transient.
+  const Item* hanging_ = nullptr;            // A file that began in time, and is overdue without being complete.
+  std::vector<const Item*> last_with_data_;  // Of each database in the last run that had lasting data.
+  std::vector<MissingDatabase> abandoned_;
   std::vector<std::string> not_renewed_;
   std::vector<std::string> retired_but_current_;
   std::vector<std::vector<const Item*>> required_;

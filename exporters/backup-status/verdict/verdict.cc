@@ -31,6 +31,18 @@ std::optional<RunReport> DecodeFailure(JsonView saved) {
                    .message = std::string(saved["message"].String().value_or(""))};
 }
 
+// Releases up to 0.7.0 saved the usual size under a name with the time zone. It holds the sizes that were accepted.
+void AdoptSizesSavedWithZones(const KnownFiles& known, const FileNames& names, UsualSizes& sizes) {
+  for (auto file = known.all().rbegin(); file != known.all().rend(); ++file) {
+    const std::string& group = file->second.keys.size_group;
+    if (sizes.contains(group)) continue;
+    const auto saved = sizes.find(KeysOf(names, file->second.file.name, FileNames::kKeepZones).size_group);
+    if (saved == sizes.end()) continue;
+    // The comparison would begin anew with the earlier files of another zone.
+    sizes.emplace(group, saved->second).first->second.from = 0;
+  }
+}
+
 }  // namespace
 
 Backup::Backup(BackupOptions options) { Configure(std::move(options)); }
@@ -284,6 +296,7 @@ Inventory Backup::JudgeFiles(const Now& now, std::vector<PlaceSnapshot>& places)
     const CopyCounts counts = MatchCopies(items, i, options_.places[i], *places[i].listing, now.unix_seconds);
     if (primary_is_current) places[i].copies = counts;
   }
+  MarkLastingData(items, options_, RetiredUntil(now));
   MarkUnusableBackups(items, options_, sources_);
   DateStandbyBackups(items, options_, sources_.wal.Last().get());
   return inventory;
@@ -359,6 +372,7 @@ absl::Status Backup::Restore(const std::string& saved, const Now& now) {
   acceptance_.Restore(json->view()["acceptance"]);
   retired_until_ = std::min(json->view()["retired_until"].Number().value_or(0), now.unix_seconds);
   file_sizes_ = DecodeUsualSizes(json->view()["file_sizes"]);
+  AdoptSizesSavedWithZones(files_.known(), options_.files.names, file_sizes_);
   cluster_sizes_ = DecodeUsualSizes(json->view()["cluster_sizes"]);
   sources_.saved_failure = DecodeFailure(json->view()["failed_run"]);
   const auto since = json->view()["watched_since"].Number();

@@ -15,12 +15,13 @@
 // It keeps the latest poll results (sources.h), what was found in the files (file_tracker.h), and the usual sizes
 // (sizes.h). A snapshot is computed from them in these steps, each in time linear in the number of files:
 //
-//   inventory.h   lists all files with their states, follows renames (renames.cc) and compares sizes
-//   copies.cc     finds each file in the other places
-//   newest_run.cc groups the files of the newest run
-//   runs.cc       judges the last run and the schedule (schedule.h)
-//   recovery.cc   computes what could be restored, also with the WAL archive (wal_chain.h)
-//   locations.cc  computes what remains after the loss of a location, machine or site
+//   inventory.h     lists all files with their states, follows renames (renames.cc) and compares sizes
+//   copies.cc       finds each file in the other places
+//   lasting_data.cc tells the dumps with data from those of roles, and of empty or transient databases
+//   newest_run.cc   groups the files of the newest run
+//   runs.cc         judges the last run and the schedule (schedule.h)
+//   recovery.cc     computes what could be restored, also with the WAL archive (wal_chain.h)
+//   locations.cc    computes what remains after the loss of a location, machine or site
 //
 // faults.h then finds the causes in the snapshot.
 class Backup {

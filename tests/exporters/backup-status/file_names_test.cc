@@ -23,6 +23,18 @@ TEST(FileNames, TakeTheTimeFromTheName) {
   EXPECT_EQ(Find("%Y/%m/db-%F_%H.gz", "2026/12/db-2026-12-15_08.gz")->start, Zone().ToUnix({2026, 12, 15, 8}));
 }
 
+TEST(FileNames, AZoneInTheNameDecidesTheTime) {
+  const Zone warsaw = *Zone::Load("Europe/Warsaw");
+  for (const char* pattern : {"%FT%T*.sql", "%FT%T%z.sql", "%FT%T%Z.sql"})
+    for (const auto& [zone, utc_hour] :
+         {std::pair("+02:00", 0), {"+0100", 1}, {"-05", 7}, {"Z", 2}, {"CEST", 0}, {"CET", 1}}) {
+      const auto match = FileNames::Parse(pattern, warsaw)->Find("2026-10-25T02:30:00" + std::string(zone) + ".sql");
+      ASSERT_TRUE(match) << pattern << zone;
+      EXPECT_EQ(match->start, Zone().ToUnix({2026, 10, 25, utc_hour, 30})) << pattern << zone;
+    }
+  EXPECT_FALSE(Find("%FT%T%z.sql", "2026-10-25T02:30:00.sql"));
+}
+
 TEST(FileNames, WithoutADateThereIsNoTime) {
   EXPECT_FALSE(Find("orders_%H.gz", "orders_08.gz")->start);
   EXPECT_FALSE(Find("*", "anything")->start);

@@ -8,6 +8,7 @@
 #include "tests/exporters/backup-status/archives.h"
 #include "tests/exporters/backup-status/dumps.h"
 #include "tests/exporters/backup-status/replay.h"
+#include "tests/support/files.h"
 
 namespace lost_data_test {
 
@@ -23,6 +24,7 @@ struct Written {
   std::int64_t schema_bytes = 1000;
   int compression = 5;
   FileState state = FileState::kValid;
+  FindingKind kind = FindingKind::kOther;
 };
 using Files = std::vector<Written>;
 
@@ -40,12 +42,16 @@ class Job {
       const double end = std::round(HourNow(hour).unix_seconds);
       std::string name = written.name;
       name.replace(name.find('@'), 1, std::to_string(std::llround(end)));
-      if (const auto at = name.find('#'); at != name.npos) name.replace(at, 1, "e" + std::to_string(files.size()));
+      if (const auto at = name.find('#'); at != name.npos) name.replace(at, 1, "e" + std::to_string(findings_.size()));
       const std::int64_t bytes = written.data_bytes + written.schema_bytes;
       files.push_back(ListedFile(name, bytes / written.compression, end, name, {}));
       findings_[name] = {.state = written.state, .contents_bytes = files.back().bytes};
       if (written.state == FileState::kValid)
-        findings_[name] = {.state = written.state, .contents_bytes = bytes, .data_bytes = written.data_bytes};
+        findings_[name] = {.state = written.state,
+                           .contents_bytes = bytes,
+                           .data_bytes = written.data_bytes,
+                           .has_no_data = written.data_bytes == 0};
+      findings_[name].kind = written.kind;
     }
   }
 
@@ -90,14 +96,22 @@ class Job {
   }
   std::optional<double> LastSuccess() const { return w.Show(hour).Get("backup_last_success_timestamp_seconds"); }
 
+  void Delete(const std::string& part_of_name) {
+    std::erase_if(files, [&](const BackupFile& file) { return file.name.find(part_of_name) != std::string::npos; });
+  }
+  void LoseState() { w.backup = Backup(w.backup.options()); }
+  std::optional<double> Metric(const std::string& name) const { return w.Show(hour).Get(name); }
+
   Watched w;
   std::vector<BackupFile> files;
+  std::vector<BackupFile> copies;  // In the place "vault", if that is configured.
   double hour = 0;
 
  private:
   std::string Poll() {
     w.Post(hour, ReportLook{});
     w.List(hour, "disk", files);
+    w.List(hour, "vault", copies);
     while (const auto file = w.backup.NextToRead(HourNow(hour)))
       w.Post(hour, ContentsLook{*file, findings_.at(file->name)});
     return w.Card(hour).runbook;
@@ -137,7 +151,6 @@ TEST(MissingDatabase, IsNotHiddenByANewName) {
            {{{"tenant1_@-#.sql"}, {"tenant2_@-#.sql"}}, {{"tenant1_@-#.sql"}, {"tenant3_@-#.sql"}}, "tenant2 is"},
            {{{"t_1_@-#.sql"}, {"t_2_@-#.sql"}}, {{"t_3_@-#.sql"}, {"t_1_@-#.sql"}}, "t_2 is"},
            {{orders}, {{"staging_@.sql"}}, "orders is"},
-           {{orders}, {{"shop_@.sql", 0}}, "orders is"},
            {{orders, {"preview17_@.sql"}}, {orders, {"preview18_@.sql", 0}}, "preview17 is"},
            {{{"all_@.sql"}}, {{"globals_@.sql", 0}, orders}, "all is"},
            {{{"old_shop_@.sql"}, {"old_wiki_@.sql"}},
@@ -480,6 +493,258 @@ TEST(LastSuccess, IsNoRunThatReportedAFailureAfterAValidFile) {
     job.w.Run(job.hour, {.started = end - 2, .finished = end, .exit_code = exit_code});
     EXPECT_EQ(job.LastSuccess(), exit_code == 0 ? end : good);
   }
+}
+
+constexpr char kMissed[] = "BackupMissed", kNoneLeft[] = "BackupNoneLeft", kAttention[] = "BackupNeedsAttention";
+constexpr char kRecoveryPoint[] = "backup_recovery_point_timestamp_seconds";
+constexpr char kWithQueue[] = "schedule: {every: 1d}, transient: jobs, ";
+const Written kShop{"shop_@.sql.gz"};
+const Written kRoles{.name = "globals_@.sql.gz", .data_bytes = 0, .kind = FindingKind::kOnlyRoles};
+
+Written Opaque(const std::string& name, std::int64_t bytes, FindingKind kind = FindingKind::kEncrypted) {
+  return {.name = name, .data_bytes = bytes, .state = FileState::kNotCheckable, .kind = kind};
+}
+
+TEST(LastDatabase, PagesAsIfItWereTheOnlyFile) {
+  const std::vector<std::pair<Written, Written>> jobs = {
+      {kShop, kRoles},
+      {{kShop.name, 50}, kRoles},
+      {kShop, {"postgres_@.dump", 0, 500'000}},
+      {kShop, {"jobs_@.sql.gz", 5 * kFull}},
+      {{"@/shop.dump"}, {"@/globals.sql", 0}},
+      {{"shop_@-#.sql"}, {"globals_@-#.sql", 0}},
+      {{"shop_@.dump"}, {"shop_@.sql", 0}},
+      {kShop, Opaque("uploads_@.tar", 9 * kFull, FindingKind::kWithoutDump)},
+      {Opaque("shop_@.sql.age", kFull), Opaque("globals_@.sql.age", 0)},
+      {Opaque("shop_@.sql.age", 500), kRoles},
+      {Opaque("shop_@.sql", kFull, FindingKind::kOther), Opaque("empty_@.sql", 0, FindingKind::kOther)}};
+  for (const auto& [data, other] : jobs)
+    for (const Files& run : {Files{data, other}, Files{other, data}}) {
+      SCOPED_TRACE(run[0].name + " " + run[1].name);
+      Job job(kWithQueue);
+      ASSERT_EQ(job.Nights(4, run, 3), "");
+      const bool is_verified = data.state == FileState::kValid;
+      const double dumped = job.files[job.files.size() - (run[0].name == data.name ? 2 : 1)].modified;
+      EXPECT_EQ(job.Nights(1, {other}, 0.9), "");
+      EXPECT_EQ(job.After(0.2), kMissed);
+      EXPECT_EQ(job.Nights(2, {other}), kMissed);
+      EXPECT_EQ(job.LastSuccess(), is_verified ? std::optional(dumped) : std::nullopt);
+      if (other.state == FileState::kValid) {
+        EXPECT_EQ(job.Metric(kRecoveryPoint), job.LastSuccess());
+      }
+      EXPECT_EQ(job.Metric("backup_runs_missed"), 2);
+
+      job.files.clear();
+      EXPECT_EQ(job.Nights(1, {other}), kNoneLeft);
+      EXPECT_EQ(job.Metric("backup_restorable"), 0);
+      EXPECT_EQ(job.Metric(kRecoveryPoint), std::nullopt);
+      EXPECT_EQ(job.Printed("^shop\\. (.*)"), "None of its backups is left.");
+      EXPECT_EQ(job.Nights(1, {other}, 5 * kSecond), kNoneLeft);
+      EXPECT_EQ(job.Nights(1, run), "");
+    }
+}
+
+TEST(LastDatabase, EndsWithEachWayOutAndTheRestIsStillWatched) {
+  for (const bool is_deleted : {false, true})
+    for (const std::string way : {"acceptance", "transient", "retired", "names"}) {
+      SCOPED_TRACE(way);
+      Job job;
+      job.Nights(4, {kShop, kRoles});
+      if (is_deleted || way == "names") job.Delete("shop");
+      ASSERT_EQ(job.Nights(2, {kRoles}), is_deleted || way == "names" ? kNoneLeft : kMissed);
+      BackupOptions options = job.w.backup.options();
+      if (way == "retired") options.files.retired = {*FileNames::Parse("shop_*")};
+      if (way == "names") options.files.names = *FileNames::Parse("globals_*");
+      job.w.backup.Configure(options);
+      if (way == "acceptance") job.Set(job.PrintedAcceptance());
+      if (way == "transient") job.Set(job.PrintedTransient());
+      const std::string rest = way == "names" ? kTicket : "";
+      EXPECT_EQ(job.After(0), rest);
+      EXPECT_EQ(job.Nights(3, {kRoles}, 3), rest);
+      EXPECT_EQ(job.After(24), kMissed);
+    }
+}
+
+TEST(LastDatabase, IsNotReplacedByANewEmptyOne) {
+  Job job;
+  const Written empty{"orders_@.sql", 0};
+  job.Nights(4, {kShop});
+  EXPECT_EQ(job.Nights(2, {empty}), kMissed);
+  EXPECT_EQ(job.Missing(), "shop is no longer dumped");
+  EXPECT_EQ(job.Nights(1, {{empty.name}}), kTicket);
+}
+
+TEST(LastDatabase, AnAcceptanceCoversNoLaterDatabase) {
+  Job job;
+  const Written wiki{"wiki_@.sql"};
+  job.Nights(4, {kShop, kRoles});
+  EXPECT_EQ(job.Nights(2, {wiki, kRoles}, 3), kTicket);
+  job.Set(job.PrintedAcceptance());
+  EXPECT_EQ(job.After(0), "");
+  EXPECT_EQ(job.Metric("backup_runs_missed"), 0);
+  EXPECT_EQ(job.Nights(1, {kRoles}, 3), kMissed);
+  job.Delete("wiki");
+  EXPECT_EQ(job.After(0), kNoneLeft);
+}
+
+TEST(LastDatabase, ATenantAmongOthersIsATicketThatNamesNoDeletedFile) {
+  for (const Written& other : {Written{"wiki_@.sql", 50}, Opaque("wiki_@.sql.age", kFull)}) {
+    Job job;
+    job.Nights(4, {kShop, other, kRoles});
+    const std::string last = job.files[9].name, before = job.files[6].name;
+    EXPECT_EQ(job.Nights(2, {other, kRoles}), kTicket);
+    EXPECT_EQ(job.Printed("Its last backup is (.*)\\."), last);
+    job.Delete(last);
+    EXPECT_EQ(job.After(0), kTicket);
+    EXPECT_EQ(job.Printed("Its last backup is (.*)\\."), before);
+    job.Delete("shop");
+    EXPECT_EQ(job.After(0), kTicket);
+    EXPECT_EQ(job.Printed("^shop\\. (.*)"), "None of its backups is left.");
+  }
+}
+
+TEST(LastDatabase, ACopyOfItsDumpIsStillABackup) {
+  Job job;
+  BackupOptions options = job.w.backup.options();
+  options.places.push_back(OptionsFrom(kOrders).places.at(1));
+  job.w.backup.Configure(options);
+  job.Nights(3, {kShop, kRoles});
+  job.copies = job.files;
+  job.Delete("shop");
+  EXPECT_EQ(job.Nights(2, {kRoles}), kMissed);
+  EXPECT_EQ(job.Metric("backup_restorable"), 1);
+  job.copies = job.files;
+  EXPECT_EQ(job.After(0), kNoneLeft);
+}
+
+TEST(LastDatabase, IsMissedInABucketAndWithoutTheState) {
+  for (const bool is_bucket : {false, true}) {
+    Job job;
+    BackupOptions options = job.w.backup.options();
+    if (is_bucket) options.places.at(0).source = {.s3 = S3Options()};
+    job.w.backup.Configure(options);
+    job.Nights(4, {kShop, kRoles});
+    const double dumped = job.files[6].modified;
+    job.Nights(3, {kRoles});
+    job.LoseState();
+    EXPECT_EQ(job.After(0), kMissed);
+    EXPECT_EQ(job.Metric(kRecoveryPoint), dumped);
+    job.Delete("shop");
+    EXPECT_EQ(job.After(0), kNoneLeft);
+    job.LoseState();
+    EXPECT_EQ(job.After(0), kAttention);
+    EXPECT_EQ(job.Metric("backup_restorable"), std::nullopt);
+    EXPECT_EQ(job.Metric(kRecoveryPoint), std::nullopt);
+    EXPECT_EQ(job.Nights(1, {kShop, kRoles}), "");
+  }
+}
+
+TEST(LastDatabase, IsNoneLeftWithoutASchedule) {
+  Job job("");
+  job.Nights(3, {kShop, kRoles});
+  job.Delete("shop");
+  EXPECT_EQ(job.Nights(1, {kRoles}), kNoneLeft);
+  job.w.backup.Configure(OptionsFrom(Job::Config(job.PrintedAcceptance() + ", ")));
+  EXPECT_EQ(job.After(0), "");
+}
+
+TEST(LastDatabase, IsMissedEvenIfOnlyOneOfItsDumpsIsKnown) {
+  Job job;
+  job.Nights(3, {kRoles});
+  job.Nights(1, {kShop, kRoles});
+  EXPECT_EQ(job.Nights(1, {kRoles}, 3), kMissed);
+}
+
+TEST(BackupWithoutData, IsGoodIfItIsConfiguredSo) {
+  for (const auto& [names, file, alert] : {std::tuple("globals_*", kRoles, ""),
+                                           {"*", kRoles, kAttention},
+                                           {"shop_*", {kShop.name, 0}, kAttention},
+                                           {"*", {"jobs_@.sql"}, ""},
+                                           {"*", {"jobs_@.sql", 0}, ""},
+                                           {"*", Opaque("globals_@.sql.age", 0), ""}}) {
+    SCOPED_TRACE(names + (" " + file.name));
+    Job job;
+    BackupOptions options = OptionsFrom(Job::Config(kWithQueue));
+    options.files.names = *FileNames::Parse(names);
+    job.w.backup.Configure(options);
+    EXPECT_EQ(job.Nights(4, {file}, 3), alert);
+    if (*alert != 0) job.Set(job.PrintedTransient());
+    EXPECT_EQ(job.After(0), "");
+    EXPECT_EQ(job.After(24), kMissed);
+  }
+}
+
+TEST(BackupWithoutData, DoesNotHaveToRepeatAnotherFile) {
+  Job queue(kWithQueue);
+  queue.Nights(3, {{"jobs_@.sql"}});
+  queue.Write({{"before_deploy_@.sql"}});
+  EXPECT_EQ(queue.Nights(3, {{"jobs_@.sql"}}, 3), "");
+
+  Job uploads;
+  uploads.Nights(1, {Opaque("image_@.iso", kFull, FindingKind::kOther)});
+  EXPECT_EQ(uploads.Nights(3, {Opaque("uploads_@.tar", kFull, FindingKind::kWithoutDump)}, 3), "");
+}
+
+TEST(BackupWithoutData, AnAcceptedPurgeIsGoodButHidesNoOtherDatabase) {
+  Job job;
+  const Written wiki{"wiki_@.sql"}, purged{kShop.name, 0};
+  job.Nights(3, {kShop, kRoles});
+  ASSERT_EQ(job.Nights(1, {purged, kRoles}), kPage);
+  job.Set(job.PrintedAcceptance());
+  EXPECT_EQ(job.Nights(3, {purged, kRoles}, 3), "");
+  job.Nights(2, {purged, wiki, kRoles});
+  EXPECT_EQ(job.Nights(1, {purged, kRoles}, 3), kMissed);
+}
+
+// Release 0.7.0 wrote this state in the winter, after the size of the second file had been accepted.
+TEST(SummerTime, TheStateOfAnEarlierReleaseRaisesNothing) {
+  constexpr char kState[] = R"({"version":1,"reader":4,
+    "file_sizes":[["shop_--T::+02:00.sql.gz",1699750800000,1699750800000,1699750800000,200000,200000],
+                  ["shop_--T::+01:00.sql.gz",1699840800000,1699927200000,1699927200000,2000,2000]],
+    "files":[["shop_2023-11-14T03:00:00+01:00.sql.gz","c",2000,1699927260000,1699927260000,"valid",0],
+             ["shop_2023-11-13T03:00:00+01:00.sql.gz","b",200000,1699840860000,1699840860000,"valid",0],
+             ["shop_2023-11-12T03:00:00+02:00.sql.gz","a",200000,1699750860000,1699750860000,"valid",0],
+             ["shop_2023-11-11T03:00:00+02:00.sql.gz","a",200000,1699664460000,1699664460000,"valid",0]]})";
+  BackupOptions options = OptionsFrom(Job::Config(kDaily));
+  options.files.names = *FileNames::Parse("shop_%FT%T*.sql.gz");
+  Watched w;
+  w.backup = Backup(options);
+  ASSERT_TRUE(w.backup.Restore(kState, HourNow(4)).ok());
+  const std::string name = "shop_2023-11-14T03:00:00+01:00.sql.gz";
+  w.List(4, "disk", {ListedFile(name, 2000, 1699927260, "c", *options.files.names.Find(name))});
+  EXPECT_FALSE(w.backup.NextToRead(HourNow(4)));
+  EXPECT_EQ(w.Card(4).title, "The backup of a is good");
+}
+
+TEST(SummerTime, ANameWithItsZoneStaysTransient) {
+  for (const char* transient : {"jobs", "jobs__UTC"}) {
+    Job job(kDaily + ("transient: " + std::string(transient) + ", "));
+    job.Nights(3, {{"shop_@_UTC.sql"}, {"jobs_@_UTC.sql"}});
+    EXPECT_EQ(job.Nights(1, {{"shop_@_UTC.sql"}, {"jobs_@_UTC.sql", 0}}), "") << transient;
+  }
+}
+
+TEST(DataSize, ShowsWhetherThereIsAnyRowOrKey) {
+  auto has_no_data = [](const std::string& name, const std::string& bytes) {
+    ContentsCheck check(name, Contents::kAuto);
+    for (std::size_t at = 0; at < bytes.size(); at += 3) check.Add(std::string_view(bytes).substr(at, 3));
+    const Finding finding = check.Finish();
+    EXPECT_FALSE(IsBroken(finding.state)) << name;
+    return finding.has_no_data;
+  };
+  for (const std::string rows : {"", "\n", "1\n"}) {
+    std::string dump = Dump();
+    const std::size_t begin = dump.find("stdin;\n") + 7;
+    dump.replace(begin, dump.find("\\.\n") - begin, rows);
+    EXPECT_EQ(has_no_data("a.sql", dump + dump), rows.empty());
+    EXPECT_EQ(has_no_data("a.zip", Zipped({{"a.sql", dump}, {"roles.sql", Roles()}})), rows.empty());
+  }
+  EXPECT_TRUE(has_no_data("roles.sql", Roles()));
+  const std::string fixtures = "tests/exporters/backup-status/fixtures/dumps/";
+  for (const char* name : {"custom.dump", "custom-plain.dump", "redis.rdb"})
+    EXPECT_FALSE(has_no_data(name, SourceText(fixtures + name))) << name;
+  for (const char* name : {"empty-tables.dump", "empty-tables.tar.gz", "empty.rdb"})
+    EXPECT_TRUE(has_no_data(name, SourceText(fixtures + name))) << name;
 }
 
 TEST(DataSize, IsThatOfTheRowsInEachContainer) {

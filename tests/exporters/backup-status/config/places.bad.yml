@@ -2,7 +2,7 @@
 # places.bad.yml:9:33: directory: not an absolute path: 'backups'
 # places.bad.yml:10:16: name: place 'disk' is given twice
 # places.bad.yml:12:11: name: backup 'orders' is given twice
-# places.bad.yml:14:20: names: not a pattern: 'orders_%Q.gz' (% must be followed by one of Y m d H M S y F T s %)
+# places.bad.yml:14:20: names: not a pattern: 'orders_%Q.gz' (% must be followed by one of Y m d H M S y F T s z :z Z %)
 backups:
   - name: a/b
     places:
