@@ -12,6 +12,7 @@
 #include "common/config/transient.h"
 #include "common/text/redact.h"
 #include "common/text/strings.h"
+#include "common/text/typed_value.h"
 #include "exporters/backup-status/listed_file.h"
 
 using namespace std::chrono_literals;
@@ -28,6 +29,12 @@ T Parsed(Fields& fields, std::string_view key, const std::string& text, Parse&& 
   if (value.ok()) return *std::move(value);
   fields.Error(key, std::string(value.status().message()));
   return {};
+}
+
+std::string WithoutEndingSlashes(std::string_view typed) {
+  std::string path(BareValue(typed));
+  while (path.size() > 1 && path.ends_with('/')) path.pop_back();
+  return path;
 }
 
 // Warns about each of `keys` that is given. `why` follows the words "has no effect".
@@ -111,7 +118,7 @@ S3Options ReadS3(Fields fields, bool compares_etags) {
 
 SourceOptions ReadSource(Fields& fields, bool compares_etags) {
   SourceOptions s;
-  s.directory = fields.String("directory");
+  s.directory = WithoutEndingSlashes(fields.String("directory"));
   if (fields.Has("s3")) s.s3 = ReadS3(fields.Map("s3"), compares_etags);
   if (s.directory.empty() == !s.s3) fields.Error("", "needs either directory or s3");
   if (!s.directory.empty() && s.directory[0] != '/')
@@ -284,7 +291,7 @@ absl::StatusOr<BackupsOptions> ReadBackups(Fields& fields) {
   auto needs_reports = [](auto& backup) { return backup.HasOnlyReports() && !backup.wal; };
   all.reports_expected =
       fields.Has("reports") || !all.drills.empty() || std::ranges::any_of(all.backups, needs_reports);
-  all.reports = fields.String("reports", "/var/lib/sentinel-reports");
+  all.reports = WithoutEndingSlashes(fields.String("reports", "/var/lib/sentinel-reports"));
   all.max_read_rate = fields.Size("max_read_rate", 50e6, 1e5, 1e12);
   const bool reads_files = std::any_of(all.backups.begin(), all.backups.end(), [](auto& b) {
     return !b.places.empty() && b.files.contents != Contents::kUnread;

@@ -1,5 +1,7 @@
 #include "common/app/app.h"
 #include "common/app/configuration.h"
+#include "common/dumps/names.h"
+#include "common/text/strings.h"
 #include "exporters/backup-status/groups.h"
 
 namespace {
@@ -7,8 +9,9 @@ namespace {
 // Builds the configuration from environment variables, for containers.
 std::string FromVariables() {
   const std::string folder = Listed("BACKUP_DIRECTORY").front();
+  const std::string name(BaseName(Trim(folder, "/")));
   const std::string backup =
-      MapOf({Given("name", "BACKUP_NAME", folder.substr(folder.find_last_of('/') + 1)),
+      MapOf({Given("name", "BACKUP_NAME", name.empty() ? "backups" : name),
              MapOf("schedule", {Given("every", "BACKUP_EVERY", "1d")}),
              MapOf("files", {Given("names", "BACKUP_FILES", "*")}), GivenKey("accept_sizes_until"),
              GivenKey("transient"), ListOf("places", {MapOf({"name: disk", Given("directory", "BACKUP_DIRECTORY")})})});

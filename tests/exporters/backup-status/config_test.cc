@@ -18,6 +18,21 @@ TEST(BackupConfig, GoodAndBadFiles) { ExpectGoodAndBadFiles("backup-status", kRe
 
 TEST(BackupConfig, TheExampleIsReadAndNamesEveryKey) { ExpectExampleNamesEveryKey("backup-status", kReads, 50); }
 
+TEST(BackupConfig, AFolderMayEndWithASlash) {
+  Fields fields = Fields::FromText("c.yml", R"(backups: [{name: a, files: {names: "a_%F/"}, pgbackrest: {stanza: a},
+      wal: {directory: /repo/archive/a//},
+      places: [{name: disk, directory: /b/}, {name: root, directory: /},
+               {name: s3, s3: {url: "https://s3.example.org/", bucket: b, prefix: a/}}]}])");
+  const auto all = ReadBackups(fields);
+  ASSERT_TRUE(all.ok()) << all.status();
+  const BackupOptions& backup = all->backups.at(0);
+  EXPECT_TRUE(backup.files.names.Find("a_2026-10-24"));
+  EXPECT_EQ(backup.places.at(0).source.directory, "/b");
+  EXPECT_EQ(backup.places.at(1).source.directory, "/");
+  EXPECT_EQ(backup.places.at(2).source.s3->prefix, "a/");
+  EXPECT_EQ(backup.pgbackrest->repository->directory, "/repo/");
+}
+
 TEST(BackupConfig, EveryKeyIsRead) {
   Fields fields = Fields::FromText("c.yml", SourceText("tests/exporters/backup-status/config/everything.good.yml"));
   auto all = ReadBackups(fields);
