@@ -1,13 +1,18 @@
 """Real dumps of PostgreSQL in a folder. The exporter has its default settings, and no run reports its end."""
+import datetime
 import functools
+import glob
 import os
 import re
 import threading
 import time
 import uuid
-from typing import Sequence
+from typing import Any, Sequence
+
+import yaml
 
 from rig.postgres import Postgres
+from rig.waiting import repeat
 from table import ANY_TIME, Store, Table
 from trial import Trial
 
@@ -147,6 +152,68 @@ class ServerDumps:
         self.trial.tolerate(self.tonight + GRACE_SECONDS - time.time() - 3)
 
 
+class ManualsJob(ServerDumps):
+    """The set-up that the manual shows first, with a star for the database. The job has run three times, and clients keep writing."""
+    INTERVAL_SECONDS = 6 * 3600
+    ROLES = "globals"
+
+    def __init__(self, trial: Trial, rows: dict[str, int], dump: str = "pg_dump $1 | gzip", ending: str = ".sql.gz",
+                 layout: str = "{}_%Y%m%d_%H%M%S") -> None:
+        """`rows` has the databases. It may also have ROLES."""
+        self.trial, self.server, self.databases = trial, shared_server(trial), list(rows)
+        self.folder, self.dump, self.layout = self.server.host.path(trial.name), dump, layout + ending
+        self.entry: dict[str, Any] = {"name": "orders", "files": {"names": self.layout.format("*")},
+                                      "places": [{"name": "disk", "directory": self.folder + "/"}]}
+        for database in set(rows) - {self.ROLES}:
+            self.create(database, rows[database])
+            if rows[database]:
+                repeat(functools.partial(self.sql, database, "insert into data values (0)"), pause=3)
+        self.tonight = (int(time.time()) - GRACE_SECONDS + 180) // 60 * 60
+        due = time.localtime(self.tonight)
+        self.entry["schedule"] = {"cron": f"{due.tm_min} {due.tm_hour % 6}-23/6 * * *"}
+        for runs_ago in (3, 2, 1):
+            self.run(self.tonight - runs_ago * self.INTERVAL_SECONDS)
+
+    def run(self, start: int, without: str = "") -> None:
+        for database in self.databases:
+            if database != without:
+                self.write(database, start, time.strftime(self.layout.format(database), time.localtime(start)))
+
+    def write(self, database: str, start: int, name: str) -> None:
+        dump = self.dump.replace("pg_dump $1", "pg_dumpall -g") if database == self.ROLES else self.dump
+        script = f"mkdir -p $(dirname $2); {dump}{'' if '$2' in dump else ' >$2'}; find $2 -exec touch -d @{start + 5} {{}} +"
+        self.server.host.run("env", f"PGHOST={self.server.address}", "PGUSER=postgres", "bash", "-eo", "pipefail", "-c", script,
+                             "dump", f"{self.trial.name}:{database}", f"{self.folder}/{name}")
+
+    def watch(self) -> None:
+        self.trial.watch({"backups": [self.entry]})
+
+    def add_line(self, line: str) -> None:
+        self.entry |= yaml.load(line, yaml.BaseLoader)
+        self.trial.exporter.reload({"backups": [self.entry]})
+
+    def metric(self, name: str) -> Any:
+        return self.trial.exporter.scrape().get(name)
+
+    def stop_dumping_orders(self) -> None:
+        self.run_tonight(without="orders")
+        self.trial.allowed.add(TICKET)
+        self.trial.expect_page("BackupMissed", "overdue")
+        self.trial.advice(r"orders\. Its last backup is")
+        for name in ("backup_last_success_timestamp_seconds", "backup_recovery_point_timestamp_seconds"):
+            assert (self.metric(name) or 0) < self.tonight - self.INTERVAL_SECONDS + 60, f"{name} counts a run without orders"
+
+    def rotate_orders_away(self) -> None:
+        self.server.host.run("rm", "-r", *glob.glob(f"{self.folder}/**/orders*", recursive=True))
+        self.trial.expect_page("BackupNoneLeft")
+        self.trial.advice(r"orders\. None of its backups is left")
+        assert self.metric("backup_restorable") == 0 and not self.metric("backup_recovery_point_timestamp_seconds")
+
+    def dump_all_again(self) -> None:
+        self.run(int(time.time() - SETTLED * DAY_SECONDS))
+        self.trial.expect_end()
+
+
 TABLE = Table("backup-status", "backup", Dumps)
 
 
@@ -178,7 +245,9 @@ def lost_with_new_name(trial: Trial) -> None:
     job.drop("orders")
     job.create("shop", rows=0)
     job.run_tonight()
-    trial.expect_ticket(TICKET, "db_orders is no longer dumped")
+    trial.expect_page("BackupMissed", "overdue")
+    trial.expect_once(TICKET)
+    trial.advice(r"db_orders\. Its last backup is")
 
 
 @TABLE.add
@@ -190,6 +259,88 @@ def tenant_not_dumped(trial: Trial) -> None:
     trial.expect_ticket(TICKET, "db_tenant2 is no longer dumped")
     job.run(int(time.time() - SETTLED * DAY_SECONDS))
     trial.expect_end()
+
+
+WITH_ROLES = {"orders": ROWS, ManualsJob.ROLES: 0}
+WITH_EMPTY = {"empty": 0, "orders": ROWS}
+LAST_DATABASE_JOBS = {
+    "roles": (WITH_ROLES,),
+    "roles_in_folders": ({"orders": 3, ManualsJob.ROLES: 0}, "pg_dump $1 | zstd -q", ".sql.zst", "%Y%m%d_%H%M%S/{}"),
+    "encrypted_roles": (WITH_ROLES, "pg_dump $1 | gzip | openssl enc -aes-256-cbc -pbkdf2 -pass pass:key", ".sql.gz.enc"),
+    "empty_custom_dump": (WITH_EMPTY, "pg_dump -Fc $1", ".dump"),
+    "empty_directory_dump": (WITH_EMPTY, "pg_dump -Fd -f $2 $1", ""),
+    "empty_tar_dump": (WITH_EMPTY, "pg_dump -Ft --inserts $1 | xz -0", ".tar.xz"),
+}
+
+
+def lose_last_database(job: ManualsJob) -> None:
+    job.stop_dumping_orders()
+    job.rotate_orders_away()
+    job.dump_all_again()
+
+
+for rest, arguments in LAST_DATABASE_JOBS.items():
+    TABLE.add(lambda trial, arguments=arguments: lose_last_database(ManualsJob(trial, *arguments)), f"only_{rest}_left")
+
+
+@TABLE.add
+def only_queue_left(trial: Trial) -> None:
+    job = ManualsJob(trial, {"orders": ROWS, "jobs": ROWS})
+    job.entry["transient"] = ["jobs"]
+    lose_last_database(job)
+
+
+@TABLE.add
+def only_roles_left_accepted(trial: Trial) -> None:
+    job = ManualsJob(trial, WITH_ROLES)
+    job.stop_dumping_orders()
+    job.rotate_orders_away()
+    job.add_line(trial.advice(f"accept_sizes_until: {ANY_TIME}"))
+    trial.expect_end()
+
+
+@TABLE.add
+def only_roles_left_without_state(trial: Trial) -> None:
+    job = ManualsJob(trial, WITH_ROLES)
+    job.run(job.tonight)
+    job.watch()
+    with trial.exporter_stopped():
+        job.server.host.run("rm", *glob.glob(f"{job.folder}/orders*"))
+        job.entry["name"] = "shop"  # The state of a backup goes by its name.
+        trial.exporter.write_config({"backups": [job.entry]})
+    trial.advice("No dump of shop has any data")
+    trial.allowed.add("BackupNeedsAttention")
+    trial.tolerate(120)
+    job.dump_all_again()
+
+
+@TABLE.add
+def backup_of_only_roles(trial: Trial) -> None:
+    job = ManualsJob(trial, {ManualsJob.ROLES: 0})
+    job.entry["files"] = {"names": job.layout.format(job.ROLES)}
+    job.run_tonight()
+    trial.expect_quiet()
+
+
+@TABLE.add
+def small_tenant_goes_on(trial: Trial) -> None:
+    job = ManualsJob(trial, WITH_ROLES | {"wiki": 1})
+    job.run_tonight(without="orders")
+    trial.expect_ticket(TICKET, "orders is no longer dumped")
+    trial.tolerate(90)
+    job.dump_all_again()
+
+
+@TABLE.add
+def end_of_summer_time(trial: Trial) -> None:
+    job = ManualsJob(trial, {"orders": ROWS})
+    job.entry["files"] = {"names": "orders_%FT%T*.sql.gz"}
+    for runs_ago, offset_hours in ((4, 2), (3, 2), (2, 2), (1, 1), (0, 1)):
+        start = job.tonight - runs_ago * job.INTERVAL_SECONDS
+        written = datetime.datetime.fromtimestamp(start, datetime.timezone(datetime.timedelta(hours=offset_hours)))
+        job.write("orders", start, f"orders_{written.isoformat()}.sql.gz")
+    job.watch()
+    trial.expect_quiet()
 
 
 def end_with_advice(trial: Trial, advice: str) -> None:
