@@ -1292,14 +1292,14 @@ groups:
           site: all
         annotations:
           summary: >-
-            {{ $labels.pihole }}: resolves names, but does not block{{ with printf "group by (cause, who, is)
+            {{ $labels.pihole }}: filtering fails{{ with printf "group by (cause, who, is)
             (ha_cause_level_info{service=~'dns|dns_route',scope=%q,cause_alert=~'PiholeFilteringBroken|PiholeGravityUnreadable|PiholeDnsEngineFailed',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
             $labels.pihole $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" |
             sortByLabel "cause" }}{{ with first . }}: {{ .Labels.is }}{{ with .Labels.who }} ({{ . }}){{ end }}{{ end }}{{
             end }}
           description: >-
-            Blocking is on, but names on its own lists get their real address: the gravity database cannot be read, is empty,
-            or was updated and not loaded.
+            Names that it should block get their real address. Check its lists. On a Pi-hole, the gravity database may be
+            unreadable or empty, or it was updated and not loaded.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PiholeFilteringBroken.md{{ end }}
           dashboard_url: >-

@@ -154,11 +154,11 @@ RULES: list[Rule] = [
               unless on () pihole:service_up:fresh{scope!="all"} == 0,
               "pihole", "$1", "route", "(.+)")
             or max by (pihole) (pihole:state:fresh{state="filtering_broken"}) == 1""",
-        summary="{{ $labels.pihole }}: resolves names, but does not block"
+        summary="{{ $labels.pihole }}: filtering fails"
         + cause("PiholeFilteringBroken|PiholeGravityUnreadable|PiholeDnsEngineFailed"),
         description="""
-            Blocking is on, but names on its own lists get their real address: the gravity database cannot be read,
-            is empty, or was updated and not loaded.""",
+            Names that it should block get their real address. Check its lists. On a Pi-hole, the gravity database may be
+            unreadable or empty, or it was updated and not loaded.""",
         dashboard=HEALTH, covered_by={"PiholeGravityUnreadable": "pihole"}),
 
     alert(

@@ -167,7 +167,7 @@ tests:
         exp_alerts:
           - exp_labels: {pihole: a, severity: warning, priority: P2, component: dns, site: all}
             exp_annotations:
-              summary: "a: resolves names, but does not block"
+              summary: "a: filtering fails"
       - {eval_time: 21m, alertname: PiholeFilteringBroken}
     promql_expr_test:
       - eval_time: 960s
