@@ -146,6 +146,7 @@ set_source_files_properties(
   common/verdict/failed_machines.cc
   common/verdict/service.cc
   common/verdict/service_changes.cc
+  common/verdict/service_day.cc
   common/verdict/service_state.cc
   common/verdict/service_stories.cc
   PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)

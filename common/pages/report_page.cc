@@ -38,12 +38,22 @@ std::string StripHtml(const ReportStrip& strip, const Now& now) {
   auto minute = [&](double at) {
     return std::clamp(std::round((at - now.unix_seconds) / 60 + kMinutes), 0.0, kMinutes);
   };
-  const double watched = minute(strip.watched_since);
+  std::vector<std::pair<double, double>> unknown = {{0, minute(strip.watched_since)}};
+  for (auto& [begin, end] : strip.unknown) {
+    const double last = std::min(kMinutes, std::max(minute(end), minute(begin) + 1));
+    unknown.emplace_back(std::min(minute(begin), last - 1), last);
+  }
+  std::ranges::sort(unknown);
+  unknown.emplace_back(kMinutes, kMinutes);
   std::string bars;
-  if (watched > 0)
-    bars += absl::StrFormat("<path class=off vector-effect=non-scaling-stroke d=\"M0 10H%.0f\" />", watched);
-  if (watched < kMinutes)
-    bars += absl::StrFormat("<rect x=%.0f y=8 width=%.0f height=3 />", watched, kMinutes - watched);
+  double drawn = 0;
+  for (auto [begin, end] : unknown) {
+    if (begin > drawn) bars += absl::StrFormat("<rect x=%.0f y=8 width=%.0f height=3 />", drawn, begin - drawn);
+    begin = std::max(begin, drawn);
+    if (end > begin)
+      bars += absl::StrFormat("<path class=off vector-effect=non-scaling-stroke d=\"M%.0f 10H%.0f\" />", begin, end);
+    drawn = std::max(begin, end);
+  }
   for (auto& [begin, end] : strip.outages) {
     if (end < now.unix_seconds - kDaySeconds) continue;
     const double width = std::max(14.0, minute(end) - minute(begin));
@@ -87,7 +97,7 @@ std::string DayHtml(const Report& report, const Now& now) {
   if (!strips.empty())
     out += ItemsHtml(std::move(strips), "more strips " + report.name, "<ul class=day>\n",
                      "<li><p><small>24 h ago</small><small>12 h</small><small>now</small></p></li></ul>\n");
-  if (report.events.empty()) return out + "<p>No outage or other event so far.</p></section>\n";
+  if (report.events.empty()) return out + "<p>No outage or other event has been observed.</p></section>\n";
   return out + EventsHtml(report, now) + "</section>\n";
 }
 

@@ -69,12 +69,13 @@ struct ReportTable {
 };
 
 // The availability of a service in the last 24 hours, in Unix seconds and as text. The time before `watched_since` is
-// drawn as unknown.
+// drawn as unknown, and so are the periods in `unknown`.
 struct ReportStrip {
   std::string name;
   double watched_since = 0;
   std::vector<std::pair<double, double>> outages;
   std::string words;
+  std::vector<std::pair<double, double>> unknown = {};
 };
 
 // The impact of a failure, from harmless to worst. Unknown ranks high because it may need manual action.

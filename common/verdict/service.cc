@@ -126,6 +126,7 @@ void Service::Configure(ServiceOptions options) {
 OutageWatch::Event Service::Attempted(const Attempt& attempt, const Now& now, std::optional<Result> for_clients) {
   downtime_.Add({for_clients.value_or(attempt.result), attempt.begin, attempt.end});
   if (attempt.result == Result::kOk || attempt.result == Result::kFail) {
+    NoteGapBefore(attempt);
     attempted_ = std::max(attempted_, attempt.end);
     if (watched_since_ == 0) watched_since_ = now.Unix(attempt.begin);
   }

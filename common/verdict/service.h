@@ -4,6 +4,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "common/json.h"
@@ -54,6 +55,16 @@ struct OutageFact {
   std::optional<double> mid_seconds, high_seconds;
   bool end_unknown = false;  // nobody saw it end
   std::string cause = {};    // See Service::Explain().
+};
+
+// Outages of which only the sum is kept. They lie between the two times.
+struct OutageTally {
+  double start_unix_seconds = 0, end_unix_seconds = 0;
+  double count = 0, seconds = 0;
+  bool is_lower_bound = false;  // There may have been more outages, or longer ones.
+
+  static OutageTally Of(const OutageFact& outage);
+  void Add(const OutageTally& later);
 };
 
 struct FailoverFact {
@@ -127,6 +138,8 @@ class Service {
  private:
   void Close(const Outage& outage, const Now& now);
   void Keep(OutageFact outage);
+  void Forget(const OutageFact& outage);
+  void NoteGapBefore(const Attempt& attempt);
   void FindOutageOf(FailoverFact& change) const;
   void ShowChanges(Samples& out) const;
   Outage Counted(Outage outage) const;  // the part of it that this process counts
@@ -138,6 +151,8 @@ class Service {
   double watched_since_ = 0;  // by this process, in Unix seconds
   std::string holder_, last_holder_;
   std::deque<OutageFact> outages_;     // newest last, at most kKeptFacts
+  std::vector<OutageTally> forgotten_;  // The last day's outages before those, hour by hour.
+  std::vector<std::pair<Instant, Instant>> gaps_;  // When the state was unknown in the last day, after `watched_since_`.
   std::deque<FailoverFact> failovers_;
   double outages_total_ = 0, short_failures_total_ = 0, unavailable_seconds_ = 0;
   std::map<std::string, double> failovers_total_;

@@ -40,7 +40,10 @@ bool LiesIn(const FailoverFact& change, const OutageFact& outage) {
 
 void Service::Keep(OutageFact outage) {
   outages_.push_back(std::move(outage));
-  if (outages_.size() > kKeptFacts) outages_.pop_front();
+  if (outages_.size() > kKeptFacts) {
+    Forget(outages_.front());
+    outages_.pop_front();
+  }
   for (auto& change : failovers_) FindOutageOf(change);
 }
 

@@ -67,6 +67,31 @@ JsonArray WriteList(const List& list, std::size_t most) {
   return out;
 }
 
+// Sums the outages of the last day that the file does not list. Returns nothing if there are none.
+std::optional<JsonObject> WriteUnlisted(std::vector<OutageTally> tallies, const std::deque<OutageFact>& outages,
+                                        std::size_t most, const Now& now) {
+  for (std::size_t i = 0; i + most < outages.size(); ++i) tallies.push_back(OutageTally::Of(outages[i]));
+  std::erase_if(tallies, [&](auto& tally) { return tally.end_unix_seconds < now.unix_seconds - 86'400; });
+  if (tallies.empty()) return std::nullopt;
+  OutageTally sum{.start_unix_seconds = tallies.front().start_unix_seconds};
+  for (const OutageTally& tally : tallies) sum.Add(tally);
+  JsonObject json = {{"start", std::floor(sum.start_unix_seconds)},
+                     {"end", std::ceil(sum.end_unix_seconds)},
+                     {"count", sum.count},
+                     {"seconds", Microseconds(sum.seconds)}};
+  if (sum.is_lower_bound) json.emplace_back("is_lower_bound", true);
+  return json;
+}
+
+// Earlier releases did not sum what they dropped, so a full list without a sum may lack any outage before it.
+std::vector<OutageTally> ReadUnlisted(JsonView j, const std::deque<OutageFact>& listed) {
+  auto start = Within(j["start"], kMaxUnixSeconds), end = Within(j["end"], kMaxUnixSeconds);
+  auto count = Within(j["count"], kMaxFigure), seconds = Within(j["seconds"], kMaxFigure);
+  if (start && end && count && seconds) return {{*start, *end, *count, *seconds, j["is_lower_bound"].Bool() == true}};
+  if (listed.size() < kKeptFacts) return {};
+  return {{.end_unix_seconds = listed.front().start_unix_seconds, .is_lower_bound = true}};
+}
+
 std::optional<OutageFact> ReadOutage(JsonView j) {
   auto start = Within(j["start"], kMaxUnixSeconds), end = Within(j["end"], kMaxUnixSeconds);
   auto low = Within(j["low_seconds"], kMaxUnixSeconds);
@@ -123,7 +148,7 @@ std::optional<double> Age(JsonView file, const Now& now) {
 }  // namespace
 
 JsonValue Service::Save(const Now& now, std::size_t most) const {
-  JsonValue open;
+  std::optional<JsonObject> open;
   auto ago = [&](Instant t) { return Microseconds(std::max(0.0, Seconds(now.at - t))); };
   if (auto& o = watch_.open()) {
     open = JsonObject{{"first_fail_ago", ago(o->first_fail)},
@@ -132,17 +157,21 @@ JsonValue Service::Save(const Now& now, std::size_t most) const {
                       {"start", Microseconds(open_start_unix_seconds_)},
                       {"cause", open_cause_.empty() ? std::nullopt : std::optional(open_cause_)}};
   }
-  return JsonObject{{"service", options_.service},
-                    {"scope", options_.scope},
-                    {"holder", last_holder_},
-                    {"open", open},
-                    {"outages", WriteList(outages_, most)},
-                    {"failovers", WriteList(failovers_, most)},
-                    {"downtime", downtime_.Save(now.at, kEpisodesPerFact * most)}};
+  JsonObject json = {{"service", options_.service},
+                     {"scope", options_.scope},
+                     {"holder", last_holder_},
+                     {"open", open},
+                     {"outages", WriteList(outages_, most)},
+                     {"unlisted", WriteUnlisted(forgotten_, outages_, most, now)},
+                     {"downtime", downtime_.Save(now.at, kEpisodesPerFact * most)}};
+  // A thousand checks may share one file, and they have no failovers.
+  if (!failovers_.empty()) json.emplace_back("failovers", WriteList(failovers_, most));
+  return json;
 }
 
 void Service::Restore(JsonView saved, std::optional<double> age_seconds, const Now& now) {
   ReadList(saved["outages"], ReadOutage, outages_);
+  forgotten_ = ReadUnlisted(saved["unlisted"], outages_);
   ReadList(saved["failovers"], ReadFailover, failovers_);
   last_holder_ = Text(saved["holder"]);
   counted_from_ = now.at;

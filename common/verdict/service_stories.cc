@@ -1,7 +1,3 @@
-#include <algorithm>
-
-#include "absl/strings/str_format.h"
-
 #include "common/verdict/service.h"
 #include "common/verdict/words.h"
 
@@ -47,24 +43,6 @@ std::string Service::RecentChange(const Now& now) const {
   const std::string kind = f.kind == "failover" ? "Failover" : f.kind == "switchover" ? "Switchover" : "Change";
   return kind + " from " + f.from + " to " + f.to + " " + AgoText(f.unix_seconds, now) +
          (f.kind == "unseen" || options_.rpo_objective_seconds < 0 ? "." : "; " + InWords(f.loss) + ".");
-}
-
-ReportStrip Service::Day(const std::string& name, const Now& now) const {
-  ReportStrip strip{name, watched_since_ > 0 ? watched_since_ : now.unix_seconds, {}, ""};
-  double seconds = 0;
-  for (auto& outage : outages_) {
-    if (outage.end_unix_seconds < now.unix_seconds - 86'400) continue;
-    strip.outages.emplace_back(outage.start_unix_seconds, outage.end_unix_seconds);
-    seconds += outage.end_unix_seconds - outage.start_unix_seconds;
-  }
-  const std::size_t n = strip.outages.size();
-  strip.words = n > 0 ? absl::StrFormat("%d outage%s, %s", n, n == 1 ? "" : "s", InWords(seconds))
-                      : watched_since_ > 0 ? "no outage" : "not monitored";
-  if (!watch_.open()) return strip;
-  strip.outages.emplace_back(open_start_unix_seconds_, now.unix_seconds);
-  strip.words = Known(now) ? "down now, " + RoundedInWords(std::max(0.0, now.unix_seconds - open_start_unix_seconds_))
-                           : "down when last seen";
-  return strip;
 }
 
 std::vector<Story> Service::Stories(const std::string& why) const {

@@ -30,6 +30,16 @@ Report Down() {
   return report;
 }
 
+TEST(ReportPage, DrawsUnknownPeriodsAsUnknown) {
+  Report report = Down();
+  const auto ago = [](double minutes) { return kNow.unix_seconds - 60 * minutes; };
+  report.strips[0].unknown = {{ago(30), ago(20)}, {ago(90), ago(50)}, {ago(0.1), ago(0)}};
+  const std::string page = Page({report});
+  for (const char* part : {"M0 10H1380", "M1380 10H1390", "<rect x=1390 y=8 width=20 ", "M1410 10H1420",
+                           "<rect x=1420 y=8 width=19 ", "M1439 10H1440"})
+    EXPECT_TRUE(Has(page, part)) << part;
+}
+
 TEST(ReportPage, BeginsWithTheStatus) {
   const std::string page = Page({Down()});
   EXPECT_TRUE(Has(page, "<title>Site home is down</title>"));

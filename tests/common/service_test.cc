@@ -310,7 +310,7 @@ TEST(Service, TellsItsStories) {
   EXPECT_EQ(service.Day("main", NowAt(70)).words, "down when last seen");
   Attempted(service, {Fail(4, 5), Ok(6, 7)});
   EXPECT_EQ(service.Summary(NowAt(7)).down_unix_seconds, 0);
-  EXPECT_EQ(service.Day("main", NowAt(70)).words, "1 outage, 4.00 s");
+  EXPECT_EQ(service.Day("main", NowAt(70)).words, "1 outage, 4.00 s while monitored");
   for (std::string kind : {"failover", "unseen"})
     service.Failover({5, "a", "b", kind, {2.0, 1.0, 3.0, 2000, 1000, 3000}});
   EXPECT_EQ(service.RecentChange({At(7), 125}), "Change from a to b 2 min ago.");

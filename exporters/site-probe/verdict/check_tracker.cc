@@ -77,15 +77,17 @@ void CheckTracker::CountDuration(const CheckResult& result) {
 // The share of downtime is in `downtimes_`, so the service gets no result for it.
 Service& CheckTracker::StartService(const Now& now) {
   service_ = std::make_unique<Service>(CheckServiceOptions(scope_, pages_, stale_after_));
-  for (const std::optional<Attempt>& success : {first_success_, last_success_})
-    if (success) service_->Attempted(*success, now, Result::kVoid);
+  if (!first_success_ || !last_success_) return *service_;
+  // One attempt stands for all successes in a row, so that the time between them is not taken for a gap.
+  service_->Attempted({Result::kOk, first_success_->begin, last_success_->begin}, now, Result::kVoid);
+  service_->Attempted(*last_success_, now, Result::kVoid);
   return *service_;
 }
 
 void CheckTracker::CountOutage(const CheckResult& result, Attempt attempt, const Now& now) {
   if (attempt.result == Result::kOk) {
+    if (!last_success_ || attempt.begin - last_success_->end > stale_after_) first_success_ = attempt;
     last_success_ = attempt;
-    if (!first_success_) first_success_ = attempt;
     if (service_) service_->Attempted(attempt, now, Result::kVoid);
   }
   if (attempt.result != Result::kFail) return;

@@ -61,6 +61,7 @@ TEST(CheckHistory, HasTheTimeDurationAndCauseOfAnOutage) {
   ExpectTheOutage(sites, 301);
   EXPECT_EQ(ReportAt(sites, 301).now.grade, Grade::kGood);
   EXPECT_EQ(ReportAt(sites, 301).strips.at(0).watched_since, kOrigin);
+  EXPECT_THAT(ReportAt(sites, 301).strips.at(0).unknown, testing::IsEmpty());
   EXPECT_EQ(Events(sites.Snapshot(NowAt(301))).size(), 1u);
 
   sites.Configure(OptionsOf(kWeb));

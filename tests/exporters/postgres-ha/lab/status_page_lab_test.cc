@@ -43,7 +43,7 @@ TEST_F(StatusPageLab, TellsInABrowserHowItIsAndWhatHappened) {
   EXPECT_TRUE(Finds(before, "<h1>PostgreSQL cluster sentinel is up</h1>"));
   EXPECT_TRUE(Finds(before, leader + " is the leader and accepts writes"));
   EXPECT_TRUE(Finds(before, "If PostgreSQL on " + leader + " fails</dt><dd>" + replica + " is promoted automatically"));
-  EXPECT_TRUE(Finds(before, "<p>No outage or other event so far.</p>"));
+  EXPECT_TRUE(Finds(before, "<p>No outage or other event has been observed.</p>"));
 
   ASSERT_TRUE(lab.Do("patroni", "switchover"));
   exporter.Await(60, "the switchover is over", [&](const Page& page) {
