@@ -33,6 +33,13 @@ std::string MostLost(const std::string& labels) {
   return SinceStart("ha_last_failover_lost_high_seconds", "ha_last_failover_timestamp_seconds", labels);
 }
 
+// Has a result if no exporter could bound the loss of a failover during this drill.
+std::string UnboundedLoss(const std::string& labels) {
+  const std::string failover = AfterStart("ha_last_failover_timestamp_seconds", labels);
+  return "group by (scope) (" + failover + ") unless on (scope) (" +
+         Selector("ha_last_failover_lost_high_seconds", labels) + " and " + failover + ")";
+}
+
 std::string OutageBegan(const std::string& labels) {
   return Selector("ha_open_outage_start_timestamp_seconds", labels) + " or " +
          AfterStart("ha_last_outage_end_timestamp_seconds", labels);
@@ -104,7 +111,10 @@ DrillKind SiteFailover() {
           OutageBegan(kAnySite),
           {{"failover to the other site", Failover(kAnySite)},
            {"clients without the site (RTO)", WorstOutage(kUsers), Objective("ha_rto_objective_seconds", kUsers)},
-           {"writes lost (RPO)", lost, Objective("ha_rpo_objective_seconds", kDatabases)}}};
+           {.name = "writes lost (RPO)",
+            .measured = lost,
+            .limit = Objective("ha_rpo_objective_seconds", kDatabases),
+            .unknown = UnboundedLoss(kDatabases)}}};
 }
 
 DrillKind BackupRestore() {

@@ -4,12 +4,16 @@
 
 #include "absl/strings/str_format.h"
 
+#include "common/verdict/words.h"
+
 namespace sentinelctl {
 namespace {
 
 constexpr double kSettledSeconds = 30;  // By then Prometheus has scraped what the exporters measured.
+constexpr double kSpokenInMinutesSeconds = 120;
 
 std::string WithUnit(double value, const Criterion& criterion) {
+  if (criterion.unit == " s" && value >= kSpokenInMinutesSeconds) return InWords(value);
   std::string text = absl::StrFormat("%.1f", value);
   if (text.ends_with(".0")) text.resize(text.size() - 2);
   return text + criterion.unit;
@@ -97,6 +101,10 @@ absl::Status UpdateScore(const DrillKind& kind, DrillQueries& queries, DrillScor
     const auto measured = queries.Run(measurement.criterion->measured);
     if (!measured.ok()) return measured.status();
     for (const Series& series : *measured) KeepWorst(series, measurement);
+    if (measurement.criterion->unknown.empty()) continue;
+    const auto unknown = queries.Run(measurement.criterion->unknown);
+    if (!unknown.ok()) return unknown.status();
+    if (!unknown->empty()) measurement.value.reset();
   }
   auto problem = FindProblem(kind, queries);
   if (!problem.ok()) return problem.status();

@@ -20,6 +20,7 @@ struct Criterion {
   std::string limit = {};  // A query for the objective. Without one, any result passes.
   std::string unit = " s";
   bool at_least = false;
+  std::string unknown = {};  // A query that has a result while `measured` leaves something out.
 };
 
 struct HealthCheck {
