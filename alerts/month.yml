@@ -310,12 +310,12 @@ groups:
               and on (namespace, env, environment, team, service, scope) (
                 month:down_seconds offset 1m == month:down_seconds offset 6m
               )
-              and month:watching offset 1m
+              and last_over_time(month:watching[1m] offset 30s)
               and month:watching offset 2m
               and month:watching offset 3m
             )
             or (
-              month:unsettled_seconds offset 1m + month:growth_seconds
+              last_over_time(month:unsettled_seconds[1m] offset 30s) + month:growth_seconds
               unless on (namespace, env, environment, team, service, scope) (
                 month:down_seconds offset 1m == month:down_seconds offset 6m
               )
@@ -359,10 +359,21 @@ groups:
           month:down_seconds offset 1m == month:down_seconds offset 6m or last_over_time(month:settled_seconds[1d] offset 1s)
 
       # All downtime since these rules were loaded. The lowest count applies. If every exporter missed a part of an outage,
-      # the highest count applies. A service that is no longer exported remains until the end of the month.
+      # the highest count applies. A service that is no longer exported remains until the end of the month. An unsettled
+      # count from before a restart of Prometheus is ignored, because the settled sum may include it by now.
       - record: month:down_seconds
         expr: >-
-          month:settled_seconds + min by (namespace, env, environment, team, service, scope) (month:unsettled_seconds)
+          (
+            month:settled_seconds
+            + min by (namespace, env, environment, team, service, scope) (
+              month:unsettled_seconds
+              and (
+                timestamp(month:unsettled_seconds)
+                >= on (namespace, env, environment, team, service, scope) group_left ()
+                  max by (namespace, env, environment, team, service, scope) (timestamp(month:settled_seconds))
+              )
+            )
+          )
           or max by (namespace, env, environment, team, service, scope) (
             month:candidate_seconds
             or (

@@ -30,6 +30,12 @@ def before(series: str) -> str:
     return f"last_over_time({series}[1d] offset 1s)"
 
 
+def just_before(series: str) -> str:
+    """Its value a minute ago, if it was recorded then. A Prometheus that restarts marks no series as stale, so a plain
+    offset would find an older value for five minutes."""
+    return f"last_over_time({series}[1m] offset 30s)"
+
+
 def changed(kind: str) -> str:
     """Services that changed their leader so lately that the outage of it was not settled yet."""
     counters = (f'ha_failovers_total{{{label}="{kind}"}}' for label in ("kind", "exported_kind"))  # A target may have a `kind`.
@@ -142,12 +148,12 @@ RULES: list[Rule] = [
               (
                 sum_over_time(month:growth_seconds[270s])
                 and {SAME} month:calm_seconds
-                and month:watching offset 1m
+                and {just_before("month:watching")}
                 and month:watching offset 2m
                 and month:watching offset 3m
               )
               or (
-                month:unsettled_seconds offset 1m + month:growth_seconds
+                {just_before("month:unsettled_seconds")} + month:growth_seconds
                 unless {SAME} month:calm_seconds
               )
             )
@@ -173,9 +179,12 @@ RULES: list[Rule] = [
         "month:down_seconds",
         why="""
             All downtime since these rules were loaded. The lowest count applies. If every exporter missed a part of an
-            outage, the highest count applies. A service that is no longer exported remains until the end of the month.""",
+            outage, the highest count applies. A service that is no longer exported remains until the end of the month.
+            An unsettled count from before a restart of Prometheus is ignored, because the settled sum may include it by now.""",
         expr=f"""
-            (month:settled_seconds + min {BY} (month:unsettled_seconds))
+            (month:settled_seconds + min {BY} (
+              month:unsettled_seconds
+              and timestamp(month:unsettled_seconds) >= {SAME} group_left () timestamp(month:settled_seconds)))
             or max {BY} (month:candidate_seconds or {before("month:down_seconds")} and {SAME} month:candidate_seconds)
             or (
               {before("month:down_seconds")}
