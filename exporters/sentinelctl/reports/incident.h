@@ -40,7 +40,10 @@ struct Incident {
   std::vector<Alert> alerts = {};              // Those that began to fire during the incident.
   std::vector<Alert> pages = {};               // The alerts that make up an incident without an outage or loss.
   std::vector<Outage> earlier = {};            // Outages that had begun before and still lasted.
-  std::vector<std::string> unaffected = {};    // Services that were up throughout.
+  std::vector<std::string> unaffected = {};    // Services that were watched and up throughout.
+  std::vector<std::string> unwatched = {};     // Other services that were not seen down, but not watched throughout.
+  std::set<std::string> unknown_now = {};      // Those of `unwatched` and of the outages that have no current state.
+  std::set<std::string> partly_listed = {};    // Services that had more outages than the scrapes showed.
   std::vector<TimelineEntry> dns_events = {};  // When the public name and its resolvers followed.
   std::vector<std::string> backups = {};       // For an incident about backups: whether each one was restorable.
   std::set<std::string> down_again = {};       // Services that had recovered.

@@ -3,8 +3,10 @@
 #include <set>
 
 #include "absl/strings/str_format.h"
+#include "absl/strings/str_replace.h"
 
 #include "exporters/sentinelctl/reports/incident.h"
+#include "exporters/sentinelctl/reports/watched.h"
 
 namespace sentinelctl {
 namespace {
@@ -17,13 +19,14 @@ double RecoveryTime(const Incident& incident) {
   return end.value_or(incident.End());
 }
 
-// Runs a query with one "%s" for a range that covers the incident and a scrape on each side.
+// Runs a query in which each "%s" stands for a range that covers the incident and a scrape on each side.
 absl::StatusOr<std::vector<Series>> QueryDuring(const Prometheus& prometheus, const Incident& incident,
-                                                std::string query) {
-  query.replace(query.find("%s"), 2,
-                absl::StrFormat("[%ds]", static_cast<int>(incident.End() - incident.Begin()) + 30));
-  return prometheus.At(std::min(incident.reported, incident.End() + 15), query);
+                                                const std::string& query) {
+  const std::string range = absl::StrFormat("[%ds]", static_cast<int>(incident.End() - incident.Begin()) + 30);
+  return prometheus.At(std::min(incident.reported, incident.End() + 15), absl::StrReplaceAll(query, {{"%s", range}}));
 }
+
+std::string ServiceNameOf(const Series& series) { return ServiceName(series.Label("service"), series.Label("scope")); }
 
 // Other components may fail at the same time.
 bool Concerns(const Alert& alert, const Incident& incident) {
@@ -150,34 +153,71 @@ absl::Status AddCauses(const Prometheus& prometheus, Incident& incident) {
   return absl::OkStatus();
 }
 
-absl::Status AddUnaffected(const Prometheus& prometheus, Incident& incident) {
-  const auto up = QueryDuring(prometheus, incident,
-                              "min by (service, exported_service, scope) (min_over_time(ha_service_up%s)) == 1");
-  if (!up.ok()) return up.status();
-  std::set<std::string> names;
-  for (const Series& series : *up) names.insert(ServiceName(series.Label("service"), series.Label("scope")));
+// Returns the services that an exporter had during the incident or on the day before, whether it knew their state or
+// not.
+absl::StatusOr<std::vector<Series>> ServicesAround(const Prometheus& prometheus, const Incident& incident) {
+  const double until = std::min(incident.reported, incident.End() + kSameIncidentSeconds);
+  return prometheus.At(
+      until,
+      absl::StrFormat("group by (service, exported_service, scope) (last_over_time(ha_look_interval_seconds[%1$.0fs])"
+                      " or last_over_time(ha_service_up[%1$.0fs]))",
+                      until - incident.Begin() + 86'400));
+}
+
+// Sorts the services without a known failure into those that were watched throughout, and the others.
+absl::Status AddOtherServices(const Prometheus& prometheus, Incident& incident) {
+  auto states =
+      ObserveMetric(prometheus, "ha_service_up", ServiceNameOf, incident.Begin(), incident.End(), incident.reported);
+  if (!states.ok()) return states.status();
+  const auto services = ServicesAround(prometheus, incident);
+  if (!services.ok()) return services.status();
+  for (const Series& series : *services) states->try_emplace(ServiceNameOf(series), Observed::kPartly);
   // An outage between two scrapes leaves no trace in ha_service_up.
-  for (const Outage& outage : incident.outages) names.erase(outage.Name());
-  const auto failing = QueryDuring(prometheus, incident, "max_over_time(ha_recent_outages%s) > 1");
+  for (const std::vector<Outage>* outages : {&incident.outages, &incident.earlier, &incident.behind_link})
+    for (const Outage& outage : *outages) states->erase(outage.Name());
+  const auto failing = QueryDuring(
+      prometheus, incident, "max_over_time(ha_recent_outages%s) > 1 or increase(ha_unavailable_seconds_total%s) > 0");
   if (!failing.ok()) return failing.status();
-  for (const Series& series : *failing) names.erase(ServiceName(series.Label("service"), series.Label("scope")));
+  for (const Series& series : *failing) states->erase(ServiceNameOf(series));
   // An application that was not blocked may still have lacked its leader.
-  for (const Series& series : *up) names.erase(ServiceName("postgres_clients", series.Label("scope")));
+  for (const Series& series : *services) states->erase(ServiceName("postgres_clients", series.Label("scope")));
   for (const Outage& outage : incident.outages)
-    if (outage.service == "postgres_clients") names.erase(ServiceName("postgres", outage.scope));
-  incident.unaffected.assign(names.begin(), names.end());
+    if (outage.service == "postgres_clients") states->erase(ServiceName("postgres", outage.scope));
+  for (auto& [name, observed] : *states) {
+    if (observed == Observed::kGood) incident.unaffected.push_back(name);
+    if (observed == Observed::kPartly) incident.unwatched.push_back(name);
+  }
+  return absl::OkStatus();
+}
+
+// An exporter shows only its last outage, so of two that end between two scrapes, the first is only in its count.
+absl::Status AddPartlyListed(const Prometheus& prometheus, Incident& incident) {
+  const auto counts = QueryDuring(prometheus, incident,
+                                  "min by (service, exported_service, scope) (max_over_time(ha_outages_total%s)"
+                                  " - min_over_time(ha_outages_total%s) unless resets(ha_outages_total%s) > 0)");
+  if (!counts.ok()) return counts.status();
+  for (const Series& series : *counts) {
+    const std::string name = ServiceNameOf(series);
+    const auto listed =
+        std::ranges::count_if(incident.outages, [&](auto& outage) { return outage.was_down && outage.Name() == name; });
+    if (listed > 0 && series.last() > static_cast<double>(listed)) incident.partly_listed.insert(name);
+  }
   return absl::OkStatus();
 }
 
 absl::Status AddBackups(const Prometheus& prometheus, Incident& incident) {
   const auto is_about_backups = [](auto& page) { return page.name.starts_with("Backup"); };
   if (std::none_of(incident.pages.begin(), incident.pages.end(), is_about_backups)) return absl::OkStatus();
-  const auto restorable = QueryDuring(prometheus, incident, "min by (backup) (min_over_time(backup_restorable%s))");
+  const auto name_of = [](const Series& series) { return series.Label("backup"); };
+  const auto restorable =
+      ObserveMetric(prometheus, "backup_restorable", name_of, incident.Begin(), incident.End(), incident.reported);
   if (!restorable.ok()) return restorable.status();
-  for (const Series& series : *restorable)
-    incident.backups.push_back(series.Label("backup") + (series.last() == 1
-                                                             ? ": a valid backup existed throughout"
-                                                             : ": no valid backup existed for some time"));
+  const std::map<Observed, std::string> texts = {
+      {Observed::kGood, "a valid backup existed throughout"},
+      {Observed::kBad, "no valid backup existed for some time"},
+      {Observed::kPartly, "it is unknown whether a valid backup existed throughout"},
+      {Observed::kGoodLately, "a valid backup existed in the last two days of the incident"}};
+  for (auto& [name, observed] : *restorable) incident.backups.push_back(name + ": " + texts.at(observed));
   return absl::OkStatus();
 }
 
@@ -208,12 +248,17 @@ std::set<std::string> RecoveredServices(const Incident& incident) {
 }
 
 absl::Status AddStateNow(const Prometheus& prometheus, Incident& incident) {
-  const auto down = prometheus.At(incident.reported, "max by (service, exported_service, scope) (ha_service_up) == 0");
-  if (!down.ok()) return down.status();
+  const auto states = prometheus.At(incident.reported, "max by (service, exported_service, scope) (ha_service_up)");
+  if (!states.ok()) return states.status();
   const std::set<std::string> recovered = RecoveredServices(incident);
-  for (const Series& series : *down)
-    if (const std::string name = ServiceName(series.Label("service"), series.Label("scope")); recovered.contains(name))
-      incident.down_again.insert(name);
+  incident.unknown_now.insert(incident.unwatched.begin(), incident.unwatched.end());
+  for (const Outage& outage : incident.outages)
+    if (!IsOfCheck(outage)) incident.unknown_now.insert(outage.Name());  // A check has no ha_service_up.
+  for (const Series& series : *states) {
+    const std::string name = ServiceNameOf(series);
+    incident.unknown_now.erase(name);
+    if (series.last() == 0 && recovered.contains(name)) incident.down_again.insert(name);
+  }
   const auto scraped = prometheus.At(incident.reported, kAnyExporterQuery);
   if (scraped.ok()) incident.monitored_now = !scraped->empty();
   return scraped.status();
@@ -286,8 +331,9 @@ absl::Status AddLinks(const Prometheus& prometheus, Incident& incident) {
 
 absl::Status AddIncidentDetails(const Prometheus& prometheus, const std::vector<Outage>& all, Incident& incident) {
   if (const absl::Status status = AddAlerts(prometheus, all, incident); !status.ok()) return status;
-  for (const auto add : {AddRepetition, MarkOutdatedPromotions, AddCauses, AddLostSite, AddUnaffected, AddDnsEvents,
-                         AddBackups, AddStateNow, AddWeaknesses, AddServersInService, AddLinks})
+  for (const auto add :
+       {AddRepetition, MarkOutdatedPromotions, AddCauses, AddLostSite, AddOtherServices, AddPartlyListed, AddDnsEvents,
+        AddBackups, AddStateNow, AddWeaknesses, AddServersInService, AddLinks})
     if (const absl::Status status = add(prometheus, incident); !status.ok()) return status;
   return absl::OkStatus();
 }

@@ -60,10 +60,6 @@ std::string LossText(const Change& change) {
   return InWords(lost.high_seconds || lost.low_seconds > 0 ? lost : Loss());
 }
 
-bool MayHaveLostWrites(const Outage& outage) {
-  return !outage.change.kind.empty() && (outage.service == "postgres" || outage.service == "redis");
-}
-
 std::optional<double> DemotionSeconds(const Change& change) {
   for (auto& [phase, seconds] : change.phases)
     if (phase == "demote") return seconds;
@@ -106,6 +102,11 @@ std::string PeriodText(double begin, double end, bool ongoing) {
   return UtcText(begin, "from %T") + UtcText(end, same_day ? " to %T UTC" : " to %T UTC on %-d %B");
 }
 
+std::string PeriodText(const Outage& outage) {
+  const std::string text = PeriodText(outage.start, outage.end, outage.ongoing);
+  return outage.is_end_unknown ? text + " or longer" : text;
+}
+
 std::string OngoingText(const std::vector<Outage>& outages) {
   std::vector<std::string> names;
   for (const Outage& outage : outages)
@@ -135,14 +136,16 @@ std::string TitleOf(const Incident& incident, const std::vector<Outage>& main) {
   if (outage.ongoing) return effect + UtcText(outage.start, " since %T UTC") + date;
   int count = 0;
   double total_seconds = 0;
+  bool is_lower_bound = incident.partly_listed.contains(outage.Name());
   for (const Outage& other : main) {
     if (!other.was_down || other.Name() != outage.Name()) continue;
     ++count;
     total_seconds += other.Seconds();
+    is_lower_bound = is_lower_bound || !other.high_seconds;
   }
-  if (count > 1) return absl::StrFormat("%s %d times, %s in total%s", effect, count, InWords(total_seconds), date);
-  return effect + " for " +
-         (outage.high_seconds ? InWords(outage.Seconds()) : "at least " + InWords(outage.low_seconds)) + date;
+  const char* bound = is_lower_bound ? "at least " : "";
+  if (count == 1) return effect + " for " + bound + InWords(total_seconds) + date;
+  return absl::StrFormat("%s %s%d times, %s in total%s", effect, bound, count, InWords(total_seconds), date);
 }
 
 bool OutagesRecur(const Incident& incident) {
@@ -155,13 +158,20 @@ Line StateOf(const Incident& incident) {
   if (!incident.monitored_now)
     return {
         {"It is unknown whether the incident is over: Prometheus has no current data from any exporter.", "", true}};
+  const bool has_unseen_end = std::ranges::any_of(incident.outages, &Outage::is_end_unknown);
   if (const std::string down = OngoingText(incident.outages); !down.empty()) {
     std::optional<double> recovered;
     for (const Outage& outage : incident.outages)
       if (!outage.ongoing) recovered = std::max(recovered.value_or(0), outage.end);
-    const std::string others = recovered ? UtcText(*recovered, " Everything else has been up since %T UTC.") : "";
+    const bool is_rest_known = incident.unwatched.empty() && incident.unknown_now.empty() && !has_unseen_end;
+    const std::string others =
+        recovered && is_rest_known ? UtcText(*recovered, " Everything else has been up since %T UTC.") : "";
     return {{"The incident is ongoing.", "", true}, " Still down: " + down + "." + others};
   }
+  for (const Outage& outage : incident.outages)
+    if (outage.is_end_unknown && incident.unknown_now.contains(outage.Name()))
+      return {{"It is unknown whether the incident is over: " + outage.Name() + " was down when it was last seen.", "",
+               true}};
   std::vector<std::string> firing;
   const auto add = [&](const Alert& alert) {
     const std::string text = AlertTextWithoutFindings(alert);
@@ -171,9 +181,11 @@ Line StateOf(const Incident& incident) {
   for (const std::vector<Alert>* alerts : {&incident.alerts, &incident.repetition})
     for (const Alert& alert : *alerts)
       if (alert.priority == "P0" || alert.priority == "P1") add(alert);
+  if (firing.empty() && has_unseen_end)
+    return {UtcText(incident.End(), "The incident lasted at least until %T UTC. Its end was not observed.")};
   if (firing.empty()) return {UtcText(incident.End(), "The incident ended at %T UTC.")};
   const char* up = OutagesRecur(incident) ? " All services are up at the moment." : " All services are up again.";
-  const std::string lead = incident.outages.empty() ? "" : up;
+  const std::string lead = incident.outages.empty() || !incident.unknown_now.empty() ? "" : up;
   return {{"The incident is not resolved.", "", true}, lead + " Still firing: " + Join(firing, "; ") + "."};
 }
 
@@ -184,8 +196,8 @@ std::string OutageText(const Outage& outage, const std::vector<Outage>& all) {
                            });
   std::string text = SubjectOf(outage) + ": ";
   if (outage.was_down) {
-    text += (port_listed ? "the database itself accepted no writes" : EffectText(outage)) + " " +
-            PeriodText(outage.start, outage.end, outage.ongoing) + ", " + outage.DurationText() + ".";
+    text += (port_listed ? "the database itself accepted no writes" : EffectText(outage)) + " " + PeriodText(outage) +
+            ", " + outage.DurationText() + ".";
     if (outage.service == "postgres_rw") text += " The write port did not reach a leader.";
     if (!change.kind.empty()) text += " " + ChangeText(change) + ".";
   } else {
@@ -246,15 +258,18 @@ std::vector<Line> WhatHappened(const Incident& incident, const std::vector<Outag
   add_list("Also down: ", {part_names.begin(), part_names.end()});
   for (const std::string& backup : incident.backups) lines.push_back({backup + "."});
   for (const Outage& outage : incident.earlier)
-    lines.push_back(
-        {outage.Name() + " was already down, " + PeriodText(outage.start, outage.end, outage.ongoing) + "."});
+    lines.push_back({outage.Name() + " was already down, " + PeriodText(outage) + "."});
+  const bool has_seen_all = hidden_names.empty() && incident.unwatched.empty() && !incident.unaffected.empty();
   if (main.empty() && OutagesRecur(incident))
     lines.push_back({"None of these failures was measured as an outage of its own."});
   else if (main.empty())
     lines.push_back({std::string(incident.earlier.empty() ? "No" : "No other") +
-                     (hidden_names.empty() ? " service was down" : " service is known to have been down") +
+                     (has_seen_all ? " service was down" : " service is known to have been down") +
                      ", and no data loss is known."});
   add_list("Unaffected: ", incident.unaffected);
+  add_list("Unknown, because not monitored throughout: ", incident.unwatched);
+  add_list("More outages were counted than this report lists: ",
+           {incident.partly_listed.begin(), incident.partly_listed.end()});
   add_list("Unknown: ", UnknownFacts(main));
   if (incident.alerts.empty() && incident.pages.empty() && incident.repetition.empty())
     lines.push_back({"Prometheus has no record of an alert."});
@@ -365,6 +380,9 @@ std::vector<Line> NextSteps(const Incident& incident) {
     steps.push_back({"Still down: " + down + ". The status page has the cause."});
   if (!incident.monitored_now)
     steps.insert(steps.begin(), Line{"Start the exporters, or repair their scrape. The current state is unknown."});
+  else if (!incident.unknown_now.empty())
+    steps.push_back({"The current state of " + Joined({incident.unknown_now.begin(), incident.unknown_now.end()}) +
+                     " is unknown. Check the exporter and its scrape."});
   if (steps.empty()) return {{"Monitoring shows nothing that needs action."}};
   return steps;
 }

@@ -41,7 +41,8 @@ std::vector<TimelineEntry> TimelineOf(const Incident& incident) {
     entries.push_back({outage.start, prefix + "the outage begins" + cause});
     AddPhaseEntries(outage, entries);
     if (!outage.change.kind.empty()) entries.push_back({outage.change.time, prefix + outage.change.to + " is active"});
-    if (!outage.ongoing) entries.push_back({outage.end, prefix + "the outage ends"});
+    const char* end = outage.is_end_unknown ? "the outage is seen for the last time" : "the outage ends";
+    if (!outage.ongoing) entries.push_back({outage.end, prefix + end});
   }
   for (const Alert& alert : incident.alerts) {
     const std::string priority = alert.priority.empty() ? "" : ", " + alert.priority;

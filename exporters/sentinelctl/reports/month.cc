@@ -8,26 +8,16 @@
 #include "absl/strings/str_format.h"
 
 #include "common/text/json_writer.h"
-#include "common/text/utc_text.h"
 #include "exporters/sentinelctl/reports/checks.h"
 #include "exporters/sentinelctl/reports/incident.h"
+#include "exporters/sentinelctl/reports/month_sums.h"
 
 namespace sentinelctl {
 namespace {
 
 constexpr double kMonthStepSeconds = 300;
-constexpr double kHourSeconds = 3600;
 constexpr double kDaySeconds = 86'400;
-constexpr double kInstantSeconds = 0.001;  // The resolution of timestamps in Prometheus.
-
-// Values by their time, for each series.
-using Readings = std::map<Labels, std::map<double, double>>;
-
-absl::Status AddReadings(const absl::StatusOr<std::vector<Series>>& found, Readings& readings) {
-  if (!found.ok()) return found.status();
-  for (const Series& series : *found) readings[series.labels].insert(series.values.begin(), series.values.end());
-  return absl::OkStatus();
-}
+constexpr char kDowntimeCounters[] = R"(ha_unavailable_seconds_total{service!~"postgres_r[wo]|site_path"})";
 
 // Adds the service if it is new.
 ServiceMonth& ServiceIn(Month& month, const std::string& service, const std::string& scope) {
@@ -40,50 +30,16 @@ void AddMonitoredSeconds(const Period& period, double seconds, ServiceMonth& ser
   service.monitored_seconds = std::min(period.to - period.from, service.monitored_seconds + seconds);
 }
 
-// Reads the sums that the dashboards show, at both ends of the period and at the end of each hour, and so of each
-// month.
-absl::Status ReadSums(const Prometheus& prometheus, const Period& period, Readings& sums) {
-  const auto within = [](double seconds) {
-    return absl::StrFormat("max by (service, scope, is) (last_over_time(month:seconds[%.0fs]))", std::floor(seconds));
-  };
-  const double first = std::floor(period.from / kHourSeconds) * kHourSeconds - kInstantSeconds;
-  absl::Status status = AddReadings(prometheus.Between(first, period.to, kHourSeconds, within(kHourSeconds - 1)), sums);
-  for (const double time : {period.from, period.to})
-    if (const double seconds = std::fmod(time, kHourSeconds); seconds >= 1)
-      status.Update(AddReadings(prometheus.At(time, within(seconds)), sums));
+// Reads the counters once a minute, and exactly where the period or a part of the sums begins.
+absl::Status ReadCounters(const Prometheus& prometheus, const Period& period, const SummedParts& summed,
+                          Readings& counters) {
+  std::set<double> times = {period.from, period.to};
+  for (auto& [service, parts] : summed)
+    for (const SummedPart& part : parts) times.insert(part.from);
+  absl::Status status =
+      AddReadings(prometheus.Between(period.from, period.to, 60, ChangesOf(kDowntimeCounters)), counters);
+  for (const double time : times) status.Update(AddReadings(prometheus.At(time, kDowntimeCounters), counters));
   return status;
-}
-
-absl::Status ReadCounters(const Prometheus& prometheus, const Period& period, Readings& counters) {
-  const std::string counter = R"(ha_unavailable_seconds_total{service!~"postgres_r[wo]|site_path"})";
-  absl::Status status = AddReadings(prometheus.Between(period.from, period.to, 60, ChangesOf(counter)), counters);
-  for (const double time : {period.from, period.to}) status.Update(AddReadings(prometheus.At(time, counter), counters));
-  return status;
-}
-
-// Adds the sums of alerts/month.yml to a service, and returns the part of the period that they cover. They begin anew
-// each month, and include time whose samples are beyond the retention.
-Period AddSums(Readings& sums, const Period& period, ServiceMonth& service) {
-  const auto of = [&](const char* kind) -> auto& {
-    return sums[{{"service", service.service}, {"scope", service.scope}, {"is", kind}}];
-  };
-  if (of("watched").empty()) return {period.to, period.to};
-  const auto [first_time, first_watched] = *of("watched").begin();
-  const double began = first_time - first_watched;
-  const bool begins_within = began > period.from - kMonthStepSeconds && first_time > period.from;
-  const Period covered{std::max(period.from, begins_within ? began : first_time), of("watched").rbegin()->first};
-  for (auto [kind, total] : {std::pair{"down", &service.down_seconds},
-                             {"planned", &service.planned_seconds},
-                             {"watched", &service.monitored_seconds}}) {
-    std::pair<double, double> last;
-    for (auto& [time, value] : of(kind)) {
-      const bool is_same_month = UtcText(std::floor(last.first), "%Y%m") == UtcText(std::floor(time), "%Y%m");
-      if (time > covered.from + kInstantSeconds) *total += value - (is_same_month ? last.second : 0);
-      last = {time, value};
-    }
-    *total = std::max(0.0, *total);
-  }
-  return covered;
 }
 
 // Returns the most downtime that an exporter counted beyond the listed outages and its own reports.
@@ -109,8 +65,8 @@ double UnlistedSeconds(const Readings& counters, const History& history, const S
 
 // For time that alerts/month.yml has not summed, the exporters' counters apply. The outages correct them where another
 // exporter or a broken link explains a count. Each day is counted by itself, because exporters get replaced.
-void AddCounts(const Readings& counters, const History& history, const Month& month, const Period& part,
-               ServiceMonth& service) {
+Totals CountedTotals(const Readings& counters, const History& history, const Month& month, const Period& part,
+                     const ServiceMonth& service) {
   double unlisted = 0;
   for (double begin = part.from; begin < part.to;) {
     double end = begin + kDaySeconds;
@@ -123,8 +79,29 @@ void AddCounts(const Readings& counters, const History& history, const Month& mo
   std::ranges::copy_if(month.outages, std::back_inserter(switchovers),
                        [](auto& outage) { return outage.change.kind == "switchover"; });
   const double planned = SecondsOf(switchovers, service, part.from, part.to);
-  service.planned_seconds += planned;
-  service.down_seconds += SecondsOf(month.outages, service, part.from, part.to) - planned + std::max(0.0, unlisted);
+  const double listed = SecondsOf(month.outages, service, part.from, part.to);
+  return {.down_seconds = listed - planned + std::max(0.0, unlisted), .planned_seconds = planned};
+}
+
+// `states` has a value for each step in which the state was known.
+double KnownSeconds(const std::map<double, double>& states, const Period& part) {
+  double seconds = 0;
+  for (auto& [time, up] : states)
+    seconds += std::max(0.0, std::min(part.to, time + kMonthStepSeconds) - std::max(part.from, time));
+  return seconds;
+}
+
+// Two sources describe the same time, and each may lack a part of it. So the larger one applies, and never their sum.
+Totals LargerOf(const Totals& a, const Totals& b) {
+  Totals larger = a.down_seconds + a.planned_seconds >= b.down_seconds + b.planned_seconds ? a : b;
+  larger.watched_seconds = std::max(a.watched_seconds, b.watched_seconds);
+  return larger;
+}
+
+void AddTotals(const Period& period, const Totals& totals, ServiceMonth& service) {
+  service.down_seconds += std::max(0.0, totals.down_seconds);
+  service.planned_seconds += std::max(0.0, totals.planned_seconds);
+  AddMonitoredSeconds(period, std::max(0.0, totals.watched_seconds), service);
 }
 
 absl::StatusOr<History> AddOutages(const Prometheus& prometheus, Month& month) {
@@ -140,14 +117,27 @@ absl::StatusOr<History> AddOutages(const Prometheus& prometheus, Month& month) {
   return history;
 }
 
+// Without a check of its own, the exporter notices some of an application's outages, but cannot vouch for the rest.
+absl::Status MarkUncheckedApplications(const Prometheus& prometheus, Month& month) {
+  Readings checked;
+  const absl::Status status =
+      AddReadings(prometheus.Between(month.period.from + kDaySeconds, month.period.to + kDaySeconds, kDaySeconds,
+                                     "group by (pg_cluster) (last_over_time(postgres_ha_application_up[1d]))"),
+                  checked);
+  for (ServiceMonth& service : month.services)
+    service.is_unchecked = service.service == "postgres_clients" && !checked.contains({{"pg_cluster", service.scope}});
+  return status;
+}
+
 absl::Status AddServices(const Prometheus& prometheus, Month& month) {
   const Period& period = month.period;
-  Readings states, sums, counters;
+  auto summed = ReadSummedParts(prometheus, period);
+  if (!summed.ok()) return summed.status();
+  Readings states, counters;
   constexpr char kStates[] =
       R"(max by (service, exported_service, scope) (ha_service_up{service!~"postgres_r[wo]|site_path"}))";
   absl::Status status = AddReadings(prometheus.Between(period.from, period.to - 1, kMonthStepSeconds, kStates), states);
-  status.Update(ReadSums(prometheus, period, sums));
-  status.Update(ReadCounters(prometheus, period, counters));
+  status.Update(ReadCounters(prometheus, period, *summed, counters));
   if (!status.ok()) return status;
   auto history = AddOutages(prometheus, month);
   // The totals do not need the list, which may take too long.
@@ -155,32 +145,42 @@ absl::Status AddServices(const Prometheus& prometheus, Month& month) {
   if (!history.ok()) return history.status();
   month.listed_from = history->listed_from;
 
-  std::erase_if(sums, [&](auto& sum) { return sum.second.rbegin()->first < period.from; });
-  for (const Readings* readings : {&states, &sums})
-    for (auto& [labels, values] : *readings)
-      if (IsWholeService(LabelOf(labels, "service"), LabelOf(labels, "scope")))
-        ServiceIn(month, LabelOf(labels, "service"), LabelOf(labels, "scope"));
+  const auto add_service = [&](const std::string& service, const std::string& scope) {
+    if (IsWholeService(service, scope)) ServiceIn(month, service, scope);
+  };
+  // A service whose state was never known has only its counter.
+  for (const Readings* readings : {&states, &counters})
+    for (auto& [labels, values] : *readings) add_service(LabelOf(labels, "service"), LabelOf(labels, "scope"));
+  for (auto& [key, parts] : *summed) add_service(key.first, key.second);
   for (const Outage& outage : month.outages) ServiceIn(month, outage.service, outage.scope);
   double first_sample = period.to;
   double first_sum = period.to;
   for (ServiceMonth& service : month.services) {
-    const Period summed = AddSums(sums, period, service);
-    first_sum = std::min(first_sum, summed.from);
     const auto& known = states[{{"service", service.service}, {"scope", service.scope}}];
     if (!known.empty()) first_sample = std::min(first_sample, known.begin()->first);
-    for (const Period& part : {Period{period.from, summed.from}, Period{std::max(summed.from, summed.to), period.to}}) {
-      if (part.to - part.from < 1) continue;
-      AddCounts(counters, *history, month, part, service);
-      for (auto& [time, up] : known)
-        AddMonitoredSeconds(period, time < part.from ? 0 : std::clamp(part.to - time, 0.0, kMonthStepSeconds), service);
+    const auto counted = [&](const Period& part) {
+      if (part.to - part.from < 1) return Totals();
+      Totals totals = CountedTotals(counters, *history, month, part, service);
+      totals.watched_seconds = KnownSeconds(known, part);
+      return totals;
+    };
+    double added_until = period.from;
+    for (const SummedPart& part : (*summed)[{service.service, service.scope}]) {
+      const Totals before = counted({added_until, part.from});
+      const bool outlives_samples = part.earlier.watched_seconds > before.watched_seconds + 2 * kMonthStepSeconds;
+      first_sum = std::min(first_sum, outlives_samples ? period.from : part.from);
+      AddTotals(period, LargerOf(part.earlier, before), service);
+      AddTotals(period, part.totals, service);
+      added_until = part.to;
     }
+    AddTotals(period, counted({added_until, period.to}), service);
   }
   if (month.services.empty()) return status;
   if (first_sum < first_sample - 2 * kMonthStepSeconds)
     month.listed_from = std::max(month.listed_from, std::optional(first_sample));
   if (const double first = std::min(first_sum, first_sample); first > period.from + 2 * kMonthStepSeconds)
     month.known_from = first;
-  return status;
+  return MarkUncheckedApplications(prometheus, month);
 }
 
 // It adds nothing if it fails, because a check without its outages would seem to have been up.

@@ -23,6 +23,7 @@ struct ServiceMonth {
   double monitored_seconds = 0;  // How long an exporter knew the state.
   double down_seconds = 0;       // Without the planned downtime.
   double planned_seconds = 0;    // From switchovers.
+  bool is_unchecked = false;     // For an application: no exporter has tried its login and statement.
 };
 
 struct DrillResult {

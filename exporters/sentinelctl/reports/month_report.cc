@@ -11,7 +11,8 @@
 namespace sentinelctl {
 namespace {
 
-constexpr double kNegligibleGapSeconds = 600;  // Two steps of the query that measures the monitored time.
+constexpr double kNegligibleGapSeconds = 600;       // Two steps of the query that measures the monitored time.
+constexpr double kBestRatioWithDowntime = 0.99999;  // A higher one would be printed as 100 %.
 constexpr std::ptrdiff_t kMaxListedCheckOutages = 500;
 
 struct Availability {
@@ -20,12 +21,18 @@ struct Availability {
   std::optional<double> ratio = {};
 };
 
+// An application that nothing checks is of interest only if the exporter has noticed an outage anyway.
+bool IsUnobservedApplication(const ServiceMonth& service) {
+  return service.is_unchecked && service.down_seconds + service.planned_seconds == 0;
+}
+
 Availability AvailabilityOf(const Month& month, const ServiceMonth& service, double target) {
   const Period& period = month.period;
   const double down = service.down_seconds;
   Availability availability{std::max(0.0, period.to - period.from - service.monitored_seconds),
                             (1 - target) * (period.budget_end - period.from) - down};
-  if (service.monitored_seconds > 0) availability.ratio = std::max(0.0, 1 - down / service.monitored_seconds);
+  if (service.monitored_seconds > 0 && !IsUnobservedApplication(service))
+    availability.ratio = std::clamp(1 - down / service.monitored_seconds, 0.0, down > 0 ? kBestRatioWithDowntime : 1);
   return availability;
 }
 
@@ -38,6 +45,13 @@ double SecondsLeftOut(const Month& month, const ServiceMonth& service) {
 }
 
 std::string Percent(double ratio) { return absl::StrFormat("%.3f %%", 100 * ratio); }
+
+std::string TotalText(double seconds) { return seconds > 0 ? InWords(seconds) : "none"; }
+
+std::string LossCell(const Outage& outage) {
+  if (outage.change.lost) return InWords(*outage.change.lost);
+  return MayHaveLostWrites(outage) ? "unknown" : "";
+}
 
 std::string WithEnvironment(const std::string& text, const Month& month) {
   return month.environment.empty() ? text : text + " (" + month.environment + ")";
@@ -53,14 +67,20 @@ void AddAvailabilityTable(const std::vector<Month>& months, double target, Docum
   std::vector<std::vector<Line>> rows;
   for (const Month& month : months)
     for (const ServiceMonth& service : month.services) {
+      if (IsUnobservedApplication(service)) continue;
       const auto [unmonitored, budget, ratio] = AvailabilityOf(month, service, target);
       const char* counts = service.service == "postgres_clients" ? ", only while the database was up" : "";
+      const std::string name = WithEnvironment(ServiceName(service.service, service.scope) + counts, month);
+      if (!ratio && service.down_seconds + service.planned_seconds == 0) {
+        rows.push_back({{name}, {"unknown"}, {"unknown"}, {"unknown"}, {"unknown"}, {RoundedInWords(unmonitored)}});
+        continue;
+      }
       rows.push_back(
-          {{WithEnvironment(ServiceName(service.service, service.scope) + counts, month)},
+          {{name},
            {ratio ? Span(Percent(*ratio), "", *ratio < target) : Span("unknown")},
-           {InWords(service.down_seconds)},
+           {TotalText(service.down_seconds)},
            {budget < 0 ? Span("exceeded by " + RoundedInWords(-budget), "", true) : Span(RoundedInWords(budget))},
-           {InWords(service.planned_seconds)},
+           {TotalText(service.planned_seconds)},
            {unmonitored < kNegligibleGapSeconds ? "-" : RoundedInWords(unmonitored)}});
     }
   document.Table(
@@ -94,8 +114,7 @@ void AddOutageTable(const Month& month, Document& document) {
         {{"Outages kept recurring: alert " + alert + " fired for about " + RoundedInWords(seconds) + ".", "", true}});
   if (!month.repetition_seconds.empty())
     document.Paragraph({"The list and the totals lack failures that were too short to count as outages."});
-  if (month.outages.empty())
-    return document.Paragraph({month.repetition_seconds.empty() ? "None." : "None was measured."});
+  if (month.outages.empty()) return document.Paragraph({"Prometheus has no record of an outage."});
   std::ptrdiff_t unlisted = std::ranges::count_if(month.outages, IsOfCheck) - kMaxListedCheckOutages;
   if (unlisted > 0)
     document.Paragraph({absl::StrFormat(
@@ -107,7 +126,7 @@ void AddOutageTable(const Month& month, Document& document) {
                     {outage.Name()},
                     {Span(outage.DurationText(), "", outage.ongoing)},
                     {ChangeSummary(outage.change)},
-                    {outage.change.lost ? InWords(*outage.change.lost) : ""},
+                    {LossCell(outage)},
                     {Join(outage.causes, "; ")}});
   }
   document.Table({"start (UTC)", "service", "duration", "change", "data loss", "cause"}, rows);
@@ -115,7 +134,7 @@ void AddOutageTable(const Month& month, Document& document) {
 
 void AddDrillTable(const Month& month, Document& document) {
   document.Heading(WithEnvironment("Drills and restores", month));
-  if (month.drills.empty()) return document.Paragraph({"None."});
+  if (month.drills.empty()) return document.Paragraph({"Prometheus has no record of one."});
   std::vector<std::vector<Line>> rows;
   for (const DrillResult& drill : month.drills)
     rows.push_back({{UtcText(drill.time, "%-d %B %H:%M")},

@@ -234,6 +234,10 @@ bool IsWholeService(const std::string& service, const std::string& scope) {
   return service == "postgres" || service == "postgres_clients" || service == "redis";
 }
 
+bool MayHaveLostWrites(const Outage& outage) {
+  return !outage.change.kind.empty() && (outage.service == "postgres" || outage.service == "redis");
+}
+
 double Outage::High() const { return high_seconds.value_or(std::numeric_limits<double>::infinity()); }
 
 std::string Outage::DurationText() const {
@@ -337,8 +341,10 @@ std::vector<Outage> MergeWithOngoing(std::vector<Outage> reports, const std::vec
     const auto contains = [&](auto& open) { return open.Name() == report.Name() && open.start <= report.end; };
     return report.was_down && !report.high_seconds && std::ranges::any_of(ongoing, contains);
   });
-  for (Outage& report : reports)
-    if (std::exchange(report.ongoing, false)) report.end = report.start + report.low_seconds;
+  for (Outage& report : reports) {
+    report.is_end_unknown = std::exchange(report.ongoing, false);
+    if (report.is_end_unknown) report.end = report.start + report.low_seconds;
+  }
   std::vector<Outage> outages = MergeOutages(std::move(reports));
   outages.insert(outages.end(), ongoing.begin(), ongoing.end());
   SortByStart(outages);

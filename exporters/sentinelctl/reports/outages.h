@@ -46,12 +46,16 @@ struct Outage {
   std::optional<double> link_failed = {};  // Set if the service had been behind a broken link from then until `start`.
   double reported = 0;                     // A time at which Prometheus had this report.
   double stated_start = 0;                 // By the exporter's clock. It identifies the event in later scrapes.
+  bool is_end_unknown = false;             // No scrape showed its end. `end` is the last time that one showed it.
 
   std::string Name() const { return ServiceName(service, scope); }
   double Seconds() const { return mid_seconds.value_or(low_seconds); }  // The best estimate.
   double High() const;                                                  // Infinite if unknown.
   std::string DurationText() const;
 };
+
+// Whether the active server of a database changed, or its data went back.
+bool MayHaveLostWrites(const Outage& outage);
 
 // The label `service` of site-probe's checks. Their scope is "SITE/CHECK".
 inline constexpr char kServiceOfChecks[] = "site_check";

@@ -193,7 +193,40 @@ TEST(Incident, IncludesAPageWithoutAnOutage) {
   EXPECT_THAT(text, HasSubstr("Alert BackupNoneLeft has fired since 03:06:02 UTC, 3 h."));
   EXPECT_THAT(text, HasSubstr("(since 03:06:02 UTC). Follow the [runbook "
                               "BackupNoneLeft](https://docs.test/runbooks/BackupNoneLeft.md)."));
-  EXPECT_THAT(text, HasSubstr("No service was down, and no data loss is known."));
+}
+
+TEST(Incident, NoServiceWasDownOnlyIfAllWereWatched) {
+  Incident incident;
+  incident.pages = {{"BackupFailed", "P1", "orders", kStart, kStart + 600}};
+  EXPECT_THAT(MarkdownOf(incident), HasSubstr("No service is known to have been down"));
+  incident.unaffected = {"DNS"};
+  EXPECT_THAT(MarkdownOf(incident), HasSubstr("No service was down, and no data loss is known."));
+  incident.unwatched = {"Redis main"};
+  EXPECT_THAT(MarkdownOf(incident), HasSubstr("No service is known to have been down"));
+  EXPECT_THAT(MarkdownOf(incident), HasSubstr("- Unknown, because not monitored throughout: Redis main.\n"));
+}
+
+TEST(Incident, OutageDoesNotEndWithItsExporter) {
+  const auto open = OutagesIn({Of("ha_service_up", 0), Of("ha_open_outage_start_timestamp_seconds", kStart)});
+  Incident incident{MergeWithOngoing(open, {})};
+  incident.unknown_now = {"PostgreSQL orders"};
+  EXPECT_THAT(MarkdownOf(incident), HasSubstr("It is unknown whether the incident is over"));
+  EXPECT_THAT(MarkdownOf(incident), HasSubstr("from 03:06:02 to 03:07:42 UTC or longer"));
+  EXPECT_THAT(MarkdownOf(incident), Not(HasSubstr("the outage ends")));
+  EXPECT_THAT(StepsOf(incident), HasSubstr("The current state of PostgreSQL orders is unknown."));
+  incident.unknown_now.clear();
+  EXPECT_THAT(MarkdownOf(incident), HasSubstr("The incident lasted at least until 03:07:42 UTC."));
+}
+
+TEST(Incident, SumOfAnIncompleteListIsALowerBound) {
+  Incident incident{{{"redis", "main", {}, kStart, kStart + 10, 9, 10, 11},
+                     {"redis", "main", {}, kStart + 30, kStart + 40, 9, 10, 11}}};
+  EXPECT_THAT(MarkdownOf(incident), HasSubstr("unavailable 2 times, 20.0 s in total"));
+  incident.partly_listed = {"Redis main"};
+  EXPECT_THAT(MarkdownOf(incident), HasSubstr("unavailable at least 2 times, 20.0 s in total"));
+  incident.partly_listed.clear();
+  incident.outages[1].mid_seconds = incident.outages[1].high_seconds = std::nullopt;
+  EXPECT_THAT(MarkdownOf(incident), HasSubstr("unavailable at least 2 times, 19.0 s in total"));
 }
 
 TEST(Incident, NextStepsLeaveTheFindingsOfAnAlertToTheTimeline) {

@@ -33,10 +33,8 @@ TEST(Month, ComparesAvailabilityWithTheTarget) {
   const std::string text = ReportOf({month}, 0.999).markdown();
   EXPECT_THAT(text, HasSubstr("# Availability from 1 December to 31 December 2025\n"));
   EXPECT_THAT(text, HasSubstr("| PostgreSQL orders | 99.998 % | 60.0 s | 43 min | 5.00 s | 1 d |\n"));
-  EXPECT_THAT(
-      text,
-      HasSubstr(
-          "| 1 December 00:01:40 | PostgreSQL orders | 60.0 s (59.9 s to 60.1 s) | failover from pg1 to pg2 | | |\n"));
+  EXPECT_THAT(text, HasSubstr("| 1 December 00:01:40 | PostgreSQL orders | 60.0 s (59.9 s to 60.1 s) | failover from "
+                              "pg1 to pg2 | unknown | |\n"));
   EXPECT_THAT(text, HasSubstr("| restore | passed | 42.0 s | 1 h |"));
   month.services[0].scope = "a|b";
   EXPECT_THAT(ReportOf({month}, 0.999).markdown(), HasSubstr("| PostgreSQL a\\|b | "));
@@ -97,6 +95,26 @@ TEST(Month, RowOfAnApplicationSaysWhatItCounts) {
   month.services.push_back({"postgres_clients", "orders", 31 * kDay});
   EXPECT_THAT(ReportOf({month}, 0.999).markdown(),
               HasSubstr("| Application of PostgreSQL orders, only while the database was up | 100.000 % |"));
+}
+
+TEST(Month, ClaimsNothingForAnApplicationThatIsNotChecked) {
+  Month month = December({});
+  month.services = {{"postgres_clients", "orders", 31 * kDay, 0, 0, true}};
+  EXPECT_THAT(ReportOf({month}, 0.999).markdown(), testing::Not(HasSubstr("Application")));
+  EXPECT_THAT(ToCsv({month}, 0.999), HasSubstr(",not known,"));
+  month.services[0].down_seconds = 3600;
+  EXPECT_THAT(ReportOf({month}, 0.999).markdown(), HasSubstr("was up | **99.866 %** | 1 h |"));
+}
+
+TEST(Month, ServiceThatWasNeverWatchedHasNoFigures) {
+  EXPECT_THAT(ReportOf({December({}, 0)}, 0.999).markdown(),
+              HasSubstr("| PostgreSQL orders | unknown | unknown | unknown | unknown | 31 d |"));
+}
+
+TEST(Month, DowntimeIsNeverRoundedToAHundredPercent) {
+  EXPECT_THAT(ReportOf({December({})}, 0.999).markdown(), HasSubstr("| 100.000 % | none | 44 min | none |"));
+  EXPECT_THAT(ReportOf({December({Down(kFirst, 5)})}, 0.999).markdown(), HasSubstr("| 99.999 % | 5.00 s |"));
+  EXPECT_THAT(ToCsv({December({Down(kFirst, 5)})}, 0.999), HasSubstr(",0.99999,"));
 }
 
 // The second exporter misses some outages, and has wider bounds for the others.
