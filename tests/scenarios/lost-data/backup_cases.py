@@ -199,14 +199,14 @@ class ManualsJob(ServerDumps):
         self.run_tonight(without="orders")
         self.trial.allowed.add(TICKET)
         self.trial.expect_page("BackupMissed", "overdue")
-        self.trial.advice(r"orders\. Its last backup is")
+        self.trial.advice(r"orders(/toc.dat)?\. Its last backup is")
         for name in ("backup_last_success_timestamp_seconds", "backup_recovery_point_timestamp_seconds"):
             assert (self.metric(name) or 0) < self.tonight - self.INTERVAL_SECONDS + 60, f"{name} counts a run without orders"
 
     def rotate_orders_away(self) -> None:
         self.server.host.run("rm", "-r", *glob.glob(f"{self.folder}/**/orders*", recursive=True))
         self.trial.expect_page("BackupNoneLeft")
-        self.trial.advice(r"orders\. None of its backups is left")
+        self.trial.advice(r"orders(/toc.dat)?\. None of its backups is left")
         assert self.metric("backup_restorable") == 0 and not self.metric("backup_recovery_point_timestamp_seconds")
 
     def dump_all_again(self) -> None:
