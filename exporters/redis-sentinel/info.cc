@@ -315,11 +315,15 @@ RejectedCalls ReadRejectedCalls(std::string_view commandstats) {
 void ReadFlushes(std::string_view commandstats, Info& info) {
   const auto calls = [lines = SplitWords(commandstats, "\r\n")](std::string_view prefix) {
     for (std::string_view line : lines)
-      if (line.starts_with(prefix)) return std::min(kMaxErrors / 2, ToNumber(Subfield(line.substr(prefix.size()), "calls")).value_or(0));
+      if (line.starts_with(prefix)) {
+        const auto count = [&](const char* name) { return ToNumber(Subfield(line.substr(prefix.size()), name)).value_or(0); };
+        return std::clamp(count("calls") - count("failed_calls"), 0LL, kMaxErrors / 2);
+      }
     return 0LL;
   };
   info.full_flushes_total = calls("cmdstat_flushall:");
   info.flushes_total = *info.full_flushes_total + calls("cmdstat_flushdb:");
+  info.restored_keys_total = calls("cmdstat_restore:") + calls("cmdstat_restore-asking:");
 }
 
 long long CountedMemoryBytes(const Info& info) {

@@ -89,6 +89,7 @@ struct Info {
   Number evicted_keys_total, expired_keys_total, fork_microseconds;
   Number flushes_total;  // Calls of FLUSHDB and FLUSHALL. Only a separate INFO commandstats shows them.
   Number full_flushes_total;  // Those of FLUSHALL.
+  Number restored_keys_total;  // Those of RESTORE, which MIGRATE sends for each key.
   // Replication
   std::optional<Role> role;  // says what the node believes, not that it can be written
   std::string replication_id, second_replication_id;  // 40 hexadecimal digits; second: "" if none
@@ -144,6 +145,7 @@ struct RejectedCalls {
   long long failed_greetings = 0, failed_logins = 0, logins = 0;  // Calls of HELLO that failed, and those of AUTH.
 };
 RejectedCalls ReadRejectedCalls(std::string_view commandstats);
+// Reads the successful calls that flush or restore data.
 void ReadFlushes(std::string_view commandstats, Info& info);
 // The memory that counts towards maxmemory, which excludes the buffers of replicas and of the AOF.
 long long CountedMemoryBytes(const Info& info);

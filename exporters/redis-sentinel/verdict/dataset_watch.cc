@@ -20,15 +20,43 @@ bool Continues(const Dataset& before, const Info& info) {
   return info.second_replication_id == before.replication_id && info.second_offset_bytes > before.offset_bytes;
 }
 
-// An append-only file only grows until it is rewritten. So one that is no smaller has come back whole.
-bool HasLoadedWholeFile(const Dataset& before, const Info& info) {
-  return info.run_id != before.run_id && before.aof_size_bytes > 0 && info.aof_size_bytes >= before.aof_size_bytes &&
-         info.aof_base_bytes > 0;
+double AsDouble(Info::Number number) { return static_cast<double>(number.value_or(0)); }
+
+// An append-only file only grows until it is rewritten.
+bool HasLoadedNoSmallerFile(const Dataset& before, const Info& info) {
+  return info.run_id != before.run_id && before.aof_size_bytes > 0 && info.aof_size_bytes >= before.aof_size_bytes;
 }
 
-// A server that is older than the last poll may have been prepared by copying the keys.
-bool HasStartedWithoutFile(const Dataset& before, const Info& info, Duration since_last_poll) {
-  return info.run_id != before.run_id && info.aof_base_bytes == 0 && info.uptime && *info.uptime <= since_last_poll + 1s;
+// Whether clients can have written the difference, either since the restart or just before it.
+bool HasFileOfPolledSize(const Dataset& before, const Info& info) {
+  const double unpolled_bytes = 32 * 1024 + AsDouble(before.aof_size_bytes) / 100;
+  const double growth_bytes = AsDouble(info.aof_size_bytes) - AsDouble(before.aof_size_bytes);
+  return HasLoadedNoSmallerFile(before, info) && growth_bytes <= unpolled_bytes + 2 * AsDouble(info.net_input_bytes_total);
+}
+
+// A copy from before a rewrite is often larger than the file, but it has another base. Until a restart, Redis adds the
+// writes during the last rewrite to the base. Before the first rewrite, it reports 0.
+bool SeemsToContinueFile(const Dataset& before, const Info& info) {
+  constexpr double kEmptyBaseBytes = 1024;
+  const double base = AsDouble(info.aof_base_bytes), former_base = AsDouble(before.aof_base_bytes);
+  const bool has_same_base =
+      before.aof_base_bytes == 0 ? base < kEmptyBaseBytes : base <= former_base && base >= 0.9 * former_base;
+  return base > 0 && ((has_same_base && HasLoadedNoSmallerFile(before, info)) || HasFileOfPolledSize(before, info));
+}
+
+// Whether all keys of the process were written by clients. Before Redis 7, it does not say what it has loaded.
+bool HasLoadedNothing(const Dataset& before, const Info& info) {
+  if (info.role != Role::kMaster || info.replication_input_bytes_total > 0) return false;
+  if (info.aof_enabled != true) return info.loaded_keys == 0 && info.expired_keys_at_load == 0;
+  // With aof-use-rdb-preamble no, a file that was never rewritten has an empty base, too.
+  const bool may_be_former_file = before.aof_base_bytes <= 0 && HasLoadedNoSmallerFile(before, info);
+  return info.aof_base_bytes == 0 && !may_be_former_file;
+}
+
+// An ordinary restart loads what was there before.
+bool HasLoadedOtherData(const Dataset& before, const Info& info) {
+  const bool is_same_file = before.is_from_state_file ? SeemsToContinueFile(before, info) : HasFileOfPolledSize(before, info);
+  return !Continues(before, info) && !HasLoadedNothing(before, info) && !is_same_file;
 }
 
 // A master counts the keys that expire, and since Redis 7 also those that it skips while it loads. A replica does not.
@@ -38,9 +66,6 @@ long long PossiblyExpired(const Dataset& before, const Info& info, bool was_away
   const long long at_load = std::min(before.expiring_keys, info.expired_keys_at_load.value_or(0));
   return at_load + std::min(before.expiring_keys - at_load, info.expired_keys_total.value_or(0));
 }
-
-// CONFIG RESETSTAT starts the count again.
-bool WasCalled(Info::Number calls_before, Info::Number calls) { return calls_before && calls > 0 && calls != calls_before; }
 
 }  // namespace
 
@@ -92,6 +117,10 @@ JsonValue ToJson(const Dataset& dataset) {
                    {"expiring_keys", dataset.expiring_keys},
                    {"expiring_fields", dataset.keys_with_expiring_fields},
                    {"aof_size", dataset.aof_size_bytes},
+                   {"aof_base", dataset.aof_base_bytes},
+                   {"memory", dataset.memory_bytes},
+                   {"polled", dataset.polled_unix_seconds},
+                   {"restored", dataset.restored_keys_total},
                    {"used", ToJson(dataset.used)},
                    {"removed_keys", dataset.removed_keys},
                    {"baseline", ToJson(dataset.baseline)}};
@@ -112,6 +141,11 @@ std::optional<Dataset> ReadDataset(JsonView saved) {
   Dataset dataset{text("run_id"), text("replication_id"), count("offset_bytes"), count("keys"), count("expiring_keys")};
   dataset.keys_with_expiring_fields = std::min(dataset.keys, count("expiring_fields"));
   dataset.aof_size_bytes = saved["aof_size"].Integer();
+  dataset.is_from_state_file = true;
+  dataset.aof_base_bytes = saved["aof_base"].Integer();
+  dataset.memory_bytes = saved["memory"].Number().value_or(0);
+  dataset.polled_unix_seconds = saved["polled"].Number();
+  dataset.restored_keys_total = saved["restored"].Integer();
   dataset.used = ReadDatabaseNumbers(saved["used"]);
   dataset.flushes_total = saved["flushes"].Integer();
   dataset.full_flushes_total = saved["full_flushes"].Integer();
@@ -123,34 +157,34 @@ std::optional<Dataset> ReadDataset(JsonView saved) {
     if (dataset.databases.size() == kMaxSavedDatabases) break;
     auto field = [&](const char* key) { return std::clamp<long long>(database[key].Integer().value_or(0), 0, INT32_MAX); };
     dataset.databases.push_back({.number = static_cast<int>(field("number")), .keys = field("keys"), .expires = field("expires")});
+    if (IsInUse(dataset.databases.back())) dataset.used.insert(dataset.databases.back().number);
   }
   return dataset;
 }
 
-bool HasFlushedAll(const Dataset& before, const Info& info) {
-  return WasCalled(before.full_flushes_total, info.full_flushes_total);
+bool HasStartedSince(const Dataset& before, const Info& info, double now_unix_seconds) {
+  return info.run_id != before.run_id && info.uptime && before.polled_unix_seconds &&
+         Seconds(*info.uptime) <= now_unix_seconds - *before.polled_unix_seconds + 1;
 }
 
-DatabaseNumbers FindFlush(const Dataset& before, const Info& info, const std::vector<std::string>& transient) {
-  const bool flushed_all = HasFlushedAll(before, info);
-  const bool has_few_keys = CountKeys(WithoutTransient(before.databases, transient)).all <= kMaxQueueKeys;
-  const bool may_be_recreated = flushed_all && before.run_id == info.run_id && has_few_keys;
-  std::vector<Database> emptied = before.databases;
-  std::erase_if(emptied, [&](const Database& database) {
-    const bool is_kept = 2 * CountKeys(info.databases.value(), {database.number}).all > static_cast<double>(database.keys);
-    return !IsInUse(database) || (is_kept && !may_be_recreated);
-  });
-  // Since 7.4, Redis counts a flush only once its keys are freed, and never if the client has left by then.
-  const auto to_free = static_cast<double>(info.objects_to_free.value_or(0));
-  const bool is_being_freed = to_free > kMaxQueueKeys && to_free >= CountKeys(emptied).all / 2;
-  // Without a flush, workers may have drained a queue.
-  if (!WasCalled(before.flushes_total, info.flushes_total) && !is_being_freed) return {};
-  // Redis does not say which database was flushed. If the transient ones explain all calls, a queue was drained.
-  const std::vector<Database> lost = WithoutTransient(emptied, transient);
-  const long long calls = info.flushes_total.value_or(0) - before.flushes_total.value_or(0);
-  const bool is_explained = !flushed_all && calls > 0 && calls <= std::ssize(emptied) - std::ssize(lost) &&
-                            CountKeys(lost).all <= kMaxQueueKeys;
-  return is_explained ? DatabaseNumbers() : NumbersOf(lost);
+double MemoryBytes(const Info& info) { return static_cast<double>(CountedMemoryBytes(info)); }
+
+double RestoredKeys(const Dataset& before, const Info& info) {
+  if (info.run_id != before.run_id || !before.restored_keys_total) return 0;
+  return std::max(0.0, AsDouble(info.restored_keys_total) - AsDouble(before.restored_keys_total));
+}
+
+double LoadedKeys(const Dataset& before, const Info& info, const DatabaseNumbers& numbers) {
+  if (!HasLoadedOtherData(before, info)) return 0;
+  double keys = CountKeys(info.databases.value(), numbers).all - CountKeys(before.databases, numbers).all;
+  // Clients may have written further keys since a snapshot was loaded.
+  if (info.aof_enabled == false && info.loaded_keys && info.replication_input_bytes_total <= 0)
+    keys = std::min(keys, AsDouble(info.loaded_keys) - AsDouble(before.keys));
+  return std::max(0.0, keys);
+}
+
+bool HasLoadedLargerData(const Dataset& before, const Info& info) {
+  return !before.is_from_state_file && HasLoadedOtherData(before, info) && HasShrunk(MemoryBytes(info), before.memory_bytes);
 }
 
 long long EvictedKeys(const Dataset& before, const Info& info) {
@@ -158,35 +192,39 @@ long long EvictedKeys(const Dataset& before, const Info& info) {
   return has_evicted ? *info.evicted_keys_total - *before.evicted_keys_total : 0;
 }
 
-bool DatasetWatch::Step(const Info& info, bool in_use, Instant at, const std::optional<Dataset>& last_served) {
+bool DatasetWatch::Step(const Info& info, bool in_use, const Now& at, const std::optional<Dataset>& last_served) {
   missing_keys_ = 0;
+  started_empty_ = false;
   bool loads = info.loading.value_or(false) || info.async_loading.value_or(false) ||
                info.sync_in_progress.value_or(false);
   const auto keys = KeysOf(info);
   if (!in_use || loads || !keys || !info.offset_bytes) return false;
-  const bool was_away = !last_ || at - last_at_ > kAwayAtMost;
+  const bool was_away = !last_ || at.at - last_at_ > kAwayAtMost;
   const std::optional<Dataset> before = was_away ? last_served : last_;
-  const Duration since_last_poll = last_ ? at - last_at_ : Duration::min();
   last_ = {.run_id = info.run_id,
            .replication_id = info.replication_id,
            .offset_bytes = *info.offset_bytes,
            .keys = *keys,
            .aof_size_bytes = info.aof_size_bytes,
-           .aof_base_bytes = info.aof_base_bytes};
+           .aof_base_bytes = info.aof_base_bytes,
+           .memory_bytes = MemoryBytes(info),
+           .polled_unix_seconds = at.unix_seconds};
   for (auto& database : *info.databases) {
     last_->expiring_keys += std::min(database.expires, database.keys);
     last_->keys_with_expiring_fields += std::min(database.with_expiring_fields, database.keys);
   }
-  last_at_ = at;
+  last_at_ = at.at;
   if (!before || before->keys == 0 || (was_away && info.role == Role::kReplica)) return false;
-  if (Continues(*before, info) || HasLoadedWholeFile(*before, info)) return false;
+  if (Continues(*before, info) || SeemsToContinueFile(*before, info)) return false;
+  // A server that is older than the last poll may have been prepared by copying the keys.
+  started_empty_ = HasStartedSince(*before, info, at.unix_seconds) && HasLoadedNothing(*before, info);
   // Workers may drain a queue between the restart and this poll. Of an append-only file, Redis counts only the base.
   const long long loaded = info.run_id == before->run_id || info.aof_enabled == true ? 0 : info.loaded_keys.value_or(0);
-  // They also recreate its keys at once.
-  const bool is_new = info.role == Role::kMaster && HasStartedWithoutFile(*before, info, since_last_poll);
-  const long long kept = is_new ? 0 : std::max(*keys, loaded);
-  const long long unexpired = before->keys - PossiblyExpired(*before, info, was_away);
-  const long long expected = is_new ? unexpired : unexpired - std::min(unexpired, before->keys_with_expiring_fields);
+  const long long kept = started_empty_ ? 0 : std::max(*keys, loaded);
+  const long long unexpired = before->keys - (started_empty_ ? 0 : PossiblyExpired(*before, info, was_away));
+  // Valkey does not count the hashes whose fields have expired, so its snapshot may seem to have been empty.
+  const bool has_new_file = started_empty_ && info.aof_enabled == true;
+  const long long expected = has_new_file ? unexpired : unexpired - std::min(unexpired, before->keys_with_expiring_fields);
   missing_keys_ = expected - std::min(expected, kept);
   // A count from the state file may be a quarter too high.
   return expected > before->keys / 4 && kept <= expected / 2;

@@ -18,9 +18,6 @@ std::vector<Database> WithoutTransient(std::vector<Database> databases, const st
 // Whether it holds more than the keys of canaries.
 bool IsInUse(const Database& database);
 
-// A job queue has at most so many keys, however long it is. Clients recreate them at once, but not the jobs.
-inline constexpr int kMaxQueueKeys = 100;
-
 struct KeyCount {
   double all = 0;
   double permanent = 0;  // Those without an expiry.
@@ -38,19 +35,32 @@ struct Dataset {
   long long expiring_keys = 0;
   long long keys_with_expiring_fields = 0;
   Info::Number aof_size_bytes = {}, aof_base_bytes = {};
+  double memory_bytes = 0;
+  std::optional<double> polled_unix_seconds = {};
   // These are kept only for the data that clients have.
   std::vector<Database> databases = {};
   DatabaseNumbers used = {};  // Those that have been seen in use since their last flush.
-  Info::Number flushes_total = {}, full_flushes_total = {}, evicted_keys_total = {};
+  Info::Number flushes_total = {}, full_flushes_total = {}, evicted_keys_total = {}, restored_keys_total = {};
+  Info::Number unsaved_changes = {}, last_save_unix_seconds = {}, expired_keys_total = {};  // These are not saved.
+  bool is_from_state_file = false;  // Clients may have done anything since then.
   // Restarts and evictions have removed so many keys since the data had the size `baseline`, so that steps add up.
   double removed_keys = 0;
   KeyCount baseline = {};  // Without the transient databases.
 };
 
-bool HasFlushedAll(const Dataset& before, const Info& info);
-// The databases that a client has flushed since `before`, without the transient ones.
-DatabaseNumbers FindFlush(const Dataset& before, const Info& info, const std::vector<std::string>& transient);
+// Whether this is another process, which is younger than the poll `before`.
+bool HasStartedSince(const Dataset& before, const Info& info, double now_unix_seconds);
 long long EvictedKeys(const Dataset& before, const Info& info);
+// The keys that RESTORE and MIGRATE have written since `before`.
+double RestoredKeys(const Dataset& before, const Info& info);
+// The further keys in these databases, if a file or another server has replaced the data since `before`.
+double LoadedKeys(const Dataset& before, const Info& info, const DatabaseNumbers& numbers);
+// Whether it has replaced them with much larger data. The keys of a queue may have been there, but not its jobs.
+bool HasLoadedLargerData(const Dataset& before, const Info& info);
+
+double MemoryBytes(const Info& info);
+// An empty server uses about 1 MB, so a quarter is more than the buffers of a few clients.
+constexpr bool HasShrunk(double earlier_bytes, double bytes) { return bytes < 0.75 * earlier_bytes; }
 
 JsonValue ToJson(const Dataset& dataset);
 std::optional<Dataset> ReadDataset(JsonView saved);
@@ -59,14 +69,15 @@ std::optional<Dataset> ReadDataset(JsonView saved);
 // the keys half or more are gone with it. A master without persistence that is restarted at once
 // comes back empty, its Sentinels think nothing of it, and its replicas follow it. A restart that
 // brings the data back is none, nor is a FLUSHALL: see FindFlush(). Keys that may have
-// expired are not lost. Where the append-only file shows what the new process has loaded, that decides.
+// expired are not lost. A new process that has loaded nothing has lost all keys, however many it has by now.
 class DatasetWatch {
  public:
   // A look that answered, at `at`. Judged is only a node `in_use`: the master that clients are sent
   // to, and a replica that follows. One that is away, or loads, may be empty for the moment.
   // A master that has not been in use for two minutes is compared with `last_served`, the data that
   // clients last had at any address. Returns whether it lost its data.
-  bool Step(const Info& info, bool in_use, Instant at, const std::optional<Dataset>& last_served = {});
+  bool Step(const Info& info, bool in_use, const Now& at, const std::optional<Dataset>& last_served = {});
+  bool started_empty() const { return started_empty_; }  // In the last step.
   long long missing_keys() const { return missing_keys_; }  // Those that the last step found gone, however few.
   void CountReset() { ++resets_; }  // Only those that page are counted.
   double resets() const { return resets_; }
@@ -76,5 +87,6 @@ class DatasetWatch {
   std::optional<Dataset> last_;  // when it was in use
   Instant last_at_{};
   long long missing_keys_ = 0;
+  bool started_empty_ = false;
   double resets_ = 0;
 };

@@ -41,6 +41,14 @@ std::vector<const Cause*> FaultsOfMaster(const SetSnapshot& set, const WatchedNo
   return causes;
 }
 
+// Whether most keys belong to transient databases, and the policy may evict them.
+bool EvictsMostlyTransientKeys(const Info& info, const std::vector<std::string>& transient) {
+  if (!info.databases) return false;
+  const KeyCount all = CountKeys(*info.databases), lasting = CountKeys(WithoutTransient(*info.databases, transient));
+  const double spared = info.memory_policy.starts_with("allkeys-") ? 0 : all.permanent - lasting.permanent;
+  return all.all - lasting.all - spared > all.all / 2;
+}
+
 // Some of the entries may be null.
 std::vector<const Cause*> FaultsOfNode(const SetSnapshot& set, const std::string& name, const Info& info) {
   const WatchedNode& node = set.nodes.all.at(name);
@@ -58,7 +66,8 @@ std::vector<const Cause*> FaultsOfNode(const SetSnapshot& set, const std::string
   if (info.aof_enabled == true && info.aof_rewrite_ok == false) causes.push_back(&kRewriteFailed);
   if (const auto lag = LagOf(node, set.nodes); lag && lag->bytes > objectives.replication_lag_bytes)
     causes.push_back(&kReplicaLags);
-  const bool may_evict = EvictsKeys(info) && CauseOfRemoval(Removal::kEviction, set.durability) == nullptr;
+  const bool may_evict = EvictsKeys(info) && (CauseOfRemoval(Removal::kEviction, set.durability) == nullptr ||
+                                              EvictsMostlyTransientKeys(info, set.options.transient));
   if (ExceedsShare(info.memory_used_bytes, info.memory_max_bytes, objectives.memory_ratio) && !may_evict &&
       WhyUnfit(info) != &kOutOfMemory)
     causes.push_back(&kMemoryNearLimit);

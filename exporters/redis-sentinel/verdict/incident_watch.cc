@@ -3,9 +3,11 @@
 #include <algorithm>
 #include <cstdlib>
 #include <map>
+#include <utility>
 
 #include "exporters/redis-sentinel/causes.h"
 #include "exporters/redis-sentinel/verdict/departure.h"
+#include "exporters/redis-sentinel/verdict/flush.h"
 
 namespace {
 
@@ -99,12 +101,13 @@ bool IncidentWatch::ObserveNode(const NodeLook& look, WatchedNode& node, const M
   if (is_serving && !observed_) observed_ = observed;
 
   const bool in_use = info.role == Role::kReplica ? info.link_up == true : is_serving;
-  const bool lost_keys = node.dataset.Step(info, in_use, at, served_);
+  const bool lost_keys = node.dataset.Step(info, in_use, {at, now.Unix(at)}, served_);
   const std::optional<Loss> lost_writes = restarted && !lost_keys ? LostInRestart(look, node) : std::nullopt;
   const bool is_older = is_serving && !has_replicas && served_ && members.nodes.stale_after() <= kLastPollWithin &&
                         HasLoadedOlderSnapshot(*served_, node.marks, info);
   // An operator who restores a snapshot returns to older data on purpose.
-  const bool is_repair = is_serving && info.databases && losses_.DropRepaired(*info.databases, now.unix_seconds);
+  const bool is_repair =
+      is_serving && info.databases && served_ && losses_.DropRepaired(*served_, info, now.unix_seconds);
   std::optional<Removal> reset;
   if ((lost_writes || is_older) && !is_repair) reset = Removal::kOlderData;
   if (lost_keys) reset = Removal::kReset;
@@ -116,14 +119,14 @@ bool IncidentWatch::ObserveNode(const NodeLook& look, WatchedNode& node, const M
   }
   const bool has_size = is_serving && info.databases && node.dataset.last();
   if (has_size && served_)
-    CompareWithServed(look, node.dataset.missing_keys(), reset, now);
+    CompareWithServed(look, node.dataset, reset, now);
   else if (is_master && reset)
     RecordLoss({.removal = *reset, .node = look.node, .noticed = now.unix_seconds}, now);
   if (has_size) RecordServed(*node.dataset.last(), info, observed);
   return restarted || cause != nullptr;
 }
 
-void IncidentWatch::CompareWithServed(const NodeLook& look, long long missing_keys, std::optional<Removal> reset,
+void IncidentWatch::CompareWithServed(const NodeLook& look, const DatasetWatch& watch, std::optional<Removal> reset,
                                       const Now& now) {
   // The number of keys in a full server also varies with the size of their values.
   constexpr double kMassEvictionShare = 0.8;
@@ -137,7 +140,8 @@ void IncidentWatch::CompareWithServed(const NodeLook& look, long long missing_ke
   const double transient_keys = CountKeys(*info.databases).all - CountKeys(databases).all;
   const double former_transient_keys = CountKeys(before.databases).all - CountKeys(former_databases).all;
   if (evicted > std::max(transient_keys, former_transient_keys)) RecordLoss(loss, now);
-  const double decline = before.baseline.all - CountKeys(databases).all;
+  const long long missing_keys = watch.missing_keys();
+  const double decline = before.baseline.all - (watch.started_empty() ? 0 : CountKeys(databases).all);
   before.removed_keys = std::min(decline, before.removed_keys + static_cast<double>(missing_keys) + evicted);
   if (missing_keys > 0 && before.removed_keys > before.baseline.all / 2) reset = Removal::kReset;
   if (evicted > 0 && before.removed_keys > before.baseline.all * kMassEvictionShare) reset = Removal::kMassEviction;
@@ -151,9 +155,11 @@ void IncidentWatch::CompareWithServed(const NodeLook& look, long long missing_ke
     } else if (shows_in_keys) {
       if (CountKeys(former_databases).all == before.baseline.all) loss.databases = NumbersOf(former_databases);
       loss.had = before.baseline;
-      loss.left = CountKeys(databases, loss.databases);
+      if (!watch.started_empty()) loss.left = CountKeys(databases, loss.databases);
+      loss.memory_bytes = before.memory_bytes;
     }
     if (reset != Removal::kOlderData) before.removed_keys = 0;
+    before_freeing_.reset();
     RecordLoss(loss, now);
   } else if (durability() != Durability::kCache) {
     DetectFlush(look, now);
@@ -163,22 +169,26 @@ void IncidentWatch::CompareWithServed(const NodeLook& look, long long missing_ke
 }
 
 void IncidentWatch::DetectFlush(const NodeLook& look, const Now& now) {
-  Dataset& before = served_.value();
+  const Dataset before = std::exchange(before_freeing_, std::nullopt).value_or(served_.value());
   const Info& info = look.info.value();
-  const bool flushed_all = HasFlushedAll(before, info);
-  DatabaseNumbers flushed = FindFlush(before, info, transient_);
-  if (flushed_all)
-    for (const int known : losses_.ExtendRecentFlush(now.unix_seconds)) flushed.erase(known);
-  if (flushed.empty()) return;
-  std::erase_if(before.used, [&](int number) { return flushed.contains(number); });
+  Flush flush = FindFlush(before, info, transient_, now.unix_seconds);
+  if (flush.may_follow) before_freeing_ = before;
+  if (flush.is_of_all)
+    for (const int known : losses_.ExtendRecentFlush(now.unix_seconds)) flush.databases.erase(known);
+  // The call may be the late count of a flush that is already known, or may have repeated it.
+  if (flush.databases.empty() || (flush.is_hidden && losses_.HasRecentFlush(now.unix_seconds))) return;
+  DatabaseNumbers& used = served_->used;
+  std::erase_if(used, [&](int number) { return flush.databases.contains(number); });
   const bool is_other_in_use =
-      std::ranges::any_of(before.used, [&](int number) { return !IsTransient(transient_, std::to_string(number)); });
-  RecordLoss({.removal = is_other_in_use && !flushed_all ? Removal::kPartialFlush : Removal::kFlush,
+      std::ranges::any_of(used, [&](int number) { return !IsTransient(transient_, std::to_string(number)); });
+  const bool may_be_cache = flush.is_doubtful || (is_other_in_use && !flush.is_of_all);
+  RecordLoss({.removal = may_be_cache ? Removal::kPartialFlush : Removal::kFlush,
               .node = look.node,
               .noticed = now.unix_seconds,
-              .databases = flushed,
-              .had = CountKeys(before.databases, flushed),
-              .left = CountKeys(info.databases.value(), flushed)},
+              .databases = flush.databases,
+              .had = CountKeys(before.databases, flush.databases),
+              .left = CountKeys(info.databases.value(), flush.databases),
+              .memory_bytes = before.memory_bytes},
              now);
   incidents_.Happened("flush", look.node, now.unix_seconds);
 }
@@ -211,6 +221,10 @@ void IncidentWatch::RecordServed(Dataset dataset, const Info& master, Durability
   dataset.flushes_total = master.flushes_total;
   dataset.full_flushes_total = master.full_flushes_total;
   dataset.evicted_keys_total = master.evicted_keys_total;
+  dataset.restored_keys_total = master.restored_keys_total;
+  dataset.unsaved_changes = master.unsaved_changes;
+  dataset.last_save_unix_seconds = master.rdb_last_save_unix;
+  dataset.expired_keys_total = master.expired_keys_total;
   dataset.removed_keys = served_ ? std::max(0.0, served_->removed_keys) : 0;
   dataset.baseline =
       dataset.removed_keys > 0 ? served_->baseline : CountKeys(WithoutTransient(dataset.databases, transient_));

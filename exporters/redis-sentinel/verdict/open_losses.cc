@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 #include <cstdint>
+#include <tuple>
 
 #include "absl/strings/str_format.h"
 #include "exporters/redis-sentinel/causes.h"
@@ -11,7 +12,6 @@ namespace {
 
 constexpr std::size_t kMaxOpenLosses = 8;  // The state file must stay small even with 200 masters.
 constexpr double kSameIncidentSeconds = 60;
-constexpr double kShortestCauseSeconds = 60;  // A scrape must see it.
 
 bool IsSameIncident(double one, double other) { return std::abs(one - other) < kSameIncidentSeconds; }
 
@@ -19,24 +19,30 @@ double LostKeys(const DataLoss& loss) { return loss.had.all - loss.left.all; }
 
 bool IsEvent(const DataLoss& loss) { return LostKeys(loss) <= 0 || loss.removal == Removal::kOlderData; }
 
-// The keys of a queue return at once without its jobs, so the return of a few keys is no reload.
-double ReloadSeconds(const DataLoss& loss) {
-  return IsEvent(loss) || loss.had.all <= kMaxQueueKeys ? 0 : kReloadSeconds;
+bool AwaitsReload(const DataLoss& loss, double now) {
+  return !IsEvent(loss) && std::abs(now - loss.noticed) < kReloadSeconds;
+}
+
+bool IsRecentFlush(const DataLoss& loss, double now) {
+  return (loss.removal == Removal::kFlush || loss.removal == Removal::kPartialFlush) && AwaitsReload(loss, now);
 }
 
 // A cache that fills again does not replace the keys without an expiry.
-bool IsRepaired(const DataLoss& loss, const std::vector<Database>& databases) {
+bool HasEnoughKeys(const DataLoss& loss, const std::vector<Database>& databases) {
   const KeyCount keys = CountKeys(databases, loss.databases);
   return LostKeys(loss) > 0 && IsBack(keys.all - loss.left.all, LostKeys(loss)) &&
          IsBack(keys.permanent - loss.left.permanent, loss.had.permanent - loss.left.permanent);
 }
 
-// New keys look like restored ones. So where the server has proven the loss, only the return of all is a reload.
-bool HasEnded(const DataLoss& loss, const std::vector<Database>& databases, double now) {
-  const double age = std::abs(now - loss.noticed);
-  const bool is_reload = loss.removal != Removal::kReset || CountKeys(databases, loss.databases).all >= loss.had.all;
-  return IsRepaired(loss, databases) &&
-         (age < ReloadSeconds(loss) ? is_reload : age >= ReloadSeconds(loss) + kShortestCauseSeconds);
+bool HasFormerSize(const DataLoss& loss, const Info& master) {
+  return HasEnoughKeys(loss, master.databases.value()) && !HasShrunk(loss.memory_bytes, MemoryBytes(master));
+}
+
+// The keys that a file or another server has brought back between two polls.
+double ReturnedKeys(const DataLoss& loss, const Dataset& before, const Info& master) {
+  if (HasLoadedLargerData(before, master)) return LostKeys(loss);
+  const double loaded = HasEnoughKeys(loss, before.databases) ? 0 : LoadedKeys(before, master, loss.databases);
+  return loaded + RestoredKeys(before, master);
 }
 
 std::vector<std::string> NamesOf(const DatabaseNumbers& numbers) {
@@ -73,10 +79,16 @@ bool OpenLosses::MayBeTransient(const DataLoss& loss) const {
   return loss.removal != Removal::kFailover && loss.removal != Removal::kCanary;
 }
 
+bool OpenLosses::IsUndeclaredTicket(const DataLoss& loss) const {
+  const Durability durability = DurabilityOf(loss.observed);
+  const Cause* cause = CauseOfRemoval(loss.removal, durability);
+  return durability != Durability::kDeclared && cause != nullptr && cause->level == FaultLevel::kDefect;
+}
+
 const Cause* OpenLosses::CauseOf(const DataLoss& loss, double now) const {
   const auto is_transient = [&](const std::string& name) { return IsTransient(transient_, name); };
   if (MayBeTransient(loss) && std::ranges::all_of(NamesOf(loss.databases), is_transient)) return nullptr;
-  const bool has_expired = IsEvent(loss) && std::abs(now - loss.noticed) >= kEventSeconds;
+  const bool has_expired = (IsEvent(loss) || IsUndeclaredTicket(loss)) && std::abs(now - loss.noticed) >= kEventSeconds;
   if (has_expired || acceptance_.Covers(loss.noticed, now)) return nullptr;
   return CauseOfRemoval(loss.removal, DurabilityOf(loss.observed));
 }
@@ -86,18 +98,24 @@ void OpenLosses::DropEnded(double now) {
   revision_ += std::erase_if(losses_, [&](const DataLoss& loss) { return CauseOf(loss, now) == nullptr; }) > 0;
 }
 
-bool OpenLosses::DropRepaired(const std::vector<Database>& databases, double now) {
-  const auto is_repaired = [&](const DataLoss& loss) { return IsRepaired(loss, databases); };
+bool OpenLosses::DropRepaired(const Dataset& before, const Info& master, double now) {
+  for (DataLoss& loss : losses_) loss.loaded_keys += ReturnedKeys(loss, before, master);
+  const auto is_repaired = [&](const DataLoss& loss) {
+    return IsBack(loss.loaded_keys, LostKeys(loss)) && HasFormerSize(loss, master);
+  };
   const auto repaired = std::ranges::find_if(losses_, is_repaired);
-  if (repaired == losses_.end()) return false;
-  const bool has_evicted_keys = repaired->removal == Removal::kMassEviction;
-  std::erase_if(losses_, [&](const DataLoss& loss) {
+  const bool is_repair = repaired != losses_.end();
+  const bool has_evicted_keys = is_repair && repaired->removal == Removal::kMassEviction;
+  const auto has_ended = [&](const DataLoss& loss) {
     if (loss.removal == Removal::kEviction) return has_evicted_keys;
-    return HasEnded(loss, databases, now);
-  });
-  ExplainCanary(now);
-  ++revision_;
-  return true;
+    const bool is_refilled_cache = IsUndeclaredTicket(loss) && AwaitsReload(loss, now) && HasFormerSize(loss, master);
+    const bool is_no_longer_proven =
+        std::abs(now - loss.noticed) >= kEventSeconds && HasEnoughKeys(loss, master.databases.value());
+    return is_repaired(loss) || is_refilled_cache || is_no_longer_proven;
+  };
+  revision_ += std::erase_if(losses_, has_ended) > 0;
+  if (is_repair) ExplainCanary(now);
+  return is_repair;
 }
 
 void OpenLosses::ExplainCanary(double replaced) {
@@ -118,18 +136,24 @@ void OpenLosses::Add(const DataLoss& loss, double now) {
     ExplainCanary(loss.noticed);
   std::erase_if(losses_, [&](const DataLoss& other) { return other.removal == loss.removal && IsEvent(other); });
   if (losses_.size() >= kMaxOpenLosses) {
-    const auto importance = [](const DataLoss& other) { return std::pair(IsEvent(other), LostKeys(other)); };
+    // Of equal losses the oldest stays, because the later ones may not be reported yet.
+    const auto importance = [&](const DataLoss& other) {
+      const Cause* cause = CauseOf(other, now);
+      const bool pages = cause != nullptr && cause->level > FaultLevel::kDefect;
+      return std::tuple(IsEvent(other), pages, LostKeys(other), -other.noticed);
+    };
     losses_.erase(std::ranges::min_element(losses_, {}, importance));
   }
   losses_.push_back(loss);
   ++revision_;
 }
 
+bool OpenLosses::HasRecentFlush(double now) const {
+  return std::ranges::any_of(losses_, [&](const DataLoss& loss) { return IsRecentFlush(loss, now); });
+}
+
 DatabaseNumbers OpenLosses::ExtendRecentFlush(double now) {
-  const auto flush = std::ranges::find_if(losses_, [&](const DataLoss& loss) {
-    return (loss.removal == Removal::kFlush || loss.removal == Removal::kPartialFlush) &&
-           now - loss.noticed < ReloadSeconds(loss);
-  });
+  const auto flush = std::ranges::find_if(losses_, [&](const DataLoss& loss) { return IsRecentFlush(loss, now); });
   if (flush == losses_.end()) return {};
   flush->removal = Removal::kFlush;
   ++revision_;
@@ -141,7 +165,7 @@ std::vector<Found> OpenLosses::Causes(const std::string& master, double now) con
   for (const DataLoss& loss : losses_) {
     const Cause* cause = CauseOf(loss, now);
     const std::string& node = loss.node.empty() ? master : loss.node;
-    if (cause == nullptr || node.empty() || std::abs(now - loss.noticed) < ReloadSeconds(loss)) continue;
+    if (cause == nullptr || node.empty() || AwaitsReload(loss, now)) continue;
     // The first loss of a kind names the fault, and the advice covers the later ones too.
     auto found = std::ranges::find(causes, cause, &Found::cause);
     if (found == causes.end()) found = causes.insert(found, {.cause = cause, .who = node});
@@ -169,7 +193,9 @@ void OpenLosses::SaveTo(JsonObject& saved) const {
                                 {"databases", ToJson(loss.databases)},
                                 {"had", ToJson(loss.had)},
                                 {"left", ToJson(loss.left)},
-                                {"writes", loss.writes}});
+                                {"writes", loss.writes},
+                                {"memory", loss.memory_bytes},
+                                {"loaded", loss.loaded_keys}});
   saved.emplace_back("losses", losses);
   saved.emplace_back("acceptance", acceptance_.Save());
 }
@@ -193,6 +219,8 @@ void OpenLosses::Restore(JsonView saved) {
                        .databases = mask ? NumbersOfMask(*mask) : ReadDatabaseNumbers(entry["databases"]),
                        .had = ReadKeyCount(entry["had"]),
                        .left = ReadKeyCount(entry["left"]),
-                       .writes = entry["writes"].Number().value_or(0)});
+                       .writes = entry["writes"].Number().value_or(0),
+                       .memory_bytes = entry["memory"].Number().value_or(0),
+                       .loaded_keys = entry["loaded"].Number().value_or(0)});
   }
 }

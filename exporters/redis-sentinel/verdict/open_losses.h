@@ -17,10 +17,13 @@ struct DataLoss {
   DatabaseNumbers databases = {};               // Empty for all.
   KeyCount had = {}, left = {};  // In these databases. Both are 0 unless the number of keys shows the loss.
   double writes = 0;
+  double memory_bytes = 0;  // Of the whole server before the loss.
+  double loaded_keys = 0;   // Those that a file or another server has added since.
 };
 
 // The losses of a replication set that are neither repaired nor accepted. They outlast failovers and restarts of the
-// exporter. One whose repair would not show in the number of keys is an event. Times are Unix seconds.
+// exporter. Clients write new keys at once, and one key may hold a whole queue, so a number of keys ends no loss within
+// its first hour. After that, a loss lasts while the number still proves it. Times are Unix seconds.
 class OpenLosses {
  public:
   void Configure(const DeploymentOptions& options);
@@ -28,11 +31,12 @@ class OpenLosses {
 
   // Call it with each piece of evidence, before adding the losses that it shows.
   void DropEnded(double now);
-  // Takes the data that clients have now. Returns whether that repairs a loss.
-  bool DropRepaired(const std::vector<Database>& databases, double now);
+  // Takes the data that clients had at the last poll, and have now. Returns whether a load has repaired a loss.
+  bool DropRepaired(const Dataset& before, const Info& master, double now);
   // A further event replaces the last one of its kind.
   void Add(const DataLoss& loss, double now);
 
+  bool HasRecentFlush(double now) const;
   // Redis may count a FLUSHALL some seconds after its keys have gone. Returns the databases of such a flush.
   DatabaseNumbers ExtendRecentFlush(double now);
 
@@ -48,6 +52,8 @@ class OpenLosses {
   const Cause* CauseOf(const DataLoss& loss, double now) const;  // Null if it has ended, or does not matter.
   // Whether listing its databases under `transient` would end it. That does not hold for what the server has proven.
   bool MayBeTransient(const DataLoss& loss) const;
+  // Whether it raises only a ticket, because the user has not said that the data must last.
+  bool IsUndeclaredTicket(const DataLoss& loss) const;
   // A loss or a repair has replaced the data at that time, so the canary's loss is no further one.
   void ExplainCanary(double replaced);
 

@@ -42,14 +42,14 @@ class IncidentWatch {
   JsonValue Save() const;
   void Restore(JsonView saved);
   const std::optional<Dataset>& served() const { return served_; }
-  void ForgetDataset() { served_.reset(); }
+  void ForgetDataset() { served_ = before_freeing_ = std::nullopt; }
   // Grows when the data set has another history or durability, has lost keys, or its size has changed by a quarter.
   int dataset_revision() const { return dataset_revision_ + losses_.revision(); }
 
  private:
   void RecordLoss(DataLoss loss, const Now& now);
   // Compares the data that clients have now with `served_`. `reset` is what the node's own history shows.
-  void CompareWithServed(const NodeLook& look, long long missing_keys, std::optional<Removal> reset, const Now& now);
+  void CompareWithServed(const NodeLook& look, const DatasetWatch& watch, std::optional<Removal> reset, const Now& now);
   void DetectFlush(const NodeLook& look, const Now& now);
   void RecordServed(Dataset dataset, const Info& master, Durability observed);
 
@@ -58,7 +58,8 @@ class IncidentWatch {
   std::optional<Durability> observed_;
   std::vector<std::string> transient_;
   bool expects_replicas_ = false;
-  std::optional<Dataset> served_;  // Of the master, at whatever address it was.
+  std::optional<Dataset> served_;          // Of the master, at whatever address it was.
+  std::optional<Dataset> before_freeing_;  // See Flush::may_follow.
   long long keys_at_revision_ = 0;
   int dataset_revision_ = 0;
 };

@@ -50,15 +50,15 @@ TEST(DatasetWatch, WhatIsAResetAndWhatIsNot) {
   for (auto& c : cases) {
     DatasetWatch watch;
     double resets = 0;
-    for (auto& [info, in_use] : c.looks) resets += watch.Step(info, in_use, At(0));
+    for (auto& [info, in_use] : c.looks) resets += watch.Step(info, in_use, NowAt(0));
     EXPECT_EQ(resets, c.resets) << c.what;
   }
 }
 
 TEST(DatasetWatch, WithoutKeysNothingIsKnown) {
   DatasetWatch watch;
-  EXPECT_FALSE(watch.Step(With(500, MasterInfo()), true, At(0)));
-  EXPECT_FALSE(watch.Step(MasterInfo(0, "b", "2"), true, At(1)));
+  EXPECT_FALSE(watch.Step(With(500, MasterInfo()), true, NowAt(0)));
+  EXPECT_FALSE(watch.Step(MasterInfo(0, "b", "2"), true, NowAt(1)));
 }
 
 TEST(DatasetWatch, KeysThatClientsDeletedMeanwhileAreNotLost) {
@@ -67,8 +67,8 @@ TEST(DatasetWatch, KeysThatClientsDeletedMeanwhileAreNotLost) {
   reloaded.loaded_keys = 1000;
   for (const Info& returned : {ReplicaInfo(5000, "a", "2"), reloaded}) {
     DatasetWatch watch;
-    watch.Step(With(1000, MasterInfo(1000)), true, At(0));
-    EXPECT_FALSE(watch.Step(With(400, returned), true, At(60)));
+    watch.Step(With(1000, MasterInfo(1000)), true, NowAt(0));
+    EXPECT_FALSE(watch.Step(With(400, returned), true, NowAt(60)));
   }
 }
 
@@ -78,10 +78,10 @@ TEST(DatasetWatch, ExpiredKeysAreNotLostButWipedSessionsAre) {
   for (double away : {30, 86400})
     for (int expired : {0, 990}) {
       DatasetWatch watch;
-      watch.Step(sessions, true, At(0));
+      watch.Step(sessions, true, NowAt(0));
       Info returned = With(10, MasterInfo(0, "b", "2"));
       returned.expired_keys_at_load = expired;
-      EXPECT_EQ(watch.Step(returned, true, At(away), watch.last()), expired == 0) << away;
+      EXPECT_EQ(watch.Step(returned, true, NowAt(away), watch.last()), expired == 0) << away;
     }
 }
 
@@ -90,8 +90,8 @@ TEST(DatasetWatch, PermanentKeysAreLostEvenIfMostOthersMayHaveExpired) {
   mixed.databases = {{0, 1000, 600}};
   for (int keys : {0, 400}) {
     DatasetWatch watch;
-    watch.Step(mixed, true, At(0));
-    EXPECT_EQ(watch.Step(With(keys, MasterInfo(0, "b", "2")), true, At(86400), watch.last()), keys == 0);
+    watch.Step(mixed, true, NowAt(0));
+    EXPECT_EQ(watch.Step(With(keys, MasterInfo(0, "b", "2")), true, NowAt(86400), watch.last()), keys == 0);
   }
 }
 

@@ -91,7 +91,7 @@ TEST(Durability, TheKeyPersistenceSettlesTheTicket) {
     server.Saves(false, true);
     server.Run(5);
     server.RestartEmpty();
-    server.Run(4000);
+    server.Run(3500);
     EXPECT_THAT(RowOf(server.Status().now, "Do now on " + k1), HasSubstr("SENTINEL_PERSISTENCE=none"));
     server.Declare(persistence);
     EXPECT_EQ(server.Faults(), faults);
@@ -120,23 +120,42 @@ TEST(Durability, ALargeCacheThatFillsAgainDoesNotRepairTheStoreBesideIt) {
   server.info.databases = {cache};
   server.Run(100);
   EXPECT_EQ(server.Faults(), kPage);
-  server.info.databases = {store, cache};
+  server.RestoreKeys({store, cache});
   server.Run(1);
   EXPECT_EQ(server.Faults(), "");
 }
 
-TEST(Durability, AQueueWhoseKeysReturnAtOnceIsReportedForAMinute) {
-  SingleServer server("aof");
-  server.info.databases = {{0, 3, 0}};
-  server.Run(5);
-  server.info.flushes_total = server.info.full_flushes_total = 1;
-  server.Run(55);
-  EXPECT_EQ(server.Faults(), kFlushPage);
-  server.Run(10);
-  EXPECT_EQ(server.Faults(), "");
+TEST(Durability, AQueueWhoseKeysReturnAtOnceIsReportedForAnHour) {
+  for (const bool flushes_all : {false, true}) {
+    SingleServer server("aof");
+    server.info.databases = {{0, 3, 0}};
+    server.Run(5);
+    server.info.flushes_total = 1;
+    server.info.full_flushes_total = flushes_all;
+    server.Run(3595);
+    EXPECT_EQ(server.Faults(), kFlushPage);
+    server.Run(10);
+    EXPECT_EQ(server.Faults(), "");
+  }
 }
 
-TEST(Durability, AReloadIsNeverReported) {
+TEST(Durability, APageOutlastsItsHourWhileTheKeysAreMissingButATicketDoesNot) {
+  for (const std::string persistence : {"", "any"})
+    for (const bool restarts : {false, true}) {
+      SingleServer server(persistence);
+      server.Saves(false, true);
+      server.Run(5);
+      if (restarts) server.RestartEmpty();
+      server.info.flushes_total = !restarts;
+      server.info.databases.emplace();
+      server.Run(3595);
+      EXPECT_NE(server.Faults(), "");
+      server.Run(10);
+      EXPECT_EQ(server.Faults(), persistence.empty() ? "" : restarts ? kPage : kFlushPage);
+    }
+}
+
+TEST(Durability, AReloadFromAnotherServerIsNeverReported) {
   for (const bool restarts : {false, true}) {
     SingleServer server("aof");
     server.Run(5);
@@ -145,9 +164,30 @@ TEST(Durability, AReloadIsNeverReported) {
     server.info.databases.emplace();
     const auto expect_quiet = [&] { EXPECT_EQ(server.Faults(), "") << server.end; };
     server.Run(44, expect_quiet);
-    server.info.databases = {{0, restarts ? 2000 : 1500, 0}};
+    server.RestoreKeys({{0, 1500, 0}});
     server.Run(100, expect_quiet);
   }
+}
+
+TEST(Durability, UndeclaredKeysThatReturnAtOnceRaiseATicketOnlyIfTheirContentIsMissing) {
+  for (const bool is_queue : {false, true}) {
+    SingleServer server;
+    server.info.memory_used_bytes = 9'000'000;
+    server.Run(5);
+    server.info.flushes_total = 1;
+    if (is_queue) server.info.memory_used_bytes = 1'000'000;
+    server.Run(50);
+    EXPECT_EQ(server.Faults(), is_queue ? kFlushTicket : "");
+  }
+}
+
+TEST(Durability, AServerThatIsFlushedAllTheTimeIsReported) {
+  SingleServer server("aof");
+  server.Run(100, [&] {
+    server.info.databases = {{0, server.info.databases->at(0).keys == 2000 ? 3 : 2000, 0}};
+    *server.info.flushes_total += server.info.databases->at(0).keys == 3;
+  });
+  EXPECT_EQ(server.Faults(), kFlushPage);
 }
 
 TEST(Durability, NewSessionsDoNotHideAnEmptyRestart) {
@@ -159,10 +199,8 @@ TEST(Durability, NewSessionsDoNotHideAnEmptyRestart) {
   const auto visitors_arrive = [&] { server.info.databases = {{0, sessions += 40, sessions}}; };
   server.Run(46, visitors_arrive);
   EXPECT_EQ(server.Faults(), kPage);
-  server.Run(55, visitors_arrive);
+  server.Run(3500, visitors_arrive);
   EXPECT_EQ(server.Faults(), kPage);
-  server.Run(5, visitors_arrive);
-  EXPECT_EQ(server.Faults(), "");
 }
 
 TEST(Durability, TheAppendOnlyFileShowsWhatARestartHasKept) {
@@ -173,12 +211,13 @@ TEST(Durability, TheAppendOnlyFileShowsWhatARestartHasKept) {
   };
   for (const Case& c : std::vector<Case>{{"workers have drained the queue", 89, 43'940, 0, ""},
                                          {"the file is unchanged", 89, 20'536, 0, ""},
+                                         {"it is a larger copy from before a rewrite", 89, 740'000, 2, kPage},
+                                         {"many keys were deleted just before the shutdown", 190, 740'000, 2, ""},
                                          {"it has been cut off", 89, 300, 0, kPage},
                                          {"it is new, and has grown", 0, 43'940, 0, kPage},
                                          {"it is new, and workers have recreated the keys", 0, 300, 12, kPage},
                                          {"it was rewritten", 500, 500, 12, ""}})
     for (const bool exporter_restarts : {false, true}) {
-      if (exporter_restarts && c.base_bytes == 0 && c.keys > 0) continue;  // It might have been prepared meanwhile.
       SingleServer server("aof");
       server.info.aof_enabled = true;
       server.info.aof_base_bytes = 200;  // Until a restart, it includes the writes during the last rewrite.
@@ -194,6 +233,18 @@ TEST(Durability, TheAppendOnlyFileShowsWhatARestartHasKept) {
       server.Run(50);
       EXPECT_EQ(server.Faults(), c.faults) << c.what;
     }
+}
+
+TEST(Durability, AFileWithoutAPreambleIsNotTakenForANewOne) {
+  SingleServer server("aof");
+  server.info.aof_base_bytes = 0;
+  server.info.aof_size_bytes = 90'000;
+  server.Run(5);
+  server.RestartEmpty();
+  server.info.uptime = std::chrono::seconds(0);
+  server.info.databases = {{0, 2000, 0}};
+  server.Run(50);
+  EXPECT_EQ(server.Faults(), "");
 }
 
 TEST(Durability, HashesWhoseFieldsMayHaveExpiredAreNotLost) {
@@ -234,6 +285,23 @@ TEST(Durability, AFlushCountsBeforeRedisReportsIt) {
     server.info.flushes_total = server.info.full_flushes_total = client_waits;
     server.Run(45);
     EXPECT_EQ(server.Faults(), client_waits ? kFlushPage : kFlushTicket);
+  }
+}
+
+TEST(Durability, AFlushOfFewLargeKeysIsFoundWhenRedisCountsItLate) {
+  for (const int flushed : {0, 1}) {
+    SingleServer server("aof");
+    server.Transient({"1"});
+    server.info.databases = {{0, 1, 0}, {1, 5000, 5000}};
+    server.Run(5);
+    server.info.objects_to_free = server.info.databases->at(flushed).keys;
+    server.info.databases->resize(0);  // If the cache was flushed, workers have drained the queue.
+    if (flushed == 0) server.info.databases = {{1, 5000, 5000}};
+    server.Run(2);
+    server.info.objects_to_free = 0;
+    server.info.flushes_total = 1;
+    server.Run(50);
+    EXPECT_EQ(server.Faults(), flushed == 0 ? kFlushPage : "");
   }
 }
 
@@ -337,7 +405,7 @@ TEST(Durability, ATransientDatabaseMayBeEvictedAndNeedNotBeRestored) {
   server.RestartEmpty();
   server.Run(110);
   EXPECT_EQ(server.Faults(), kPage);
-  server.info.databases = {store};
+  server.RestoreKeys({store});
   server.Run(1);
   EXPECT_EQ(server.Faults(), "");
 }
@@ -397,6 +465,7 @@ struct Pair : Replay {
       info.rdb_last_save_unix = 1;
       info.databases = {{0, keys, 0}};
       info.flushes_total = keys == 0;
+      info.restored_keys_total = master == k2 ? keys : 0;
       if (master == k2) {
         info.second_replication_id = k1;
         info.second_offset_bytes = 15'001;
@@ -423,7 +492,7 @@ TEST(Durability, WritesLostInAFailoverAreACauseForAnHourExceptInACache) {
   }
 }
 
-TEST(Durability, ALossOutlastsAFailoverAndIsRepairedOnTheNewMaster) {
+TEST(Durability, ALossOutlastsAFailoverAndIsRestoredOnTheNewMaster) {
   Pair pair("aof");
   pair.Run(5, k1, 2000);
   pair.Run(10, k1, 0);
@@ -483,13 +552,21 @@ TEST(Durability, AnyFlushCountsExceptThatOfATransientDatabase) {
       {"sessions while a listed queue drains", {queue, sessions}, {}, kFlushPage, {"0"}},
       {"a listed cache and the queue", {queue, cache}, {}, kFlushPage, {"1"}, true},
       {"a listed cache and the canary", {canary, cache}, {}, "", {"1"}, true},
-      {"a store that is already restored", {{0, 2000, 0}}, {{0, 2000, 0}}, "", {}, true},
+      {"a store that clients have filled again", {{0, 2000, 0}}, {{0, 2000, 0}}, kFlushPage, {}, true},
+      {"a busy queue", {queue}, {queue}, kFlushPage},
+      {"a busy queue beside a listed cache", {queue, cache}, {queue, cache}, kFlushPage, {"1"}},
+      {"a busy queue beside a cache", {queue, cache}, {queue, cache}, kFlushTicket},
+      {"a listed cache with one key", {queue, {1, 1, 1}}, {queue}, "", {"1"}},
+      {"a listed cache that is full again", {queue, {1, 9, 9}}, {queue, {1, 9, 9}}, "", {"1"}},
+      {"a listed cache that is full again while the queue drains", {queue, {1, 9, 9}}, {{1, 9, 9}}, "", {"1"}},
       {"an empty database", {{0, 2000, 0}}, {{0, 2000, 0}}, ""}};
   for (const Case& c : cases) {
     SingleServer server("aof");
     server.Transient(c.transient);
     server.info.databases = c.before;
+    server.info.unsaved_changes = 0;
     server.Run(5);
+    server.info.unsaved_changes = 50 + static_cast<long long>(CountKeys(c.before).all - CountKeys(c.after).all);
     server.info.databases = c.after;
     server.info.flushes_total = 1;
     server.info.full_flushes_total = c.flushes_all;
@@ -514,7 +591,7 @@ TEST(Durability, AnIdleQueueMakesAFlushATicketUntilItIsFlushedItself) {
   server.Run(5);
   server.info.databases.emplace();
   server.info.flushes_total = 2;
-  server.Run(5);
+  server.Run(50);
   EXPECT_EQ(server.Faults(), kFlushPage + "," + kFlushTicket);
 }
 
@@ -524,9 +601,12 @@ TEST(Durability, TheMaskOfDatabasesInAStateFileOfVersion06IsRead) {
                          .value();
   OpenLosses losses;
   losses.Restore(saved.view());
-  losses.DropRepaired({{0, 2000, 0}}, 2000);
+  Info loaded = MasterInfo();
+  loaded.databases = {{0, 2000, 0}};
+  losses.DropRepaired({}, loaded, 2000);
   EXPECT_EQ(losses.Causes("a", 2000).size(), 1U);
-  losses.DropRepaired({{2, 2000, 0}}, 2000);
+  loaded.databases = {{2, 2000, 0}};
+  losses.DropRepaired({}, loaded, 2000);
   EXPECT_TRUE(losses.Causes("a", 2000).empty());
 }
 
@@ -543,10 +623,12 @@ TEST(Durability, FlushesAreCountedByTheirCalls) {
   Info info;
   ReadFlushes(
       "# Commandstats\r\ncmdstat_flushdb:calls=2,usec=9,rejected_calls=5\r\n"
-      "cmdstat_script|flush:calls=7\r\ncmdstat_flushall:calls=1,usec=9\r\n",
+      "cmdstat_script|flush:calls=7\r\ncmdstat_flushall:calls=3,usec=9,failed_calls=2\r\n"
+      "cmdstat_restore:calls=9,usec=9,rejected_calls=0,failed_calls=4\r\n",
       info);
   EXPECT_EQ(info.flushes_total, 3);
   EXPECT_EQ(info.full_flushes_total, 1);
+  EXPECT_EQ(info.restored_keys_total, 5);
 }
 
 TEST(Durability, AStoreThatIsAboutToEvictIsNearItsLimit) {
@@ -557,6 +639,29 @@ TEST(Durability, AStoreThatIsAboutToEvictIsNearItsLimit) {
     server.info.memory_used_bytes = 95;
     server.Run(5);
     EXPECT_EQ(server.Faults(), persistence == "aof" ? "memory_near_limit defect RedisMemoryNearLimit" : "");
+  }
+}
+
+TEST(Durability, ATransientCacheMayBeFullIfItsKeysCanBeEvicted) {
+  struct Case {
+    std::string policy;
+    Database store, cache;
+    bool is_reported;
+  };
+  const Database queue{0, 5, 0}, cache{1, 4000, 4000};
+  for (const Case& c : std::vector<Case>{{"volatile-lru", queue, cache, false},
+                                         {"allkeys-lru", queue, {1, 4000, 0}, false},
+                                         {"noeviction", queue, cache, true},
+                                         {"volatile-lru", queue, {1, 4000, 0}, true},
+                                         {"volatile-lru", {0, 4000, 4000}, {1, 5, 5}, true}}) {
+    SingleServer server("any");
+    server.Transient({"1"});
+    server.info.databases = {c.store, c.cache};
+    server.info.memory_policy = c.policy;
+    server.info.memory_max_bytes = 100;
+    server.info.memory_used_bytes = 95;
+    server.Run(5);
+    EXPECT_EQ(server.Faults(), c.is_reported ? "memory_near_limit defect RedisMemoryNearLimit" : "") << c.policy;
   }
 }
 

@@ -29,7 +29,7 @@ struct SingleServer : Replay {
   explicit SingleServer(const std::string& persistence = "") : Replay(WithoutSentinel({k1})) {
     Declare(persistence);
     info.databases = {{0, 2000, 0}};
-    info.flushes_total = info.full_flushes_total = info.evicted_keys_total = 0;
+    info.flushes_total = info.full_flushes_total = info.evicted_keys_total = info.restored_keys_total = 0;
   }
 
   void Declare(const std::string& persistence) {
@@ -72,6 +72,11 @@ struct SingleServer : Replay {
     info.run_id += "'";
     info.replication_id += "'";
     info.databases.emplace();
+  }
+  // As MIGRATE does from another server.
+  void RestoreKeys(const std::vector<Database>& databases) {
+    info.databases = databases;
+    *info.restored_keys_total += KeysOf(info).value();
   }
   std::string Faults() const { return ExportedFaults(deployment, NowAt(end)); }
 

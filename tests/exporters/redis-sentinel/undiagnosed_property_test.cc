@@ -42,14 +42,14 @@ TEST(RedisUndiagnosed, VanishedDataIsReportedIfItIsMeantToLast) {
     server.info.databases = {{0, 1, 0}};
     server.Run(10);
     if (random() % 2 == 0) server.RestartExporter(static_cast<double>(random() % 100));
-    server.Run(static_cast<int>(kReloadSeconds) + static_cast<int>(random() % 4000));
+    server.Run(static_cast<int>(kReloadSeconds) + static_cast<int>(random() % 3400));
 
     const std::string faults = server.Faults().substr(server.Faults().rfind(',') + 1);  // "evicted" may precede it.
     EXPECT_EQ(faults.substr(0, faults.find(' ')), set_up.after[removal]) << "seed " << seed;
     EXPECT_EQ(server.Status().now.grade, faults.empty() ? Grade::kGood : Grade::kWarn) << "seed " << seed;
 
     const auto ending = random() % 3;
-    if (ending == 0) server.info.databases = {{0, keys * 2 / 3, 0}};
+    if (ending == 0) server.RestoreKeys({{0, keys * 2 / 3, 0}});
     if (ending == 1) server.Accept(NowAt(server.end).unix_seconds);
     if (ending == 2) server.Declare("none");
     server.Run(60);

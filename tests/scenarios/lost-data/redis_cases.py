@@ -1,11 +1,12 @@
 """Redis loses data in restarts, flushes, evictions and failovers. Unless it has Sentinels, the exporter is a drop-in."""
+import itertools
 import re
 from typing import Optional
 
 from rig.machines import Machine
 from rig.redis import NAME, NODE_PORT, PASSWORD, SENTINEL_PORT, RedisDeployment, Settings, add_redis, ask, connect
-from rig.waiting import in_background, until
-from table import Store, Table
+from rig.waiting import in_background, repeat, until
+from table import ANY_TIME, Store, Table
 from trial import Trial
 
 PAGE, TICKET = "RedisDatasetReset", "RedisDataMayBeLost"
@@ -287,6 +288,152 @@ def restart_loses_sessions_after_outage(trial: Trial) -> None:
     trial.expect_page(PAGE, "after a restart")
 
 
+# A job queue in few large keys, beside a cache. The exporter is set up as the manual shows first.
+
+JOBS = 20_000
+JOB = "x" * 200
+QUEUE, CACHE = 0, 1
+# Workers write such keys again at once.
+ENQUEUE = f"redis.call('RPUSH', 'queue:default', '{JOB}') redis.call('SADD', 'queues', 'default') redis.call('INCR', 'stat')"
+
+
+def keep_sending(machine: Machine, database: int, *words: object) -> None:
+    repeat(lambda: ask_in(machine, database, *words), pause=0.2)
+
+
+def keep_caching(machine: Machine, database: int, pages: int, at_once: int) -> None:
+    script = (f"for i = 1, {at_once} do redis.call('SET', 'page ' .. (ARGV[1] + i) % {pages}, string.rep('x', 500), 'EX', 86400) end")
+    numbers = itertools.count(step=at_once)
+    repeat(lambda: ask_in(machine, database, "EVAL", script, 0, next(numbers)), pause=0.2)
+
+
+def busy_queue(trial: Trial, *lines: str, cache: int = CACHE, pages_at_once: int = 5) -> Machine:
+    """With 300 pages at once, the cache is full again before the next poll."""
+    server = start(trial.machine("a"), *lines)
+    ask(server, "EVAL", f"for i = 1, {JOBS} do {ENQUEUE} end", 0)
+    keep_sending(server, QUEUE, "EVAL", ENQUEUE, 0)
+    keep_caching(server, cache, 300, pages_at_once)
+    until("the cache is full", lambda: ask_in(server, cache, "DBSIZE") >= 300)
+    trial.transient = str(CACHE) if cache == CACHE else ""
+    watch(trial, server, "any")
+    return server
+
+
+def flush_and_enqueue(server: Machine, *command: str) -> None:
+    """No poll can find the queue without its keys."""
+    connection = connect(server.address)
+    for words in (["MULTI"], command, ["EVAL", ENQUEUE, "0"], ["EXEC"]):
+        connection.ask(*words)
+
+
+def expect_lasting_page(trial: Trial, says: str) -> None:
+    trial.expect_page(PAGE, says)
+    trial.expect_lasting(PAGE, 150)
+
+
+@TABLE.add
+def busy_queue_flushed_and_accepted(trial: Trial) -> None:
+    server = busy_queue(trial, AOF)
+    flush_and_enqueue(server, "FLUSHDB")
+    trial.expect_page(PAGE, "FLUSHDB")
+    with trial.exporter_stopped():
+        server.restart("redis")
+    trial.expect_lasting(PAGE, 120)
+    trial.set_variable(trial.advice(f"{Store.ACCEPTANCE}={ANY_TIME}"))
+    trial.expect_end()
+
+
+@TABLE.add
+def busy_queue_flushed_beside_hot_cache(trial: Trial) -> None:
+    server = busy_queue(trial, AOF, 'save ""', pages_at_once=300)
+    ask(server, "EVAL", f"redis.call('FLUSHDB') {ENQUEUE}", 0)
+    expect_lasting_page(trial, "FLUSHDB")
+
+
+@TABLE.add
+def busy_queue_flushed_with_its_cache(trial: Trial) -> None:
+    ask(busy_queue(trial, cache=QUEUE, pages_at_once=300), "FLUSHDB")
+    expect_lasting_page(trial, "FLUSHDB")
+
+
+@TABLE.add
+def busy_queue_flushed_and_restarted(trial: Trial) -> None:
+    """The snapshot that the restart loads has all keys, but not the jobs."""
+    server = busy_queue(trial)
+    flush_and_enqueue(server, "FLUSHALL", "ASYNC")
+    trial.expect_page(PAGE, "FLUSHALL")
+    server.restart("redis")
+    trial.expect_lasting(PAGE, 150)
+
+
+@TABLE.add
+def busy_queue_restarts_without_snapshot(trial: Trial) -> None:
+    start(busy_queue(trial, pages_at_once=300), volume="new")
+    expect_lasting_page(trial, "after a restart")
+
+
+@TABLE.add
+def busy_queue_restarts_without_volume(trial: Trial) -> None:
+    server = busy_queue(trial, AOF)
+    with trial.exporter_stopped():
+        start(server, AOF, volume="new")
+        until("the keys are back", lambda: ask(server, "DBSIZE") == 3 and ask_in(server, CACHE, "DBSIZE") == 300)
+    expect_lasting_page(trial, "after a restart")
+    start(server, AOF)
+    trial.expect_end()
+    assert ask(server, "LLEN", "queue:default") >= JOBS
+
+
+@TABLE.add
+def restart_with_older_but_larger_file(trial: Trial) -> None:
+    server = start(trial.machine("a"), AOF, "appendfsync always")
+    ask(server, "EVAL", "for i = 1, 20000 do redis.call('SET', 'counter' .. i % 10, i) end", 0)
+    server.run("cp", "-a", "data", "old")
+    ask(server, "EVAL", f"for i = 1, {KEYS} do redis.call('SET', 'order' .. i, i) end", 0)
+    ask(server, "BGREWRITEAOF")
+    until("the file is rewritten", lambda: {"aof_rewrites:1", "aof_rewrite_in_progress:0"} <= set(ask(server, "INFO").split()))
+    keep_sending(server, QUEUE, "INCR", "counter1")
+    watch(trial, server, "any")
+    start(server, AOF, volume="old")
+    trial.expect_page(PAGE, "after a restart")
+
+
+@TABLE.add
+def busy_queue_beside_flushed_cache(trial: Trial) -> None:
+    server = busy_queue(trial, AOF, 'save ""', pages_at_once=300)
+    for mode in ("SYNC", "ASYNC") * 5:
+        ask_in(server, CACHE, "FLUSHDB", mode)
+        ask_in(server, CACHE, "FLUSHDB", mode)
+        trial.tolerate(3)
+    server.restart("redis")
+    trial.expect_quiet()
+
+
+@TABLE.add
+def draining_queue_beside_flushed_cache(trial: Trial) -> None:
+    trial.transient = str(CACHE)
+    server = start(trial.machine("a"), AOF)
+    keep_sending(server, QUEUE, "RPUSH", "queue:default", JOB)
+    keep_caching(server, CACHE, 300, 20)
+    watch(trial, server, "any")
+    for deployment in range(10):
+        ask(server, "EVAL", f"redis.call('LPOP', 'queue:default', {JOBS}) redis.call('SELECT', {CACHE}) redis.call('FLUSHDB')", 0)
+        trial.exporter.scrape()
+        if deployment == 5:
+            start(server, AOF)
+        trial.tolerate(3)
+    trial.expect_quiet()
+
+
+@TABLE.add
+def busy_queue_beside_full_cache(trial: Trial) -> None:
+    server = busy_queue(trial, AOF, "maxmemory 12mb", "maxmemory-policy volatile-lru")
+    keep_caching(server, CACHE, 1_000_000, 200)
+    until("the cache is evicted", lambda: "evicted_keys:0" not in ask(server, "INFO", "stats").split())
+    trial.expect_quiet(90)
+    assert "RedisMemoryNearLimit" not in trial.alerts("pending")
+
+
 @TABLE.ordinary("0")
 def restart_while_queue_drains(trial: Trial) -> None:
     server = single(trial, AOF, persistence="aof")
@@ -308,9 +455,17 @@ def restart_after_fields_expired(trial: Trial) -> None:
     start(server)
 
 
+@TABLE.ordinary("0", expects=PAGE)
+def flush_and_quick_import(trial: Trial) -> None:
+    """The keys that a client writes do not show that declared data is back."""
+    server = single(trial, AOF, persistence="aof")
+    ask(server, "FLUSHALL")
+    fill(server)
+
+
 @TABLE.ordinary("0")
 def flush_and_reload_within_40s(trial: Trial) -> None:
-    server = single(trial, AOF, persistence="aof")
+    server = single(trial, AOF)
     ask(server, "FLUSHALL")
     trial.tolerate(36)
     fill(server)

@@ -1,0 +1,138 @@
+#include "exporters/redis-sentinel/verdict/flush.h"
+
+#include <algorithm>
+#include <cmath>
+#include <optional>
+
+#include "common/verdict/lost_data.h"
+
+namespace {
+
+// The keys of one database at both polls.
+struct KeyChange {
+  int number = 0;
+  double before = 0, after = 0;
+};
+using KeyChanges = std::vector<KeyChange>;
+
+KeyChange ChangeOf(int number, const Dataset& before, const Info& info) {
+  return {number, CountKeys(before.databases, {number}).all, CountKeys(info.databases.value(), {number}).all};
+}
+
+bool IsHalved(const KeyChange& change) { return change.before > 0 && change.after <= change.before / 2; }
+
+template <class Predicate>
+KeyChanges Those(KeyChanges changes, Predicate is_wanted) {
+  std::erase_if(changes, [&](const KeyChange& change) { return !is_wanted(change); });
+  return changes;
+}
+
+KeyChange SumOf(const KeyChanges& changes) {
+  KeyChange sum;
+  for (const KeyChange& change : changes) {
+    sum.before += change.before;
+    sum.after += change.after;
+  }
+  return sum;
+}
+
+DatabaseNumbers NumbersIn(const KeyChanges& changes) {
+  DatabaseNumbers numbers;
+  for (const KeyChange& change : changes) numbers.insert(change.number);
+  return numbers;
+}
+
+// CONFIG RESETSTAT starts the count again.
+long long CallsSince(Info::Number calls_before, Info::Number calls) {
+  if (!calls_before || !calls) return 0;
+  return calls < calls_before ? *calls : *calls - *calls_before;
+}
+
+// Redis counts a change for each key that is flushed or written. Returns the changes beyond those that the numbers of
+// keys show. They are unknown after a snapshot or a restart.
+std::optional<double> SpareChanges(const Dataset& before, const Info& info) {
+  if (before.run_id != info.run_id || before.last_save_unix_seconds != info.rdb_last_save_unix ||
+      !before.unsaved_changes || info.unsaved_changes < before.unsaved_changes)
+    return {};
+  double spare = static_cast<double>(*info.unsaved_changes - *before.unsaved_changes) +
+                 static_cast<double>(CallsSince(before.expired_keys_total, info.expired_keys_total)) +
+                 static_cast<double>(EvictedKeys(before, info));
+  DatabaseNumbers numbers = NumbersOf(before.databases);
+  numbers.merge(NumbersOf(info.databases.value()));
+  for (const int number : numbers) {
+    const KeyChange change = ChangeOf(number, before, info);
+    spare -= std::abs(change.after - change.before);
+  }
+  return std::max(0.0, spare);
+}
+
+// Since 7.4, Redis counts a flush only once its keys are freed, and never if the client has left by then.
+bool IsFreeingDatabase(const Info& info, double emptied_keys) {
+  constexpr double kMaxUnlinkedKeys = 100;  // UNLINK frees large keys in the same way.
+  const auto to_free = static_cast<double>(info.objects_to_free.value_or(0));
+  return to_free > kMaxUnlinkedKeys && to_free >= emptied_keys / 2;
+}
+
+// Decides which of the databases that must last were hit by so many calls of FLUSHDB.
+Flush AttributeCalls(long long calls, const KeyChanges& lasting, const KeyChanges& caches, const Dataset& before,
+                     const Info& info) {
+  constexpr double kMaxDrainedPerFlushedKey = 10;
+  const std::optional<double> spare = SpareChanges(before, info);
+  const auto may_be_flushed = [&](const KeyChange& change) {
+    return IsHalved(change) || !spare || *spare >= 2 * std::min(change.before, change.after);
+  };
+  const KeyChanges emptied_caches = Those(caches, IsHalved);
+  // If clients write enough to refill any of the databases, only the memory shows that a long queue is gone.
+  const KeyChange cached = SumOf(caches);
+  const double kept_share = cached.after < cached.before ? cached.after / cached.before : 1;
+  const bool is_previous_poll = before.run_id == info.run_id && !before.is_from_state_file;
+  const auto has_shrunk_from = [&](double bytes) { return is_previous_poll && HasShrunk(bytes, MemoryBytes(info)); };
+  const bool has_lost_memory = emptied_caches.empty() && has_shrunk_from(before.memory_bytes * kept_share);
+
+  if (const KeyChanges emptied = Those(lasting, IsHalved); !emptied.empty()) {
+    // Workers may have drained a queue while a cache was flushed.
+    const KeyChanges flushed = spare && !has_lost_memory ? Those(caches, may_be_flushed) : emptied_caches;
+    const bool is_drained = calls <= std::ranges::count_if(flushed, &KeyChange::before) &&
+                            SumOf(emptied).before <= kMaxDrainedPerFlushedKey * SumOf(flushed).before;
+    return is_drained ? Flush() : Flush{.databases = NumbersIn(emptied)};
+  }
+  const KeyChanges refilled = Those(lasting, may_be_flushed);
+  if (has_lost_memory || std::ranges::none_of(caches, may_be_flushed))
+    return {.databases = NumbersIn(refilled), .is_hidden = true, .is_doubtful = std::ssize(refilled) > calls};
+  // A further call has either hit the cache again, or the queue beside it.
+  if (!emptied_caches.empty() && calls > std::ssize(emptied_caches) && has_shrunk_from(before.memory_bytes))
+    return {.databases = NumbersIn(refilled), .is_hidden = true, .is_doubtful = true};
+  return {};
+}
+
+}  // namespace
+
+Flush FindFlush(const Dataset& before, const Info& info, const std::vector<std::string>& transient,
+                double now_unix_seconds) {
+  KeyChanges lasting, caches;
+  for (const Database& database : WithoutTransient(before.databases, transient))
+    if (IsInUse(database)) lasting.push_back(ChangeOf(database.number, before, info));
+  DatabaseNumbers known = before.used;
+  known.merge(NumbersOf(before.databases));
+  known.merge(NumbersOf(info.databases.value()));
+  for (const int number : known)
+    if (IsTransient(transient, std::to_string(number))) caches.push_back(ChangeOf(number, before, info));
+  const KeyChanges emptied = Those(lasting, IsHalved);
+
+  // The calls that another server has counted may be old ones, unless it has only just started.
+  const bool is_new = HasStartedSince(before, info, now_unix_seconds);
+  const bool are_calls_recent = is_new || before.run_id == info.run_id;
+  if (CallsSince(is_new ? 0 : before.full_flushes_total, info.full_flushes_total) > 0)
+    return {.databases = NumbersIn(are_calls_recent ? lasting : emptied), .is_of_all = true};
+
+  const long long calls = CallsSince(is_new ? 0 : before.flushes_total, info.flushes_total);
+  if (calls > 0)
+    return are_calls_recent || !emptied.empty() ? AttributeCalls(calls, lasting, caches, before, info) : Flush();
+
+  const double emptied_keys = SumOf(emptied).before + SumOf(Those(caches, IsHalved)).before;
+  Flush flush;
+  if (!emptied.empty() && IsFreeingDatabase(info, emptied_keys))
+    flush = AttributeCalls(1, lasting, caches, before, info);
+  flush.may_follow = flush.databases.empty() && emptied_keys > 0 && info.objects_to_free > 0;
+  return flush;
+}
