@@ -171,9 +171,10 @@ groups:
             )
           )
 
-      # One Pi-hole that is down does no harm, but clients often know only two. PiholeNobodyLooking reports one that is down
-      # beside others whose state is unknown. While the alert already fires, the last Pi-hole or a shared address has failed,
-      # too. The label `further` makes that a page of its own.
+      # Clients often know only two Pi-holes, so two that are down can leave them without DNS. A single one is only a ticket,
+      # because clients use another. If one is down and the state of the others is unknown, PiholeNobodyLooking pages
+      # instead. While the alert already fires, the last Pi-hole or a shared address has failed, too. The label `further`
+      # makes that a page of its own.
       - alert: PiholesDown
         expr: >-
           (

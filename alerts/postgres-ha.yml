@@ -323,10 +323,11 @@ groups:
             )
           )
 
-      # The service has failed with a site that no longer responds, and SiteDown decides whether that is more than a short
-      # break. Or it was lost with all its sites when SitesDown began. Or a host has just returned, and its servers are
-      # starting. Or the outage has paged together with SiteDown. An outage that began while this Prometheus could not see
-      # it. The host has just returned, and its servers get 55 s to start. Thresholds: postgres:unseen_outage_seconds = 65.
+      # The outage is part of that of a site, or may end in a moment. If the service's site no longer responds, the page
+      # waits for SiteDown, so that a short break does not wake you. No second page follows one that came with SiteDown, or
+      # with SitesDown for all of the service's sites. If a host has just returned, its servers get 55 s to start. An outage
+      # that began while this Prometheus could not see it. The host has just returned, and its servers get 55 s to start.
+      # Thresholds: postgres:unseen_outage_seconds = 65.
       - record: postgres:page_awaited
         expr: >-
           group by (namespace, env, environment, team, scope) (
@@ -1250,8 +1251,8 @@ groups:
           )
 
       # Another page reports the standbys of this site, or is about to. After a lost site or link, they have to catch up.
-      # PostgresSiteWithoutStandby has begun to wait within three minutes. If it begins again and again, it may never fire,
-      # and does not count.
+      # PostgresSiteWithoutStandby became pending in the last three minutes, and will report the fault. It does not count if
+      # it keeps becoming pending anew, because it may then never fire.
       - record: postgres:lag_explained
         expr: >-
           group by (namespace, env, environment, team, pg_cluster, target_site) (
@@ -1591,8 +1592,9 @@ groups:
           )
 
       # A page on a diverged member or on lost data has begun at this time, or is about to. That member is no standby.
-      # PostgresMemberDiverged has begun to wait within three minutes. If it begins again and again, it may never fire, and
-      # does not count. PostgresDataLost fires. The failed leader is now a missing standby, and may hold the lost writes.
+      # PostgresMemberDiverged became pending in the last three minutes, and will report the fault. It does not count if it
+      # keeps becoming pending anew, because it may then never fire. PostgresDataLost fires. The failed leader is now a
+      # missing standby, and may hold the lost writes.
       - record: postgres:member_lost_timestamp_seconds
         expr: >-
           max by (namespace, env, environment, team, pg_cluster) (

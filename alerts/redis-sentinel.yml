@@ -262,10 +262,11 @@ groups:
             )
           )
 
-      # The service has failed with a site that no longer responds, and SiteDown decides whether that is more than a short
-      # break. Or it was lost with all its sites when SitesDown began. Or a host has just returned, and its servers are
-      # starting. Or the outage has paged together with SiteDown. An outage that began while this Prometheus could not see
-      # it. The host has just returned, and its servers get 55 s to start. Thresholds: redis:unseen_outage_seconds = 65.
+      # The outage is part of that of a site, or may end in a moment. If the service's site no longer responds, the page
+      # waits for SiteDown, so that a short break does not wake you. No second page follows one that came with SiteDown, or
+      # with SitesDown for all of the service's sites. If a host has just returned, its servers get 55 s to start. An outage
+      # that began while this Prometheus could not see it. The host has just returned, and its servers get 55 s to start.
+      # Thresholds: redis:unseen_outage_seconds = 65.
       - record: redis:page_awaited
         expr: >-
           group by (namespace, env, environment, team, scope) (

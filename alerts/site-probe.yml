@@ -69,9 +69,9 @@ groups:
           )
           * time()
 
-      # The site to which users were sent when it failed, until it is up again, even after a failover. If the active site is
-      # unknown, the preferred site counts. The exporter remembers the site for a Prometheus that has restarted. The value is
-      # the time of the evaluation.
+      # The site that was serving the users when it failed. It counts until it is up again, even after DNS has moved them,
+      # and across a restart of Prometheus. If it is unknown which site was active, the first one in the configuration
+      # counts. The value is the current time.
       - record: site:active_down:fresh
         expr: >-
           ((site:up:fresh and present_over_time(site:up:fresh[89s])) == 0) + time()
@@ -164,12 +164,12 @@ groups:
       # site. After a takeover it stays lost while its former leader must stay stopped, whichever other parts have been
       # started. The shortest outage that an exporter reports. All sites are known to be down. A site whose state is unknown
       # may be serving the users. One that lacks a dependency may only await its promotion, which must not change the pages
-      # on the lost site. SiteStandbyNotReady has begun to wait within three minutes. If it begins again and again, it may
-      # never fire, and does not count. A server that presents a bad certificate or any other error is not lost either. A
-      # refusal or a reset may come from a router in front of the site, and the provider's URL from a CDN. If servers on the
-      # site respond to other exporters, only the site's entry point is down. If this Prometheus has lost its own network,
-      # all other sites are lost to it. Anchors that have not responded for a day prove nothing. The value is -1. Thresholds:
-      # site:other_prometheus_servers = 0.
+      # on the lost site. SiteStandbyNotReady became pending in the last three minutes, and will report the fault. It does
+      # not count if it keeps becoming pending anew, because it may then never fire. A server that presents a bad certificate
+      # or any other error is not lost either. A refusal or a reset may come from a router in front of the site, and the
+      # provider's URL from a CDN. If servers on the site respond to other exporters, only the site's entry point is down. If
+      # this Prometheus has lost its own network, all other sites are lost to it. Anchors that have not responded for a day
+      # prove nothing. The value is -1. Thresholds: site:other_prometheus_servers = 0.
       - alert: SiteLost
         expr: >-
           (
@@ -284,10 +284,10 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # The site responds with errors, and began to fail together with PostgreSQL. A restart or upgrade may take as long as
-      # its RTO, but no longer than that of the site. After that, only a page on the database explains the site's outage. The
-      # value is the time at which the site failed. The shortest outage that an exporter reports. Thresholds:
-      # site:database_margin_seconds = 30.
+      # The site responds with errors, and PostgreSQL failed at the same time, as in a restart or an upgrade. The database
+      # then has its own RTO to recover, but no more than the site's RTO. After that, this applies only while a page on the
+      # database fires. The value is the time at which the site failed. The shortest outage that an exporter reports.
+      # Thresholds: site:database_margin_seconds = 30.
       - record: site:database_awaited
         expr: >-
           (
@@ -376,12 +376,12 @@ groups:
             ) < 240
           )
 
-      # The outage of each site that has been down for too long. It gets more time if it still responds, because its database
-      # may be failing over. Once SiteDown fires, `answers` keeps its value, so that a slow recovery does not page again. The
-      # shortest outage that an exporter reports. The site's outage began while this Prometheus could not see it. A host has
-      # just returned, and its servers are starting. An outage that began while this Prometheus could not see it. The host
-      # has just returned, and its servers get 55 s to start. Thresholds: site:unready_patience_seconds = 75,
-      # site:unseen_outage_seconds = 65.
+      # How long each site has been down, once that exceeds `objectives.down`. A site that still responds gets 75 s more,
+      # because its database may be failing over. Once SiteDown fires, `answers` keeps its value, so that a slow recovery
+      # does not page again. The shortest outage that an exporter reports. The site's outage began while this Prometheus
+      # could not see it. A host has just returned, and its servers are starting. An outage that began while this Prometheus
+      # could not see it. The host has just returned, and its servers get 55 s to start. Thresholds:
+      # site:unready_patience_seconds = 75, site:unseen_outage_seconds = 65.
       - record: site:overdue_seconds
         expr: >-
           min by (namespace, env, environment, team, target_site) (
@@ -519,10 +519,10 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # The site is one of those that SitesDown reports, or is about to. It may return a moment after the first of them. All
-      # sites are known to be down. A site whose state is unknown may be serving the users. One that lacks a dependency may
-      # only await its promotion, which must not change the pages on the lost site. The shortest outage that an exporter
-      # reports.
+      # All sites have failed together, so SitesDown pages instead. This lasts while one of them returns a moment after
+      # another. All sites are known to be down. A site whose state is unknown may be serving the users. One that lacks a
+      # dependency may only await its promotion, which must not change the pages on the lost site. The shortest outage that
+      # an exporter reports.
       - record: site:down_with_all
         expr: >-
           (
@@ -566,8 +566,9 @@ groups:
             ) < 240
           )
 
-      # Users are not served until DNS moves them, and the standby site may need an operator. At a failback, DNS returns the
-      # users shortly before the database follows. So a site that responds gets a minute from the users' arrival.
+      # Users are not served until DNS moves them, and the standby site may need an operator. When you move back to a
+      # repaired site, DNS may send the users there just before its database is ready. So if a site responds with errors, the
+      # alert also waits until users have been sent there for a minute.
       - alert: SiteDown
         expr: >-
           site:overdue_seconds and present_over_time(site:overdue_seconds[89s])
@@ -630,10 +631,10 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # With a lost site, the alert fires and ends together with SiteDown. If the site stays down, it ends 150 s after the
-      # service is up again. It begins only in the evaluation that wrote SiteDown's sample, so leave out `> time() - 1` in a
-      # manual query. Under vmalert it never begins, and the other form fires instead. Thresholds:
-      # postgres:promotion_margin_seconds = 15.
+      # If the active site is lost, this second expression raises the alert together with SiteDown, so that you get one
+      # message. It ends with SiteDown, or 150 s after the service is up again on another site. Under vmalert, only the first
+      # expression raises the alert, in a message of its own. To try the second one in a query, leave out `> time() - 1`.
+      # Thresholds: postgres:promotion_margin_seconds = 15.
       - alert: PostgresPromoteByHand
         expr: >-
           group by (namespace, env, environment, team, scope, target_site) (
@@ -698,10 +699,10 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # With a lost site, the alert fires and ends together with SiteDown. If the site stays down, it ends 150 s after the
-      # service is up again. It begins only in the evaluation that wrote SiteDown's sample, so leave out `> time() - 1` in a
-      # manual query. Under vmalert it never begins, and the other form fires instead. Thresholds:
-      # redis:failover_margin_seconds = 15.
+      # If the active site is lost, this second expression raises the alert together with SiteDown, so that you get one
+      # message. It ends with SiteDown, or 150 s after the service is up again on another site. Under vmalert, only the first
+      # expression raises the alert, in a message of its own. To try the second one in a query, leave out `> time() - 1`.
+      # Thresholds: redis:failover_margin_seconds = 15.
       - alert: RedisNoMaster
         expr: >-
           group by (namespace, env, environment, team, scope, target_site) (

@@ -127,7 +127,7 @@ def behind_link(service: str, sites: str, servers: str, responding: str = "") ->
 
 def cut_off(prefix: str) -> Named:
     return define(f"{prefix}:cut_off", 'began(ALERTS{alertname="SiteLost",others="unknown"}[10m])', why="""
-        This Prometheus has lost its own network, so it could notify only afterwards. The one on the other site reports the loss.""")
+        This Prometheus has lost its own network, so its page would arrive only after the outage. The other site's Prometheus pages.""")
 
 
 def failover_awaited(prefix: str) -> Named:
@@ -168,9 +168,9 @@ def page_awaited(service: str, sites: str, servers: str, site_page: str) -> list
     return [*newly_seen(service, f'service="{service}"'), record(
         f"{service}:page_awaited",
         why="""
-            The service has failed with a site that no longer responds, and SiteDown decides whether that is more than a short break.
-            Or it was lost with all its sites when SitesDown began. Or a host has just returned, and its servers are starting.
-            Or the outage has paged together with SiteDown.""",
+            The outage is part of that of a site, or may end in a moment. If the service's site no longer responds, the page waits for
+            SiteDown, so that a short break does not wake you. No second page follows one that came with SiteDown, or with
+            SitesDown for all of the service's sites. If a host has just returned, its servers get 55 s to start.""",
         expr=f"""
             group by (scope) (
               {sites} and on (target_site) {service}:site_up:fresh == 0

@@ -58,7 +58,9 @@ def about_to_fire(name: str, cause: str) -> Named:
     began = f'ALERTS_FOR_STATE{{alertname="{cause}"}}'
     return define(
         name, f"{began} > time() - 180 unless changes({began}[8m]) > 0",
-        why=f"{cause} has begun to wait within three minutes. If it begins again and again, it may never fire, and does not count.")
+        why=f"""
+            {cause} became pending in the last three minutes, and will report the fault. It does not count if it keeps becoming
+            pending anew, because it may then never fire.""")
 
 
 def with_failed_machine(rules: list[Rule], service: str, window: str, needs: dict[str, str]) -> list[Rule]:

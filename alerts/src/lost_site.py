@@ -27,9 +27,9 @@ def _with_site_down(rules: Sequence[Rule], name: str, service: str, margin: str,
     return [threshold, replace(
         own, summary=summary or own.summary, keep="", covered_by={}, labels=own.labels | {"component": service, "service": service},
         why="""
-            With a lost site, the alert fires and ends together with SiteDown. If the site stays down, it ends 150 s after the
-            service is up again. It begins only in the evaluation that wrote SiteDown's sample, so leave out `> time() - 1` in
-            a manual query. Under vmalert it never begins, and the other form fires instead.""",
+            If the active site is lost, this second expression raises the alert together with SiteDown, so that you get one message.
+            It ends with SiteDown, or 150 s after the service is up again on another site. Under vmalert, only the first expression
+            raises the alert, in a message of its own. To try the second one in a query, leave out `> time() - 1`.""",
         expr=f"""
             group by (scope, target_site) (
               {begins}

@@ -76,8 +76,8 @@ RULES: list[Rule] = [
         "PiholesDown", P1, for_="90s",
         when="two Pi-holes, all of them, or their shared address have not resolved names for 90 s",
         why="""
-            One Pi-hole that is down does no harm, but clients often know only two. PiholeNobodyLooking reports one that is down
-            beside others whose state is unknown.""",
+            Clients often know only two Pi-holes, so two that are down can leave them without DNS. A single one is only a ticket,
+            because clients use another. If one is down and the state of the others is unknown, PiholeNobodyLooking pages instead.""",
         expr="""
             count(pihole:not_resolving) > 1
             or count(pihole:not_resolving) == count(pihole:dns_up:fresh) unless max(pihole_configured) > 1

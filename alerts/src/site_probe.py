@@ -194,9 +194,9 @@ RULES: list[Rule] = [
     record(
         "site:active_down:fresh",
         why="""
-            The site to which users were sent when it failed, until it is up again, even after a failover. If the active
-            site is unknown, the preferred site counts. The exporter remembers the site for a Prometheus that has restarted.
-            The value is the time of the evaluation.""",
+            The site that was serving the users when it failed. It counts until it is up again, even after DNS has moved them, and
+            across a restart of Prometheus. If it is unknown which site was active, the first one in the configuration counts.
+            The value is the current time.""",
         expr="""
             site:down + time()
             and on (target_site) (
@@ -331,9 +331,9 @@ RULES: list[Rule] = [
     record(
         "site:database_awaited",
         why="""
-            The site responds with errors, and began to fail together with PostgreSQL. A restart or upgrade may take as long as its
-            RTO, but no longer than that of the site. After that, only a page on the database explains the site's outage.
-            The value is the time at which the site failed.""",
+            The site responds with errors, and PostgreSQL failed at the same time, as in a restart or an upgrade. The database then has
+            its own RTO to recover, but no more than the site's RTO. After that, this applies only while a page on the database
+            fires. The value is the time at which the site failed.""",
         expr=f"""
             time() - site:outage_seconds
             and on (target_site) site:answering:fresh
@@ -351,8 +351,8 @@ RULES: list[Rule] = [
     record(
         "site:overdue_seconds",
         why="""
-            The outage of each site that has been down for too long. It gets more time if it still responds, because its database may
-            be failing over. Once SiteDown fires, `answers` keeps its value, so that a slow recovery does not page again.""",
+            How long each site has been down, once that exceeds `objectives.down`. A site that still responds gets 75 s more, because
+            its database may be failing over. Once SiteDown fires, `answers` keeps its value, so that a slow recovery does not page again.""",
         expr="""
             site:outage_seconds > on (target_site) group_left (answers) (
               0 * group by (target_site, answers) (ALERTS{alertname="SiteDown"})
@@ -385,18 +385,19 @@ RULES: list[Rule] = [
 
     record(
         "site:down_with_all",
-        why="The site is one of those that SitesDown reports, or is about to. It may return a moment after the first of them.",
+        why="All sites have failed together, so SitesDown pages instead. This lasts while one of them returns a moment after another.",
         expr=f"""
             site:down and on () site:all_down
             or together(time() - site:outage_seconds, began({firing("SitesDown")}[10m]), "")"""),
     alert(
         "SiteDown", P0, site=TARGET_SITE, labels={"answers": "{{ $labels.answers }}"},
         when="""
-            the active site has been down for longer than `objectives.down`, plus 75 s if it still responds, and longer
-            while a database outage is within its RTO""",
+            the active site has been down for longer than `objectives.down`; a site that still responds gets 75 s more, and if
+            PostgreSQL has failed too, the time that the database may take to recover (its RTO)""",
         why="""
-            Users are not served until DNS moves them, and the standby site may need an operator. At a failback, DNS returns the users
-            shortly before the database follows. So a site that responds gets a minute from the users' arrival.""",
+            Users are not served until DNS moves them, and the standby site may need an operator. When you move back to a repaired
+            site, DNS may send the users there just before its database is ready. So if a site responds with errors, the alert also
+            waits until users have been sent there for a minute.""",
         expr="""
             site:overdue_seconds and on (target_site) site:active_down:fresh
             unless on (target_site) (

@@ -65,7 +65,7 @@ TEST(RunbookPage, AMissingRunbookLinksToTheIndex) {
 TEST(RunbookPage, TheIndexSummarisesEveryRunbook) {
   const std::string page = RunbookResponse("", kBrowser).body;
   for (auto name : RunbookNames()) EXPECT_NE(page.find("<a href=\"" + std::string(name) + "\">"), page.npos) << name;
-  EXPECT_NE(page.find("has not served the public name for longer than the objective"), page.npos);
+  EXPECT_NE(page.find("no longer serves them, and another site is up"), page.npos);
 }
 
 // A browser accepts the script and the style of the page, and nothing else.
