@@ -49,6 +49,16 @@ bool IsAnotherServer(const Member& before, const Member& member, const Now& now)
   return uptime > Seconds(now.at - before.writes.last_writable->begin) + 1;
 }
 
+// Whether the member was started from the old leader's own data directory, as on a shared disk. It is no promoted
+// standby, did not run beside the old leader, and has all WAL that the old leader had flushed.
+bool ContinuesOnSameDisk(const Member& old_leader, const Member& before, const Member& member, const Now& now) {
+  const SqlLook& look = *member.sql;
+  const auto& last_writable = old_leader.writes.last_writable;
+  if (before.wal.replayed || !last_writable || !old_leader.wal.flushed) return false;
+  const double started = look.start_unix_seconds - look.clock_offset_seconds.value_or(0);
+  return started >= now.Unix(last_writable->begin) && look.position >= old_leader.wal.flushed;
+}
+
 }  // namespace
 
 bool FailoverHistory::ObserveSql(const Membership& members, const MemberId& id, const Member& before, Service& service,
@@ -174,9 +184,13 @@ void FailoverHistory::RecordRollback(const Poll& poll, bool is_failover) {
 void FailoverHistory::RecordFailover(const Poll& poll, const Member* old_leader) {
   const PollTime time = poll.member.poll.last;
   const bool observed = tenure_ && old_leader && ObservedStop(*old_leader, time.begin);
-  // Each promotion begins a new timeline. A new leader with the old leader's number never received that leader's WAL:
-  // both began where the preceding timeline ended.
-  const bool regressed = tenure_ && poll.member.sql->timeline && poll.member.sql->timeline <= tenure_->timeline;
+  // Each promotion begins a new timeline. A promoted server with the old leader's number never received that leader's
+  // WAL: both began where the preceding timeline ended.
+  const bool keeps_timeline = tenure_ && poll.member.sql->timeline == tenure_->timeline;
+  const bool has_same_disk =
+      keeps_timeline && old_leader && ContinuesOnSameDisk(*old_leader, poll.before, poll.member, poll.now);
+  const bool regressed =
+      tenure_ && poll.member.sql->timeline && poll.member.sql->timeline <= tenure_->timeline && !has_same_disk;
   const char* kind = "unseen";
   if (observed) {
     // Requests and lock changes from before the old leader's tenure concerned another leader.
@@ -189,10 +203,9 @@ void FailoverHistory::RecordFailover(const Poll& poll, const Member* old_leader)
   const PollTime promotion{poll.before.sql ? poll.before.poll.last.begin : time.begin, time.end};
   poll.service.Failover({poll.now.Unix(promotion.middle()), poll.service.last_holder(), poll.label, kind, {}});
   open_loss_.reset();
-  if (!tenure_) return;
+  if (!tenure_ || has_same_disk) return;
 
   const int timeline = poll.member.sql->timeline.value_or(tenure_->timeline);
-  const bool number_reused = poll.member.sql->timeline == tenure_->timeline;
   if (regressed) RecordIncident("timeline_regression", poll.label, poll);
   if (!observed) return;
   if (timeline > tenure_->timeline) RecordTimelineEnd(poll);
@@ -204,7 +217,7 @@ void FailoverHistory::RecordFailover(const Poll& poll, const Member* old_leader)
     former.stopped_end = std::max(former.stopped_end, time.end);
     former.was_out_of_sight = !former.goodbye && (leader_.site != poll.id.site || !old_leader->patroni.entry);
   }
-  const int ended_timeline = std::min(timeline, tenure_->timeline) - (number_reused ? 1 : 0);
+  const int ended_timeline = std::min(timeline, tenure_->timeline) - (keeps_timeline ? 1 : 0);
   RecordLoss({std::move(former), ended_timeline, poll.id.site, true, regressed ? "timeline_regression" : "", {}}, poll);
 }
 
