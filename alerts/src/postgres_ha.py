@@ -1400,8 +1400,8 @@ RULES: list[Rule] = [
     alert(
         "PostgresDataLost", P1, keep="1m",
         when="""
-            confirmed commits were lost within the last hour, a declared database is gone or nearly gone, or the leader is empty
-            or an older copy""",
+            confirmed commits were lost within the last hour, a declared database is gone or nearly gone, the last database with
+            data was dropped, or the leader is empty or an older copy""",
         why="""
             The next backup or rewind may replace the last copy. A failover to an older timeline is reported once, as a timeline
             regression. The alert on an older copy ends when the exporter stops reporting it.""",

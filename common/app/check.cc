@@ -228,7 +228,7 @@ bool PrintMatching(const Scraper& scraper, const Peers& peers, const std::vector
 
 void PrintMissingCommands(const std::vector<CoverageGap>& gaps) {
   for (const CoverageGap& gap : gaps) {
-    if (gap.commands.empty()) continue;
+    if (gap.commands.empty() && !gap.lines.empty()) continue;
     std::printf("\n%s\n", OneLine(gap.why).c_str());
     for (const std::string& command : gap.commands) PrintIndented(4, command);
   }

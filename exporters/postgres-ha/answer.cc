@@ -241,6 +241,11 @@ bool LacksDatabase(const std::string& message) {
   return SqlState(message) == "3D000" || (Says(message, {"database \""}) && Says(message, {"\" does not exist"}));
 }
 
+bool BarsFromDatabase(const std::string& message) {
+  const bool lacks_privilege = SqlState(message) == "42501" && !IsDeniedItsFiles(message);
+  return lacks_privilege || Says(message, {"permission denied for database", "pg_hba.conf"});
+}
+
 bool DistrustsCertificate(const std::string& message) { return Says(message, {"certificate verify failed"}); }
 
 bool IsCertificateOfOtherHost(const std::string& message) {

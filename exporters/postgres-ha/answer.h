@@ -64,6 +64,10 @@ bool DeclinesOptions(const std::string& message);
 // Whether the server refuses a login because its database does not exist.
 bool LacksDatabase(const std::string& message);
 
+// Whether the server refuses a login for want of the privilege CONNECT or of a line in pg_hba.conf. It may then admit
+// the same role to another database.
+bool BarsFromDatabase(const std::string& message);
+
 // Whether PgBouncer reports that it cannot connect to its server, or log in there.
 bool PoolerLacksServer(const std::string& message);
 

@@ -10,6 +10,7 @@
 #include "common/config/transient.h"
 #include "common/endpoint/host_port.h"
 #include "common/text/strings.h"
+#include "common/text/typed_value.h"
 #include "common/verdict/lost_data.h"
 
 using namespace std::chrono_literals;
@@ -49,7 +50,7 @@ std::vector<StaticMember> ReadMembers(Fields& fields) {
   std::set<std::string> names;
   for (Fields& item : fields.Maps("members")) {
     StaticMember m;
-    m.host = item.Required("host");
+    m.host = BareValue(item.Required("host"));
     if (m.host.starts_with('[') && m.host.ends_with(']')) m.host = m.host.substr(1, m.host.size() - 2);
     // The directory of a socket may come later, with its server.
     const bool local = m.host.starts_with('/') && m.host.find(".s.PGSQL.") == m.host.npos;
@@ -119,7 +120,7 @@ std::vector<HaproxyOptions> ReadHaproxies(Fields& cluster) {
     o.url = fields.Required("url");
     bool socket = o.url.starts_with("unix:/");
     if (!o.url.empty() && !socket) o.url = ReadExactUrl(fields, "url", o.url, "http://10.0.0.10:7000");
-    if (!socket && !o.url.empty()) o.unmasked_url = Trim(fields.Confidential("url"));
+    if (!socket && !o.url.empty()) o.unmasked_url = BareValue(fields.Confidential("url"));
     fields.Once(urls, "url", o.url, "HAProxy");
     o.rw_proxy = fields.String("rw_proxy", std::string(kUsualWriteProxy));
     o.ro_proxy = fields.String("ro_proxy", std::string(kUsualReadProxy));
@@ -346,6 +347,9 @@ absl::StatusOr<std::vector<DataSetOptions>> ReadConfig(Fields& fields) {
     if (fields.Has("forget_after")) set.forget_standby_after = forget_after;
     if (!watch.Has("interval")) set.lone_interval = 1s;
     set.anchors = anchors;
+    // A direct probe must fail where postgres_exporter does.
+    for (auto& site : set.sites)
+      site.connection.may_fall_back = !site.probe.direct && site.connection.database != kFallbackDatabase;
   }
   if (all.empty()) fields.Error("clusters", "needs at least one cluster");
   auto read = fields.Finish();

@@ -7,6 +7,9 @@
 #include "common/endpoint/query_timeout.h"
 #include "common/secret.h"
 
+// Nearly every server has this database, and every role that monitors one may connect to it.
+inline constexpr char kFallbackDatabase[] = "postgres";
+
 // How to reach a PostgreSQL server, and as whom.
 struct ConnectionOptions {
   std::string host;  // name or address; empty: libpq's default (PGHOST, the local socket)
@@ -20,6 +23,7 @@ struct ConnectionOptions {
   std::optional<QueryTimeout> timeout = {};  // See net/patience.h.
   bool is_default_database = false;          // The user has not named `database`.
   bool is_application_database = false;      // Otherwise `database` may serve only for monitoring.
+  bool may_fall_back = false;                // A role that was never admitted to `database` uses the fallback.
   bool operator==(const ConnectionOptions&) const = default;
 };
 

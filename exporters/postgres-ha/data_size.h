@@ -3,12 +3,20 @@
 #include <optional>
 #include <string>
 
+// The objects that initdb creates have lower OIDs.
+inline constexpr long long kFirstUserOid = 16384;
+
 // How much data one database holds.
 struct DatabaseSize {
   long long oid = 0;
   std::optional<double> bytes = {};  // Beyond an empty database. Absent if the exporter's role may not measure it.
-  // These are known only of the database to which the exporter connects. The rows are the server's estimate.
+  // These are known only to a session in that database. The rows are the server's estimate.
   std::optional<double> tables = {}, rows = {};
+  long long oldest_table_oid = 0, newest_table_oid = 0;
+  double index_bytes =
+      0;                 // What its indexes would take if they were empty. It is not part of `bytes` once it is known.
+  bool is_used = false;  // The server's statistics show that rows were added, if only to its catalogs.
+  bool is_template = false;
   bool operator==(const DatabaseSize&) const = default;
 };
 
@@ -28,4 +36,12 @@ struct DataSize {
     return sum;
   }
   bool operator==(const DataSize&) const = default;
+};
+
+// One database with its rows, as the application's session or that for table statistics has measured it.
+struct SizeLook {
+  double start_unix_seconds = 0;  // The start of the postmaster, which identifies the server.
+  std::string login_database;
+  std::string name;  // It differs from that of the login if a pooler translates it.
+  DatabaseSize size;
 };

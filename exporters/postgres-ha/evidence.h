@@ -83,6 +83,7 @@ struct SqlLook {
   Instant last_login = Instant::max();  // After a smart shutdown: when the server last admitted a new session.
   bool is_distant = false;              // See Patience.
   bool lacks_database = false;          // The login failed because its database does not exist.
+  bool uses_fallback = false;           // The session is in kFallbackDatabase, see ConnectionOptions.
   // Whether it has the role of the one that is written to.
   bool Writable() const { return answer == Answer::kAnswered && !in_recovery && !read_only; }
 };
@@ -208,6 +209,6 @@ struct DcsLook {
 struct Evidence : Look {
   MemberId member;  // name is "" where the site is all that is known
   std::variant<SqlLook, PatroniLook, AnchorLook, RouteLook, BackendLook, CanaryLook, HeartbeatLook, HaproxyLook,
-               EtcdLook, StoreLook, DcsLook, PoolerLook, ApplicationLook, NameLook>
+               EtcdLook, StoreLook, DcsLook, PoolerLook, ApplicationLook, NameLook, SizeLook>
       seen;
 };

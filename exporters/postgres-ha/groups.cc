@@ -219,6 +219,11 @@ absl::StatusOr<std::vector<Group>> LoadGroups(Fields& config, const std::vector<
   for (auto& options : *sets) {
     const BoardPointer board = BoardFor(running, options.name, options, MakeBoard);
     groups.push_back(GroupOf(options.name, board, TargetsOf, ProbesOf, CoverageGapsOf));
+    groups.back().gaps = [board, further_gaps = groups.back().gaps] {
+      std::vector<CoverageGap> gaps = DataGapsOf(*board);
+      std::ranges::copy(further_gaps(), std::back_inserter(gaps));
+      return gaps;
+    };
     groups.back().unmatched = [board] { return board->With(SitesWithoutMember); };
     groups.back().summary = SummaryOf(options);
   }

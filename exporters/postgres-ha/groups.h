@@ -19,4 +19,5 @@ std::vector<ProbeTarget> ProbesOf(const std::shared_ptr<DataSetBoard>& board);
 
 // What --check-config=connect suggests.
 std::vector<CoverageGap> CoverageGapsOf(const DataSet& data_set);
+std::vector<CoverageGap> DataGapsOf(DataSetBoard& board);  // It logs in at the leader.
 std::vector<Unmatched> SitesWithoutMember(const DataSet& data_set);

@@ -1,10 +1,14 @@
 #include "exporters/postgres-ha/eyes/client_eyes.h"
 
+#include "exporters/postgres-ha/eyes/size_survey.h"
+
 namespace {
 
 using CheckResult = ApplicationLook::Result;
 
 constexpr Duration kSequencesInterval = std::chrono::minutes(1);
+// The application logs in every five seconds, so its rows are counted at every third login.
+constexpr Duration kCountInterval = std::chrono::seconds(13), kCountIntervalAfterFailure = std::chrono::minutes(1);
 // A write port may lead to another server by now, so a connection without a response is not kept for long.
 constexpr Duration kGiveUpApplication = std::chrono::seconds(10);
 
@@ -94,6 +98,16 @@ absl::Status ApplicationEye::Check(const Deadline& deadline, ApplicationLook& lo
   return absl::FailedPreconditionError("sequence " + sequence_->name + " has no value left");
 }
 
+// It also follows a statement that has failed, because its table may be among those that are gone.
+void ApplicationEye::CountRows(const Deadline& deadline) {
+  const Instant begin = Clock::now();
+  if (begin < count_due_ || !connection_->open() || connection_->answer() != Answer::kAnswered) return;
+  if (!board_->With([&](const DataSet& set) { return set.data().NeedsCount(options_.connection.database); })) return;
+  auto measured = MeasureDatabase(*connection_, deadline);
+  count_due_ = begin + (measured.ok() ? kCountInterval : kCountIntervalAfterFailure);
+  if (measured.ok()) board_->Post({{"rows", begin, Clock::now()}, {}, *std::move(measured)});
+}
+
 Next ApplicationEye::Look(const Deadline& deadline) {
   const Instant begin = Clock::now();
   if (begin < due_) return {.status = status_, .at = due_};
@@ -110,7 +124,7 @@ Next ApplicationEye::Look(const Deadline& deadline) {
   connection_->AwaitFreeSlot(
       board_->With([&](const DataSet& set) { return set.logins().IsSeenFull(set.history().leader(), begin); }));
   status_ = Check(deadline, look);
-  if (connection_->answer() != Answer::kTimeout) connection_->Close();
+  const bool is_pending = connection_->answer() == Answer::kTimeout;
   // A shortage of the exporter's descriptors or memory says nothing about the application.
   const bool is_local = MetBy(connection_->answer()) == PollOutcome::kLocalError;
   has_worked_ = has_worked_ || status_.ok();
@@ -118,6 +132,8 @@ Next ApplicationEye::Look(const Deadline& deadline) {
   look.error = ServerWords(std::string(status_.message()));
   look.sequence = sequence_;
   board_->Post({{"application", begin, Clock::now()}, {}, std::move(look)});
+  CountRows(deadline);
+  if (!is_pending) connection_->Close();
   due_ = board_->With([&](const DataSet& set) {
     return set.logins().NextLogin({LoginPace::Check::kApplication, set.history().leader(), begin, kApplicationInterval},
                                   begin);

@@ -28,13 +28,14 @@ class ApplicationEye : public Collector {
  private:
   absl::Status Check(const Deadline& deadline, ApplicationLook& look);
   void RecordSequence(const Rows& rows);
+  void CountRows(const Deadline& deadline);
 
   const std::shared_ptr<DataSetBoard> board_;
   const ApplicationOptions options_;
   const std::string setup_, declare_cursor_;
   HostPort address_;
   std::optional<Connection> connection_;  // To `address_`.
-  Instant due_, sequences_due_;
+  Instant due_, sequences_due_, count_due_;
   absl::Status status_;
   bool has_worked_ = false;
   bool ignores_exhaustion_ = false;

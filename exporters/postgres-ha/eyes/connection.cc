@@ -217,7 +217,8 @@ absl::Status Connection::LogIn(const Deadline& deadline) {
 }
 
 absl::Status Connection::Start(const std::string& password, const Deadline& deadline) {
-  const ConnectionOptions& o = options_;
+  ConnectionOptions o = options_;
+  o.database = database();
   std::string address;
   if (std::string why = WhyNoHost(o.host); !why.empty()) {
     answer_ = Answer::kLocalError;
@@ -256,7 +257,7 @@ absl::Status Connection::Start(const std::string& password, const Deadline& dead
 
 // A login that failed. The server is left alone for as long as asking again could only harm it.
 absl::Status Connection::Refused(const std::string& message, const Deadline& deadline) {
-  answer_ = refused_as_ = ConnectFailure(message, options_.database, options_.is_application_database);
+  answer_ = refused_as_ = ConnectFailure(message, database(), options_.is_application_database);
   refusal_ = ToStatus(answer_, OneLine(message));
   Duration pause = PauseAfter(answer_);
   if (IsCertificateOfOtherHost(message)) pause = kBackOffFull;  // a port may soon lead to another server
@@ -303,8 +304,16 @@ absl::Status Connection::Proceed(const Deadline& deadline) {
   }
   if (pq_->poll == PGRES_POLLING_FAILED) {
     std::string message = PQerrorMessage(conn);
-    if (!takes_options_ || !DeclinesOptions(message)) return Refused(message, deadline);
-    takes_options_ = false;
+    if (takes_options_ && DeclinesOptions(message)) {
+      takes_options_ = false;
+    } else if (options_.may_fall_back && !was_admitted_ && !barred_ && BarsFromDatabase(message)) {
+      barred_ = message;
+    } else {
+      // If the fallback is refused too, the operator should read about the database that the configuration names.
+      if (barred_ && (BarsFromDatabase(message) || LacksDatabase(message)))
+        message = *std::exchange(barred_, std::nullopt);
+      return Refused(message, deadline);
+    }
     pq_.reset();
     return LogIn(deadline);
   }
@@ -317,6 +326,7 @@ absl::Status Connection::Proceed(const Deadline& deadline) {
   pq_->ready = true;
   pq_->ready_at = Clock::now();
   ++sessions_;
+  was_admitted_ |= !barred_;
   goodbye_ = crashed_ = false;
   not_before_ = Instant();  // with another password it was let in before the pause was over
   NoteResponse();

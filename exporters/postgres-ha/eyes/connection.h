@@ -103,6 +103,8 @@ class Connection {
   std::string Where() const;  // host:port, as it is configured
   const Patience& patience() const { return patience_; }
   const std::string& host() const { return options_.host; }
+  bool uses_fallback() const { return barred_.has_value(); }  // See ConnectionOptions::may_fall_back.
+  std::string database() const { return barred_ ? kFallbackDatabase : options_.database; }
   bool pooled() const { return !takes_options_; }  // PgBouncer is on the way
   // Whether other clients may get the server's session next. A pooler may also ignore the options of the login.
   bool shares_session() const { return pooled() || has_invented_pid_; }
@@ -140,12 +142,14 @@ class Connection {
   bool certificate_expired_ = false;  // at the last login that failed
   std::optional<std::string> trusted_with_;  // the stamp of the CA file at the last login with TLS
   int sessions_ = 0;
+  bool was_admitted_ = false;  // To the configured database.
   bool responded_late_ = false;
   Instant refused_at_ = Instant();
   Instant pending_since_ = Instant::max();  // unanswered since
   Instant not_before_ = Instant();     // no new session before: back-off
   absl::Status refusal_;               // why, and as which answer
   Answer refused_as_ = Answer::kDenied;
+  std::optional<std::string> barred_;  // How the server refused the configured database, while the fallback is in use.
   bool takes_options_ = true;          // false once a pooler on the way declined them
   bool has_invented_pid_ = false;      // a pooler gives its clients a random one
   std::string shown_;                  // of ours to the server last: password and certificates

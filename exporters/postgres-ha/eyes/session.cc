@@ -266,6 +266,7 @@ absl::StatusOr<Responses> Session::Conclude(absl::StatusOr<Responses> answers, S
   else if (std::exchange(seen_, connection_.sessions()) != connection_.sessions()) look.others_wait = lookup.others_wait;
   look.error = ServerWords(std::string(answers.status().message()));
   look.lacks_database = LacksDatabase(std::string(answers.status().message()));
+  look.uses_fallback = connection_.uses_fallback();
   look.pooled = connection_.pooled();
   look.pooler_lacks_server = look.pooled && PoolerLacksServer(std::string(answers.status().message()));
   if (connection_.open()) left_for_.reset();

@@ -16,16 +16,23 @@ constexpr Duration kIdleAfter = std::chrono::minutes(4);
 constexpr int kMostDoublings = 9;
 // An empty database exceeds template0 by its cache of the catalogs, and by the statistics on them.
 constexpr double kSurplusOfEmptyBytes = 256 << 10;
-constexpr long long kFirstUserOid = 16384;
+constexpr std::size_t kSizeColumns = 10;
+constexpr Duration kLongestMeasurement = std::chrono::milliseconds(900);
+
+constexpr Statement kServerStart = {"server_start", "select extract(epoch from pg_catalog.pg_postmaster_start_time())"};
 
 // An index takes a page even if its table is empty. A crash resets the count of live rows, while reltuples may be old.
 // It also empties the unlogged tables, so those do not count. Nothing here locks a table.
 constexpr char kSizesQuery[] =
     "select oid, datname, case when has_database_privilege(oid, 'connect') or pg_has_role('pg_read_all_stats', 'usage')"
-    " then pg_database_size(oid) - 8192 * coalesce(indexes, 0) end, tables, tuples"
-    " from (select oid, datname from pg_catalog.pg_database where oid > '%d' and (%s) order by oid limit %d) as step"
+    " then pg_database_size(oid) - 8192 * coalesce(indexes, 0) end, tables, tuples, 8192 * indexes,"
+    " pg_stat_get_db_tuples_inserted(oid) > pg_stat_get_db_tuples_deleted(oid), datistemplate, oldest, newest"
+    " from (select oid, datname, datistemplate from pg_catalog.pg_database"
+    "   where oid > '%d' and (%s) order by oid limit %d) as step"
     " left join lateral (select count(*) filter (where relkind = 'i') as indexes,"
     "   count(*) filter (where relkind = 'r') as tables,"
+    "   min(oid) filter (where relkind in ('r', 'p')) as oldest, max(oid) filter (where relkind in ('r', 'p')) as "
+    "newest,"
     "   coalesce(sum(greatest(reltuples, pg_stat_get_live_tuples(oid))) filter (where relkind = 'r'), 0) as tuples"
     "   from pg_catalog.pg_class where datname = current_database() and oid >= 16384 and relpersistence = 'p')"
     " as own on datname = current_database() order by oid";
@@ -68,11 +75,18 @@ std::vector<Statement> SizeSurvey::NextStep() {
 std::optional<DataSize> SizeSurvey::Record(const absl::StatusOr<Rows>& response, Instant now) {
   if (!response.ok()) return Finish(false, now);
   for (const Row& row : response->rows) {
-    const auto oid = row.size() == 5 ? ToInteger(row[0]) : std::nullopt;
+    const auto oid = row.size() == kSizeColumns ? ToInteger(row[0]) : std::nullopt;
     if (oid <= last_oid_) return Finish(false, now);
     last_oid_ = *oid;
-    databases_[row[1].value_or("")] = {
-        .oid = *oid, .bytes = ToNumber(row[2]), .tables = ToNumber(row[3]), .rows = ToNumber(row[4])};
+    databases_[row[1].value_or("")] = {.oid = *oid,
+                                       .bytes = ToNumber(row[2]),
+                                       .tables = ToNumber(row[3]),
+                                       .rows = ToNumber(row[4]),
+                                       .oldest_table_oid = ToInteger(row[8]).value_or(0),
+                                       .newest_table_oid = ToInteger(row[9]).value_or(0),
+                                       .index_bytes = ToNumber(row[5]).value_or(0),
+                                       .is_used = row[6] == "t",
+                                       .is_template = row[7] == "t"};
   }
   if (std::ssize(response->rows) == kDatabasesPerStep) return std::nullopt;
   return Finish(true, now);
@@ -90,4 +104,23 @@ DataSize SizeSurvey::Finish(bool is_complete, Instant now) {
   due_ = now + pause_;
   last_oid_ = 0;
   return size;
+}
+
+absl::StatusOr<SizeLook> MeasureDatabase(Connection& connection, const Deadline& deadline) {
+  SizeSurvey survey(kLongestMeasurement / 2, DataSize::Extent::kOwnDatabase);
+  // A pooler sends all statements of one group to the same server.
+  std::vector<Statement> group = survey.NextStep();
+  group.insert(group.begin(), kServerStart);
+  const auto responses = connection.Run({group}, deadline.AtMost(kLongestMeasurement));
+  if (!responses.ok()) return responses.status();
+  for (const auto& response : *responses)
+    if (!response.ok()) return response.status();
+  const std::vector<Row>& server = responses->front()->rows;
+  const auto start = server.size() == 1 && server[0].size() == 1 ? ToNumber(server[0][0]) : std::nullopt;
+  const DataSize measured = survey.Record(responses->back(), Clock::now()).value_or(DataSize());
+  for (auto& [name, size] : measured.databases)
+    if (start && size.rows && size.bytes)
+      return SizeLook{
+          .start_unix_seconds = *start, .login_database = connection.database(), .name = name, .size = size};
+  return absl::DataLossError("the server does not show the size of the database");
 }

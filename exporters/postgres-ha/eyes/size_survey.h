@@ -38,3 +38,6 @@ class SizeSurvey {
   long long last_oid_ = 0;
   std::map<std::string, DatabaseSize> databases_;  // With their catalogs.
 };
+
+// Measures the database of an open session, in one round trip and within a second.
+absl::StatusOr<SizeLook> MeasureDatabase(Connection& connection, const Deadline& deadline);

@@ -8,6 +8,7 @@
 #include "common/endpoint/host_port.h"
 #include "exporters/postgres-ha/eyes/connection.h"
 #include "exporters/postgres-ha/eyes/shutdowns.h"
+#include "exporters/postgres-ha/eyes/size_survey.h"
 #include "exporters/postgres-ha/groups.h"
 #include "exporters/postgres-ha/probe/database_sizes.h"
 #include "exporters/postgres-ha/probe/standard_series.h"
@@ -104,6 +105,7 @@ class PostgresProber : public Prober {
   absl::StatusOr<Results> QueryDirectly(const Polled& polled, const Deadline& deadline);
   bool MayBeUpDespite(const absl::Status& failure) const;
   absl::Status AddSizes(const Results& results, const Deadline& deadline, ProbePage& out);
+  void CountRows(Connection& connection, const Deadline& deadline);
   void ReadTablesOf(const TableStatistics::Reading& reading, Instant begin, const Deadline& deadline);
   absl::Status AddTables(const Deadline& deadline, ProbePage& out);
   Collectors AddResults(const Results& results, const Deadline& deadline, ProbePage& out);
@@ -271,21 +273,35 @@ absl::Status PostgresProber::AddSizes(const Results& results, const Deadline& de
   return status;
 }
 
+void PostgresProber::CountRows(Connection& connection, const Deadline& deadline) {
+  const auto is_needed = [&](const DataSet& d) {
+    return d.data().IsOnServer(start_unix_seconds_) && d.data().NeedsCount(connection.database());
+  };
+  if (!board_->With(is_needed)) return;
+  const Instant begin = Clock::now();
+  if (auto measured = MeasureDatabase(connection, deadline); measured.ok())
+    board_->Post({{"rows", begin, Clock::now()}, {}, *std::move(measured)});
+}
+
 // The exporter's own database needs no further login, which would cost the server more than the queries do.
 void PostgresProber::ReadTablesOf(const TableStatistics::Reading& reading, Instant begin, const Deadline& deadline) {
-  if (reading.database == options_.database && connection_->owns_session()) {
+  if (reading.database == connection_->database() && connection_->owns_session()) {
     tables_.Record(reading, ReadTables(*connection_, reading, probe_.skipped_collectors, deadline), begin);
     if (tables_.TablesOf(reading.database) > kMostTablesOfKeptSession) connection_->Close();
     return;
   }
   ConnectionOptions login = options_;
   login.database = reading.database;
+  login.may_fall_back = false;
   login.session_settings = !connection_->shares_session();  // PgBouncer would log a refused connection each time.
   Connection connection(std::move(login));
   const absl::Status allowed = MayLogIn();
   const TableStatistics::Results results =
       allowed.ok() ? ReadTables(connection, reading, probe_.skipped_collectors, deadline) : allowed;
-  if (results.ok()) connection.CloseAtServer();
+  if (results.ok()) {
+    CountRows(connection, deadline);
+    connection.CloseAtServer();
+  }
   tables_.Record(reading, results, begin);
 }
 
@@ -297,6 +313,10 @@ absl::Status PostgresProber::AddTables(const Deadline& deadline, ProbePage& out)
     std::vector<std::string> skipped = probe_.skipped_databases;
     for (const std::string& named : table_databases_) std::erase(skipped, named);
     status = tables_.SetDatabases(WithoutDatabases(*answers->at(0), skipped), begin);
+    board_->With([&](const DataSet& d) {
+      if (d.data().IsOnServer(start_unix_seconds_))
+        tables_.Hasten([&](const std::string& name) { return d.data().NeedsCountNow(name); }, begin);
+    });
     if (connection_->shares_session()) connection_->Close();  // The pool may have no second session.
     for (auto due = tables_.Due(begin); due; due = tables_.Due(begin)) {
       if (Clock::now() - begin > kTablesBudget || deadline.Over()) break;

@@ -140,6 +140,11 @@ absl::Status TableStatistics::SetDatabases(const Rows& list, Instant now) {
   return absl::OkStatus();
 }
 
+void TableStatistics::Hasten(const std::function<bool(const std::string&)>& is_urgent, Instant now) {
+  for (auto& [name, database] : databases_)
+    if (is_urgent(name)) database.due_at = std::min(database.due_at, now);
+}
+
 std::optional<TableStatistics::Reading> TableStatistics::Due(Instant now) const {
   const auto next = std::ranges::min_element(databases_, {}, [](auto& item) { return item.second.due_at; });
   if (next == databases_.end() || next->second.due_at > now) return std::nullopt;

@@ -1,4 +1,5 @@
 #pragma once
+#include <functional>
 #include <map>
 #include <memory>
 #include <string>
@@ -36,6 +37,8 @@ class TableStatistics {
 
   // Takes the result of kList. Returns an error if a database that is wanted by name is not in it.
   absl::Status SetDatabases(const Rows& list, Instant now);
+  // Makes the databases due for which `is_urgent` returns true.
+  void Hasten(const std::function<bool(const std::string&)>& is_urgent, Instant now);
   // Returns the database that is longest overdue, if one is due.
   std::optional<Reading> Due(Instant now) const;
   // Takes the results of ReadTables().

@@ -42,7 +42,7 @@ Causes OfMissingData(const DataStatus& data) {
     causes.push_back({.cause = &CauseOfDatabase(lost),
                       .who = lost.name.empty() ? "" : "database " + lost.name,
                       .detail = lost,
-                      .judged_as = lost.is_declared ? nullptr : &cause::kRestoreUnproven});
+                      .judged_as = lost.pages() ? nullptr : &cause::kRestoreUnproven});
   if (data.databases.size() > kMostListedDatabases) {
     const auto latest = std::ranges::max(data.databases, {}, &LostDatabase::since_unix_seconds);
     causes.push_back({.cause = &cause::kMoreDatabasesLost,

@@ -26,7 +26,8 @@ constexpr double kShortestRestorePauseSeconds = 45, kLongestRestorePauseSeconds 
 // Only a survey shows whether a restore has stopped, but a server may be too slow for any.
 constexpr double kSurveyOverdueSeconds = 900;
 
-long long StartOf(const SqlLook& look) { return std::llround(1e6 * look.start_unix_seconds); }
+long long MicrosecondsOf(double seconds) { return std::llround(1e6 * seconds); }
+long long StartOf(const SqlLook& look) { return MicrosecondsOf(look.start_unix_seconds); }
 
 // A survey that failed shows no shrinking.
 std::optional<ClusterSize> SizeAfter(const std::optional<ClusterSize>& known, std::optional<DataSize> measured,
@@ -128,8 +129,8 @@ void DataWatch::ApplyAcceptance(const Now& now) {
 }
 
 void DataWatch::ObserveLogin(const SqlLook& look, const std::string& database, const Now& now) {
-  lacking_database_ = look.lacks_database ? database : "";
-  if (look.lacks_database) databases_.ObserveAbsence(database, now.unix_seconds);
+  lacking_database_ = look.lacks_database ? databases_.NameAtServer(database) : "";
+  if (look.lacks_database) databases_.ObserveAbsence(lacking_database_, now.unix_seconds);
   if (look.answer != Answer::kAnswered) databases_.ObserveFailedPoll(now.unix_seconds);
 }
 
@@ -139,12 +140,32 @@ void DataWatch::ObserveLostWrites(double unix_seconds, const Loss& loss) {
   ++revision_;
 }
 
-void DataWatch::Observe(const Members& members, const MemberId& leader, const Now& now) {
+bool DataWatch::IsOnServer(double start_unix_seconds) const {
+  return expected_ && !present_.is_restored && MicrosecondsOf(start_unix_seconds) == present_.start_microseconds;
+}
+
+bool DataWatch::NeedsCount(const std::string& database) const {
+  return own_database_ && database != own_database_ && databases_.IsNamed(database);
+}
+
+bool DataWatch::NeedsCountNow(const std::string& database) const {
+  return NeedsCount(database) && databases_.IsCountUrgent(database);
+}
+
+void DataWatch::ObserveCount(const SizeLook& look, const Now& now) {
+  if (!IsOnServer(look.start_unix_seconds)) return;
+  databases_.ObserveName(look.login_database, look.name);
+  databases_.Observe({.databases = {{look.name, look.size}}, .extent = DataSize::Extent::kOwnDatabase},
+                     now.unix_seconds);
+}
+
+void DataWatch::Observe(const Members& members, const MemberId& leader, const std::string& database, const Now& now) {
   const Member& member = members.at(leader);
   const SqlLook& look = *member.sql;
   // A poll by another path may have overtaken the previous one.
   if (!look.position || !look.direct_path_error.empty() || member.poll.last.begin < polled_) return;
   polled_ = member.poll.last.end;
+  own_database_ = database;
   const DataMark before = std::exchange(present_, MarkOf(LabelOf(members, leader), look, present_, now));
   present_.size = SizeAfter(present_.size, look.size, transient_);
   const std::optional<Kind> was_missing = missing_;
@@ -157,6 +178,8 @@ void DataWatch::Observe(const Members& members, const MemberId& leader, const No
   if (has_taken_over && present_.system_identifier == expected_->system_identifier) Advance();
   if (present_.system_identifier != before.system_identifier) databases_.ForgetOids();
   if (look.size) {
+    for (auto& [name, size] : look.size->databases)
+      if (size.rows) databases_.ObserveName(database, name);
     databases_.Observe(*look.size, now.unix_seconds);
     released_sum_.clear();
   }
@@ -262,7 +285,7 @@ DataStatus DataWatch::Status(const Now& now) const {
     return lost.may_be_reload || (missing_ && lost.since_unix_seconds >= missing_since_);
   });
   status.lacks_own_database = !lacking_database_.empty() && std::ranges::any_of(status.databases, [&](auto& lost) {
-    return lost.name == lacking_database_ && lost.is_declared;
+    return lost.name == lacking_database_ && lost.pages();
   });
   const bool is_restored = restored_unix_seconds_ > hour_ago && !acceptance_.Covers(missing_since_, now.unix_seconds);
   const bool may_be_wrong_leader = IsUnsettled(now) && expected_->is_restored;

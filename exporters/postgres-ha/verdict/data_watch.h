@@ -61,13 +61,20 @@ class DataWatch {
   void Configure(const DataSetOptions& options);
   // Call it with each piece of evidence, before the others.
   void ApplyAcceptance(const Now& now);
-  // Takes the last poll of the leader, which must have been writable.
-  void Observe(const Members& members, const MemberId& leader, const Now& now);
+  // Takes the last poll of the leader, which must have been writable, with the database of its login.
+  void Observe(const Members& members, const MemberId& leader, const std::string& database, const Now& now);
+  void ObserveCount(const SizeLook& look, const Now& now);
   // Takes any poll of the last leader, with the database of its login.
   void ObserveLogin(const SqlLook& look, const std::string& database, const Now& now);
   void ObserveLostWrites(double unix_seconds, const Loss& loss);
 
   DataStatus Status(const Now& now) const;
+  // Whether the server that started then is the one whose data is watched.
+  bool IsOnServer(double start_unix_seconds) const;
+  // Whether a session in this database should count its rows, because it is declared and the polls use another one.
+  bool NeedsCount(const std::string& database) const;
+  // Whether that should not wait for its turn, because the database may have been emptied or reloaded.
+  bool NeedsCountNow(const std::string& database) const;
 
   int revision() const { return revision_ + databases_.revision() + acceptance_.revision(); }
   JsonValue Save() const;
@@ -102,8 +109,9 @@ class DataWatch {
   double missing_since_ = 0;
   Arrival arrival_;
   std::optional<double> restored_unix_seconds_, lost_writes_unix_seconds_;
-  std::string lacking_database_;  // The last login failed because it does not exist.
-  JsonObject released_sum_;       // What version 0.5 saved stays in the file until a survey supersedes it.
+  std::optional<std::string> own_database_;  // That of the polls.
+  std::string lacking_database_;             // The last login failed because it does not exist.
+  JsonObject released_sum_;                  // What version 0.5 saved stays in the file until a survey supersedes it.
   Instant polled_ = Instant::min(), revised_ = Instant::min();
   long long revised_flushed_ = 0;
   int revision_ = 0;

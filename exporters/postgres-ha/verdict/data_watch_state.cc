@@ -21,14 +21,26 @@ std::string_view SavedNameOf(std::optional<MissingData::Kind> missing) {
 
 JsonValue SaveSize(const std::optional<DatabaseSize>& size) {
   if (!size) return nullptr;
-  return JsonObject{{"oid", size->oid}, {"bytes", size->bytes}, {"tables", size->tables}, {"rows", size->rows}};
+  JsonObject saved = {{"oid", size->oid}, {"bytes", size->bytes}, {"tables", size->tables}, {"rows", size->rows}};
+  // A thousand databases must fit into the file, so the defaults are left out.
+  if (size->oldest_table_oid > 0) saved.emplace_back("oldest_table", size->oldest_table_oid);
+  if (size->newest_table_oid > 0) saved.emplace_back("newest_table", size->newest_table_oid);
+  if (size->index_bytes > 0) saved.emplace_back("index_bytes", size->index_bytes);
+  if (size->is_used) saved.emplace_back("used", true);
+  if (size->is_template) saved.emplace_back("template", true);
+  return saved;
 }
 
 DatabaseSize RestoreSize(JsonView saved) {
   return {.oid = saved["oid"].Integer().value_or(0),
           .bytes = saved["bytes"].Number(),
           .tables = saved["tables"].Number(),
-          .rows = saved["rows"].Number()};
+          .rows = saved["rows"].Number(),
+          .oldest_table_oid = saved["oldest_table"].Integer().value_or(0),
+          .newest_table_oid = saved["newest_table"].Integer().value_or(0),
+          .index_bytes = saved["index_bytes"].Number().value_or(0),
+          .is_used = saved["used"].Bool().value_or(false),
+          .is_template = saved["template"].Bool().value_or(false)};
 }
 
 JsonValue SaveMark(const DataMark& mark) {
@@ -131,12 +143,21 @@ JsonValue DatabaseWatch::Save() const {
                                    {"lowest_since", history.lowest_since},
                                    {"present", SaveSize(history.present)},
                                    {"lost_since", history.lost_since},
-                                   {"may_be_reload", history.may_be_reload}});
-  return JsonObject{{"surveyed", has_surveyed_}, {"histories", histories}};
+                                   {"may_be_reload", history.may_be_reload},
+                                   {"dropped", history.was_dropped},
+                                   {"last", history.was_last},
+                                   {"new_tables", history.has_new_tables}});
+  JsonArray aliases;
+  for (auto& [alias, name] : aliases_) aliases.push_back(JsonObject{{"alias", alias}, {"name", name}});
+  return JsonObject{
+      {"surveyed", has_surveyed_}, {"histories", histories}, {"aliases", aliases}, {"unwatched", has_unwatched_data_}};
 }
 
 void DatabaseWatch::Restore(JsonView saved) {
   has_surveyed_ = saved["surveyed"].Bool().value_or(false);
+  has_unwatched_data_ = saved["unwatched"].Bool().value_or(false);
+  for (const JsonView entry : saved["aliases"].Items())
+    aliases_[std::string(entry["alias"].String().value_or(""))] = entry["name"].String().value_or("");
   for (const JsonView entry : saved["histories"].Items())
     histories_[std::string(entry["name"].String().value_or(""))] = {
         .usual = RestoreSize(entry["usual"]),
@@ -146,7 +167,10 @@ void DatabaseWatch::Restore(JsonView saved) {
         .lowest_since = entry["lowest_since"].Number().value_or(0),
         .present = entry["present"].IsObject() ? std::optional(RestoreSize(entry["present"])) : std::nullopt,
         .lost_since = entry["lost_since"].Number(),
-        .may_be_reload = entry["may_be_reload"].Bool().value_or(false)};
+        .may_be_reload = entry["may_be_reload"].Bool().value_or(false),
+        .was_dropped = entry["dropped"].Bool().value_or(entry["lost_since"].Number() && !entry["present"].IsObject()),
+        .was_last = entry["last"].Bool().value_or(false),
+        .has_new_tables = entry["new_tables"].Bool().value_or(false)};
 }
 
 void DatabaseWatch::RestoreSum(double bytes, std::optional<double> lost_since) {

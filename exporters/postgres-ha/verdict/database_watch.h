@@ -14,10 +14,14 @@ struct LostDatabase {
   std::string name;  // Empty for the sum of all, which is what version 0.5 saved.
   double since_unix_seconds = 0;
   bool is_declared = false;
+  bool was_dropped = false;    // It may have been created again.
+  bool was_last = false;       // No other database with data was left.
   bool may_be_reload = false;  // It has not yet been seen missing for kReloadSeconds.
   DatabaseSize earlier;
   std::optional<DatabaseSize> present;  // Absent if it does not exist.
   std::string transient_advice;
+
+  bool pages() const { return is_declared || was_last; }
 };
 
 // Compares each database with the highest size of its own that has lasted. METHOD.md has the rules. Times are Unix
@@ -26,6 +30,8 @@ class DatabaseWatch {
  public:
   void Configure(const DataSetOptions& options);
   void Observe(const DataSize& size, double now);
+  // A login to `alias` has led to the database `name`. They differ if a pooler translates it.
+  void ObserveName(const std::string& alias, const std::string& name);
   // The server has refused a login because this database does not exist.
   void ObserveAbsence(const std::string& name, double now);
   // No survey can end the wait for a reload now, and the outage must not hold the loss back.
@@ -38,7 +44,11 @@ class DatabaseWatch {
   // The next survey counts as the first one.
   void Reset();
 
-  std::vector<LostDatabase> Lost() const;  // The worst comes first.
+  std::vector<LostDatabase> Lost() const;       // The worst comes first.
+  bool IsNamed(const std::string& name) const;  // By the configuration, also under an alias.
+  std::string NameAtServer(const std::string& alias) const;
+  // Whether only the next count of its rows can show that the database is lost, or back.
+  bool IsCountUrgent(const std::string& name) const;
 
   int revision() const { return revision_; }
   JsonValue Save() const;
@@ -55,17 +65,32 @@ class DatabaseWatch {
     std::optional<DatabaseSize> present = {};
     std::optional<double> lost_since = {};
     bool may_be_reload = false;
+    bool was_dropped = false, was_last = false;  // As in LostDatabase.
+    bool has_new_tables = false;                 // All were dropped, and created again.
     bool operator==(const History&) const = default;
+  };
+
+  // Surveys have listed a database since its rows were last counted.
+  struct AwaitedCount {
+    double since = 0;
+    bool is_urgent = false;
   };
 
   void FollowRenames(const DataSize& size);
   void AddNewDatabases(const DataSize& size, double now);
+  bool AwaitsCount(const std::string& name, const History& history, const DatabaseSize& measured, double now);
+  void Record(const std::string& name, History& history, std::optional<DatabaseSize> measured, bool is_kept) const;
   void Judge(const std::string& name, History& history, double now) const;
+  static void UpdateUsualSize(History& history, double now);
+  void JudgeWhatIsLeft();
   bool IsDeclared(const std::string& name) const;
 
   std::set<std::string> declared_;
   std::vector<std::string> transient_;
   std::map<std::string, History> histories_;
+  std::map<std::string, std::string> aliases_;
+  std::map<std::string, AwaitedCount> awaited_counts_;
   bool has_surveyed_ = false;
+  bool has_unwatched_data_ = false;  // The last survey listed a database that may have data, and has no history.
   int revision_ = 0;
 };

@@ -124,6 +124,7 @@ void DataSet::Observe(const Evidence& e, const Now& now) {
     if (CauseOf(*application) == nullptr) application_.Succeeded();
     if (auto login = routes_.ConfirmedBy(*application, {e.begin, e.end})) Observe(*login, std::get<RouteLook>(login->seen), now);
   }
+  if (auto* size = std::get_if<SizeLook>(&e.seen)) data_.ObserveCount(*size, now);
   if (auto* name = std::get_if<NameLook>(&e.seen))
     for (auto& removed : members_.ObserveName(*name, {e.begin, e.end})) history_.Forget(removed);
   for (const FailoverFact& change : postgres().failovers()) data_.ObserveLostWrites(change.unix_seconds, change.loss);
@@ -162,6 +163,7 @@ void DataSet::Observe(const Evidence& e, const SqlLook& polled, const Now& now) 
   if (e.member != id) history_.Forget(e.member);
   const Member& member = members_.all().at(id);
   look.read_only |= look.hides_read_only && patroni_.IsReadOnly(id.site, now);
+  const std::string database = look.uses_fallback ? kFallbackDatabase : options().Site(id.site)->connection.database;
   const PollTime time{e.begin, e.end};
   const Member before = member;
   const bool renames_leader = former_id != id && history_.leader() == id;
@@ -192,7 +194,7 @@ void DataSet::Observe(const Evidence& e, const SqlLook& polled, const Now& now) 
       if (look.Writable()) logins_.ObserveNewLeader(e.end);
     }
     if (look.Writable() && id == history_.leader()) {
-      data_.Observe(members_.all(), id, now);
+      data_.Observe(members_.all(), id, database, now);
       stuck_standbys_.Observe(members_.all(), history_, e.end);
       if (look.activity) unlisted_standby_.Observe(members_, *look.activity, now);
     }
@@ -202,7 +204,7 @@ void DataSet::Observe(const Evidence& e, const SqlLook& polled, const Now& now) 
       login_.Succeeded();
       released_login_.clear();
     }
-    data_.ObserveLogin(look, options().Site(id.site)->connection.database, now);
+    data_.ObserveLogin(look, database, now);
   }
   history_.IgnoreHeartbeats(id, look.heartbeats);
 }

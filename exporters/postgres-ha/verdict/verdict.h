@@ -53,6 +53,7 @@ class DataSet final : public ServiceVerdict {
   const Service& postgres() const { return availability_.service(); }
   const HaproxyFacts& haproxy() const { return haproxy_; }
   const BlockedClients& clients() const { return clients_; }
+  const DataWatch& data() const { return data_; }
   bool ApplicationHasWorked() const { return application_.has_worked(); }
   const LoginPace& logins() const { return logins_; }
   Instant NextLogin(const LoginPace::Route& route, Instant last, Duration interval, Instant now) const;

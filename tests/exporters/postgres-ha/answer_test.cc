@@ -190,4 +190,11 @@ TEST(ConnectFailure, DependsOnNoWordInAnAddressOrAName) {
           << name << " in " << message;
 }
 
+TEST(BarsFromDatabase, IsNoWrongPasswordAndNoMissingDatabase) {
+  EXPECT_TRUE(BarsFromDatabase(R"(FATAL:  42501: keine Berechtigung für Datenbank »shop«)"));
+  EXPECT_TRUE(BarsFromDatabase(R"(FATAL:  28000: no pg_hba.conf entry for host "10.0.0.9", user "e", database "shop")"));
+  EXPECT_FALSE(BarsFromDatabase(R"(FATAL:  28P01: password authentication failed for user "e")"));
+  EXPECT_FALSE(BarsFromDatabase(R"(FATAL:  3D000: database "shop" does not exist)"));
+}
+
 }  // namespace answer_test

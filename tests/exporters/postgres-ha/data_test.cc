@@ -172,6 +172,28 @@ TEST(OlderCopy, IsNoFailoverToAStandbyThatLagsALittle) {
   }
 }
 
+// pg2 is down until it is started from pg1's disk, or from a copy of it.
+TEST(SharedDisk, FailoverKeepsTheTimelineAndLosesNothing) {
+  enum class Disk { kSame, kOlderCopy, kRunningCopy };
+  for (const Disk disk : {Disk::kSame, Disk::kOlderCopy, Disk::kRunningCopy}) {
+    SCOPED_TRACE(static_cast<int>(disk));
+    WatchedCluster c(true);
+    c.servers["pg2"] = Failed(Answer::kRefused);
+    c.Run(30);
+    SqlLook successor = std::exchange(c.leader(), Failed(Answer::kRefused));
+    c.Run(5);
+    successor.start_unix_seconds = kOrigin + (disk == Disk::kRunningCopy ? 10 : c.at);
+    if (disk == Disk::kOlderCopy) *successor.position -= 20'000;
+    c.servers["pg2"] = successor;
+    c.Run(60);
+    ASSERT_EQ(c.set->postgres().failovers().size(), 1U);
+    EXPECT_EQ(c.set->history().incidents().by_kind().at("timeline_regression").count, disk == Disk::kSame ? 0 : 1);
+    if (disk != Disk::kSame) continue;
+    EXPECT_THAT(c.Causes(), IsEmpty());
+    EXPECT_EQ(c.set->postgres().failovers().back().loss.low_bytes.value_or(0), 0);
+  }
+}
+
 TEST(LostWrites, AreACauseForAnHourEvenAcrossARestart) {
   for (const bool standby_lags : {true, false}) {
     WatchedCluster c(true);
@@ -304,18 +326,23 @@ TEST(SizeSurvey, CountsOnlyWhatExceedsAnEmptyDatabase) {
   ASSERT_TRUE(survey.IsDue("a", At(0)));
   std::string first_step;
   for (int oid = 1; oid <= 10; ++oid)
-    first_step +=
-        std::to_string(oid) + "|db" + std::to_string(oid) + (oid == 4 ? "|7000000" : "|7150000") + "|NULL|NULL\n";
+    first_step += std::to_string(oid) + "|db" + std::to_string(oid) + (oid == 4 ? "|7000000" : "|7150000") +
+                  "|NULL|NULL|NULL|f|f|NULL|NULL\n";
   EXPECT_FALSE(survey.Record(Recorded(first_step), At(0)));
   EXPECT_THAT(survey.NextStep().back().text, HasSubstr("oid > '10'"));
   const auto size =
       survey
-          .Record(Recorded("20000|closed|NULL|NULL|NULL\n20001|shop|9262144|3|500\n20002|half copied|100|NULL|NULL"),
-                  At(1))
+          .Record(
+              Recorded("20000|closed|NULL|NULL|NULL|NULL|f|t|NULL|NULL\n20001|shop|9262144|3|500|16384|t|f|NULL|NULL\n"
+                       "20002|half copied|100|NULL|NULL|NULL|f|f|NULL|NULL"),
+              At(1))
           .value();
   EXPECT_EQ(size.databases.size(), 13U);
   EXPECT_EQ(size.bytes(), 2e6);
-  EXPECT_EQ(size.databases.at("shop"), (DatabaseSize{.oid = 20001, .bytes = 2e6, .tables = 3, .rows = 500}));
+  EXPECT_EQ(
+      size.databases.at("shop"),
+      (DatabaseSize{.oid = 20001, .bytes = 2e6, .tables = 3, .rows = 500, .index_bytes = 16384, .is_used = true}));
+  EXPECT_TRUE(size.databases.at("closed").is_template);
   EXPECT_TRUE(survey.is_rare());
   EXPECT_FALSE(survey.IsDue("a", At(35)));
   EXPECT_TRUE(survey.IsDue("b", At(35)));
@@ -324,12 +351,12 @@ TEST(SizeSurvey, CountsOnlyWhatExceedsAnEmptyDatabase) {
 TEST(SizeSurvey, IsRepeatedLessOftenWithoutWrites) {
   SizeSurvey survey(100ms);
   ASSERT_TRUE(survey.IsDue("a", At(0), 1000));
-  ASSERT_TRUE(survey.Record(Recorded("1|a|7000000|NULL|NULL"), At(0)));
+  ASSERT_TRUE(survey.Record(Recorded("1|a|7000000|NULL|NULL|NULL|f|f|NULL|NULL"), At(0)));
   EXPECT_TRUE(survey.IsDue("a", At(15), 1000));
-  ASSERT_TRUE(survey.Record(Recorded("1|a|7000000|NULL|NULL"), At(240)));
+  ASSERT_TRUE(survey.Record(Recorded("1|a|7000000|NULL|NULL|NULL|f|f|NULL|NULL"), At(240)));
   EXPECT_FALSE(survey.IsDue("a", At(359), 1000));
   ASSERT_TRUE(survey.IsDue("a", At(360), 1000));
-  ASSERT_TRUE(survey.Record(Recorded("1|a|7000000|NULL|NULL"), At(360)));
+  ASSERT_TRUE(survey.Record(Recorded("1|a|7000000|NULL|NULL|NULL|f|f|NULL|NULL"), At(360)));
   EXPECT_FALSE(survey.IsDue("a", At(374), 2000));
   EXPECT_TRUE(survey.IsDue("a", At(375), 2000));
 }

@@ -59,7 +59,7 @@ TEST_F(Databases, NamedOnePagesFromTheFirstSurveyUntilHalfIsBack) {
 
 TEST_F(Databases, AnotherOneIsATicketWhateverItsShare) {
   ConnectTo("postgres");
-  Shop(0, 0);
+  Shop(0.1e6, 100);
   Run(1);
   databases().erase("wiki");
   EXPECT_THAT(After(46), ElementsAre(kTicket));
@@ -129,6 +129,7 @@ TEST_F(Databases, TransientOnesMayBeEmptiedAndDroppedEvenIfTheyAreNamed) {
 
 TEST_F(Databases, AdvisedTransientEndsOneLossAndKeepsTheOthers) {
   Transient({"preview*"});
+  databases()["blog"] = {.oid = 30'000, .bytes = 2e6};
   Run(1);
   Shop(0, 0);
   databases().erase("wiki");

@@ -145,6 +145,8 @@ struct Cluster {
         machines,
         {{}, {{"pg1", "home", {"10.0.0.1", "10.0.0.9"}}}, {{"all", "away", {"10.0.0.1", "10.0.0.2", "10.0.0.3"}}}});
     DeclareMachines(machines);
+    changes.Vary(count.name, {"shop", "other", ""});
+    changes.Vary(count.size, {{}, {.oid = kFirstUserOid, .bytes = 0, .tables = 0, .rows = 0}});
   }
 
   void Post(const std::string& eye, const MemberId& member, decltype(Evidence::seen) look) {
@@ -207,6 +209,7 @@ struct Cluster {
     Post("etcd_watch", {"home", ""}, lock);
     Post("anchor", {}, anchor);
     Post("application", {}, application);
+    Post("rows", {}, count);
     for (bool fresh : {false, true})
       for (RouteKind kind : {RouteKind::kReadWrite, RouteKind::kReadOnly}) {
         const Server& reached = servers.at(kind == RouteKind::kReadWrite ? write_route : 1);
@@ -227,11 +230,15 @@ struct Cluster {
   bool has_unidentified_server = false;
   AnchorLook anchor = {true};
   ApplicationLook application = {.has_worked = true};
+  SizeLook count = {.start_unix_seconds = 1,
+                    .login_database = "shop",
+                    .name = "shop",
+                    .size = {.oid = kFirstUserOid, .bytes = 1e7, .tables = 3, .rows = 1000}};
   std::vector<DeclaredMachine> machines = {};
   std::size_t write_route = 0;
 };
 
-static_assert(std::variant_size_v<decltype(Evidence::seen)> == 14, "Cluster must post every kind of evidence.");
+static_assert(std::variant_size_v<decltype(Evidence::seen)> == 15, "Cluster must post every kind of evidence.");
 
 }  // namespace
 

@@ -1,11 +1,13 @@
-"""PostgreSQL with a drop-in. The application and the exporter share a role without privileges."""
+"""PostgreSQL with a drop-in, which shares the application's role without privileges, and with the manual's first set-up."""
 import glob
 import json
 import pathlib
 import re
+from typing import Any, Sequence
 
+from rig.client import Client
 from rig.patroni import Cluster
-from rig.postgres import PASSWORD, Postgres, add_postgres, postgres_config, sql
+from rig.postgres import PASSWORD, Postgres, add_postgres, members_entry, postgres_config, sql
 from rig.waiting import until
 from table import ANY_TIME, Store, Table
 from trial import Trial
@@ -15,8 +17,25 @@ SCRAM = ("local all all trust", "host all all all scram-sha-256", "local replica
 ROWS = 8000  # A thousand take a megabyte.
 
 
+# What a framework's migrations create. The empty tables and indexes take 2 MB.
+MIGRATIONS = "create table writes (number bigint);" + "".join(
+    f"create table t{number} (id serial primary key, name text unique, at timestamptz); create index on t{number} (at);"
+    for number in range(60))
+APPLICATION = {"user": "app", "password": PASSWORD, "database": "shop", "statement": "select id from t0 limit 1"}
+
+
 def table(name: str, rows: int) -> str:
     return f"create table {name} as select n, repeat(md5(n::text), 30) from generate_series(1, {rows}) n"
+
+
+def state_file(trial: Trial) -> str:
+    (path,) = glob.glob(trial.exporter.host.path(trial.exporter.service + "/*.json"))
+    return pathlib.Path(path).read_text()
+
+
+def usual_size(trial: Trial, database: str) -> dict[str, Any]:
+    histories = json.loads(state_file(trial))["data"]["databases"]["histories"]
+    return next((history["usual"] for history in histories if history["name"] == database), {})
 
 
 class Shop(Store):
@@ -35,8 +54,7 @@ class Shop(Store):
         until("the first measurement", lambda: self.measured_bytes() is not None)
 
     def state_file(self) -> str:
-        (path,) = glob.glob(self.trial.exporter.host.path(self.trial.exporter.service + "/*.json"))
-        return pathlib.Path(path).read_text()
+        return state_file(self.trial)
 
     def measured_bytes(self) -> float:
         size = json.loads(self.state_file())["data"]["present"]["size"]
@@ -88,6 +106,50 @@ class Shop(Store):
         assert self.trial.exporter.scrape().get("pg_up") == 1
 
 
+class BusyShop:
+    """The manual's role and file, with `keys` in the cluster's entry. Only `shop` has data, and a client keeps writing to it."""
+
+    def __init__(self, trial: Trial, rows: int = 30000, hba: Sequence[str] = SCRAM, **keys: Any) -> None:
+        self.trial, self.rows = trial, rows
+        self.server = Postgres(trial.machine("db", "postgres"), hba=hba)
+        self.server.sql("drop table writes", "alter role exporter connection limit 22", "create database shop owner app")
+        self.sql(MIGRATIONS)
+        self.fill()
+        self.server.writer(dbname="shop", interval_seconds=0.5)
+        if trial.transient:
+            keys["transient"] = trial.transient
+        trial.watch(postgres_config(members_entry(self.server, **keys)))
+        if "table_statistics" in keys:
+            Client(lambda _: trial.exporter.get(f"/probe?target=shop/{self.server.name}"), interval_seconds=15)
+        if not trial.transient:
+            until("the first measurement", lambda: usual_size(trial, "shop"))
+
+    def sql(self, *statements: str) -> list[tuple]:
+        return self.server.sql(*statements, dbname="shop", user="app")
+
+    def fill(self) -> None:
+        self.sql(f"insert into t0 (name) select repeat(md5(n::text), 6) from generate_series(1, {self.rows}) n")
+
+    def await_count(self) -> None:
+        until("the rows are counted", lambda: usual_size(self.trial, "shop")["rows"])
+
+    def reset(self) -> None:
+        self.sql("drop schema public cascade; create schema public;" + MIGRATIONS)
+
+    def drop(self) -> None:
+        self.server.sql("drop database shop with (force)")
+
+    def create_again(self) -> None:
+        self.server.sql("create database shop owner app")
+        self.sql(MIGRATIONS)
+
+    def connection_check(self) -> str:
+        """It fails unless the check succeeds."""
+        exporter = self.trial.exporter
+        program = next(word for word in exporter.host.services[exporter.service].command if word.endswith("-exporter"))
+        return exporter.host.run(program, "--config.file=" + exporter.host.path(exporter.service + ".yml"), "--check-config=connect")
+
+
 TABLE = Table("postgres-ha", "postgres", Shop)
 
 
@@ -114,6 +176,126 @@ def other_database_dropped(trial: Trial) -> None:
 def only_database_emptied(trial: Trial) -> None:
     Shop(trial, named="postgres", wiki_rows=0).lose()
     trial.expect_ticket(TICKET, "database shop: has lost nearly all of its data")
+
+
+def reset_and_fill_again(shop: BusyShop) -> None:
+    shop.await_count()
+    shop.reset()
+    shop.trial.expect_page(PAGE, "database shop: has lost nearly all of its data")
+    shop.trial.expect_lasting(PAGE, 45)
+    shop.fill()
+    shop.trial.expect_end()
+
+
+@TABLE.add
+def first_set_up_reset(trial: Trial) -> None:
+    shop = BusyShop(trial, database="shop")
+    assert not re.search(r"database: shop|rows of database", shop.connection_check())
+    reset_and_fill_again(shop)
+
+
+@TABLE.add
+def small_database_reset(trial: Trial) -> None:
+    """The client soon writes more than 2 % of the rows."""
+    shop = BusyShop(trial, rows=1000, database="shop")
+    shop.await_count()
+    with trial.exporter_stopped():
+        shop.reset()
+        shop.sql("insert into writes select generate_series(1, 50)")
+    trial.expect_page(PAGE, "database shop: has lost nearly all of its data")
+
+
+@TABLE.add
+def applications_database_reset(trial: Trial) -> None:
+    shop = BusyShop(trial, application=APPLICATION)
+    assert "rows of database" not in shop.connection_check()
+    reset_and_fill_again(shop)
+
+
+@TABLE.add
+def database_with_table_statistics_reset(trial: Trial) -> None:
+    shop = BusyShop(trial, table_statistics=["shop"])
+    assert "counted only while Prometheus scrapes" in shop.connection_check()
+    reset_and_fill_again(shop)
+
+
+@TABLE.add
+def first_set_up_dropped(trial: Trial) -> None:
+    BusyShop(trial, database="shop").drop()
+    trial.expect_page(PAGE, "database shop: no longer exists")
+
+
+@TABLE.add
+def role_confined_to_postgres(trial: Trial) -> None:
+    shop = BusyShop(trial, hba=("host shop exporter all reject", *SCRAM), database="shop")
+    check = shop.connection_check()
+    assert "connects to postgres instead" in check and "GRANT CONNECT" in check, check
+    shop.drop()
+    trial.expect_page(PAGE, "database shop: no longer exists")
+
+
+@TABLE.add
+def last_database_dropped(trial: Trial) -> None:
+    shop = BusyShop(trial)
+    assert "    database: shop\n" in shop.connection_check()
+    shop.drop()
+    trial.expect_page(PAGE, "database shop: no longer exists")
+    shop.create_again()
+    trial.expect_lasting(PAGE, 45)
+    shop.fill()
+    trial.expect_end()
+
+
+@TABLE.add
+def last_database_created_again(trial: Trial) -> None:
+    shop = BusyShop(trial)
+    with trial.exporter_stopped():
+        shop.drop()
+        shop.create_again()
+    trial.expect_page(PAGE, "database shop: has lost nearly all of its data")
+
+
+@TABLE.add
+def last_databases_dropped_together(trial: Trial) -> None:
+    Shop(trial, named="postgres", rows=20, wiki_rows=20).server.sql("drop database wiki", "drop database shop")
+    trial.expect_page(PAGE, "database shop: no longer exists")
+
+
+@TABLE.add
+def database_postgres_dropped(trial: Trial) -> None:
+    server = Postgres(trial.machine("db", "postgres"), hba=SCRAM)
+    server.sql("insert into writes select generate_series(1, 500)")
+    server.writer(interval_seconds=0.5)
+    trial.watch(None, [f"DATA_SOURCE_NAME=postgresql://app:{PASSWORD}@{server.address}/postgres?sslmode=disable"])
+    until("the rows are counted", lambda: usual_size(trial, "postgres")["rows"])
+    server.sql("drop database postgres with (force)", dbname="template1")
+    trial.expect_page(PAGE, "database postgres: no longer exists")
+    trial.expect_lasting(PAGE, 90)  # PostgresNobodyLooking would have notified by then.
+
+
+@TABLE.add
+def last_database_renamed(trial: Trial) -> None:
+    shop = Shop(trial, named="postgres", wiki_rows=0)
+    shop.server.sql("drop database wiki", "alter database shop rename to store")
+    trial.expect_quiet()
+
+
+@TABLE.add
+def last_database_reloaded(trial: Trial) -> None:
+    shop = BusyShop(trial)
+    shop.drop()
+    trial.tolerate(20)
+    shop.create_again()
+    shop.fill()
+    trial.expect_quiet()
+
+
+@TABLE.add
+def counted_database_vacuumed(trial: Trial) -> None:
+    shop = BusyShop(trial, table_statistics=["shop"])
+    shop.await_count()
+    shop.sql("delete from t0 where id % 10 > 0", "vacuum full t0")
+    trial.expect_quiet()
 
 
 @TABLE.add
