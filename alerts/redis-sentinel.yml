@@ -531,10 +531,9 @@ groups:
             (ha_cause_info{service='redis',scope=%q,who='',cause!~'often_down|fails_often|unconfirmed',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
             $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query }}{{ if eq .Labels.cause
             "unsynced_replica" }}Set replica-priority 0 on a replica that lacks the data{{ else }}No failover{{ end }}: {{
-            .Labels.is }}. {{ end }}This has lasted longer than the objective allows. Check the master from its console or
-            from a client's host, because only the link to it may have failed. Read the runbook before you start or promote a
-            server: replicas copy whatever their master loads.{{ with query "sentinel:links{runbooks!=''}" }} {{ first . |
-            label "runbooks" }}runbooks/RedisNoMaster.md{{ end }}
+            .Labels.is }}. {{ end }}This has lasted longer than the objective allows. Read the runbook before you start or
+            promote a server: replicas copy whatever their master loads.{{ with query "sentinel:links{runbooks!=''}" }} {{
+            first . | label "runbooks" }}runbooks/RedisNoMaster.md{{ end }}
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisNoMaster.md{{ end }}
           dashboard_url: >-
@@ -3476,8 +3475,9 @@ groups:
             ) > 0
           )
 
-      # A cache that evicts keys is meant to be full. Data that is declared to last must not be evicted, even in a short
-      # burst. A node's own series do not name its master, so the rules add that label. Two sites may use one address.
+      # A cache that evicts keys is meant to be full, and the exporter knows whether a node is one. Data that is declared to
+      # last must not be evicted, even in a short burst. A node's own series do not name its master, so the rules add that
+      # label. Two sites may use one address.
       - alert: RedisMemoryNearLimit
         expr: >-
           (
@@ -3495,8 +3495,13 @@ groups:
                       topk by (namespace, env, environment, team, job, instance, node) (1, redis_sentinel_node_up >= bool 0)
                   ) == 1
                 )
-                unless on (namespace, env, environment, team, master_name) (
-                  redis_sentinel_expected_persistence{kind!="none"} == 1
+                unless on (namespace, env, environment, team, master_name, node) label_replace(
+                  label_replace(
+                    ha_cause_info{service="redis",cause="memory_near_limit",exported_service=""}
+                    and present_over_time(ha_cause_info[89s]),
+                    "node", "$1", "who", "(.+)"
+                  ),
+                  "master_name", "$1", "scope", "(.+)"
                 )
               )
             )

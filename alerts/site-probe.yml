@@ -763,10 +763,9 @@ groups:
             (ha_cause_info{service='redis',scope=%q,who='',cause!~'often_down|fails_often|unconfirmed',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
             $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query }}{{ if eq .Labels.cause
             "unsynced_replica" }}Set replica-priority 0 on a replica that lacks the data{{ else }}No failover{{ end }}: {{
-            .Labels.is }}. {{ end }}This has lasted longer than the objective allows. Check the master from its console or
-            from a client's host, because only the link to it may have failed. Read the runbook before you start or promote a
-            server: replicas copy whatever their master loads.{{ with query "sentinel:links{runbooks!=''}" }} {{ first . |
-            label "runbooks" }}runbooks/RedisNoMaster.md{{ end }}
+            .Labels.is }}. {{ end }}This has lasted longer than the objective allows. Read the runbook before you start or
+            promote a server: replicas copy whatever their master loads.{{ with query "sentinel:links{runbooks!=''}" }} {{
+            first . | label "runbooks" }}runbooks/RedisNoMaster.md{{ end }}
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisNoMaster.md{{ end }}
           dashboard_url: >-

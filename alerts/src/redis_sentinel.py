@@ -202,9 +202,8 @@ RULES: list[Rule] = [
             sortByLabel "who" }}{{ .Labels.who }}: {{ .Labels.is }}. {{ end }}{{ range printf "group by (cause, is)
             (""" + OBSTACLE + """)" $labels.scope | query }}{{ if eq .Labels.cause "unsynced_replica"
             }}Set replica-priority 0 on a replica that lacks the data{{ else }}No failover{{ end }}: {{ .Labels.is }}. {{
-            end }}This has lasted longer than the objective allows. Check the master from its console or from a client's host,
-            because only the link to it may have failed. Read the runbook before you start or promote a server: replicas copy
-            whatever their master loads.""",
+            end }}This has lasted longer than the objective allows. Read the runbook before you start or promote a server:
+            replicas copy whatever their master loads.""",
         dashboard=FAILOVER, of="scope",
         covered_by={"redis:behind_link|redis:lost_with_its_site|redis:page_awaited|redis:site_just_returned": "scope"}),
 
@@ -707,12 +706,14 @@ RULES: list[Rule] = [
             / on (master_name, node) ({_by_node('redis_sentinel_node_memory_max_bytes')} > 0)"""),
     alert(
         "RedisMemoryNearLimit", P2, for_="5m",
-        why="A cache that evicts keys is meant to be full. Data that is declared to last must not be evicted, even in a short burst.",
+        why="""
+            A cache that evicts keys is meant to be full, and the exporter knows whether a node is one. Data that is declared to
+            last must not be evicted, even in a short burst.""",
         expr=f"""
             redis:memory:ratio > on (master_name) group_left () max by (master_name) (redis_sentinel_memory_objective_ratio)
             unless on (master_name, node) (
               {_by_node('redis_sentinel_node_memory_evicts')} == 1
-              unless on (master_name) redis_sentinel_expected_persistence{{kind!="none"}} == 1)
+              unless on (master_name, node) {_nodes_with("memory_near_limit")})
             or redis:memory:ratio and on (master_name, node) {_nodes_with("evicted")}""",
         summary="""
             {{ $labels.master_name }}/{{ $labels.node }}: uses {{ $value | humanizePercentage }} of its memory

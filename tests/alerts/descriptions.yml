@@ -39,8 +39,8 @@ RedisMemoryNearLimit: >-
   At the limit, maxmemory-policy decides: keys are evicted, or writes are refused (noeviction, OOM). Find out what has
   grown, or raise maxmemory while the host has memory left.
 RedisNoMaster: >-
-  This has lasted longer than the objective allows. Check the master from its console or from a client's host, because
-  only the link to it may have failed. Read the runbook before you start or promote a server: replicas copy whatever
+  This has lasted longer than the objective allows.
+  Read the runbook before you start or promote a server: replicas copy whatever
   their master loads.
 RedisNobodyLooking: >-
   The exporter runs, but would not notice a failure. Redis may be healthy. The exporter's status page shows the reason.

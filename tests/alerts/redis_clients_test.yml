@@ -52,8 +52,8 @@ tests:
           - exp_labels: {service: redis, scope: a, severity: critical, priority: P0, component: redis, site: all, master_name: a}
             exp_annotations:
               summary: "a: new clients have failed for 1m 0s"
-              description: "n1: it is full. This has lasted longer than the objective allows. Check the master from its
-                console or from a client's host, because only the link to it may have failed. Read the runbook before
+              description: "n1: it is full. This has lasted longer than the objective allows.
+                Read the runbook before
                 you start or promote a server: replicas copy whatever their master loads."
 
   - name: "RedisFailoverNotPossible: names a replica with another password"
@@ -88,8 +88,8 @@ tests:
           - exp_labels: {service: redis, scope: a, severity: critical, priority: P0, component: redis, site: all, master_name: a}
             exp_annotations:
               summary: "a: new clients have failed for 30s"
-              description: "n1: it is forgotten. This has lasted longer than the objective allows. Check the master from
-                its console or from a client's host, because only the link to it may have failed. Read the runbook
+              description: "n1: it is forgotten. This has lasted longer than the objective allows.
+                Read the runbook
                 before you start or promote a server: replicas copy whatever their master loads."
 
   - name: "RedisNobodyLooking: a has an unknown route, b unchecked new clients, d too many masters;

@@ -2,7 +2,7 @@
 rule_files: [../../alerts/redis-sentinel.yml, addresses.rules]
 evaluation_interval: 15s
 tests:
-  - name: "RedisMemoryNearLimit: a and b are full and evict, but only a is declared to last; c has evicted in a burst"
+  - name: "RedisMemoryNearLimit: a, b and d are full and evict, but b is a cache and d has a transient one; c has evicted in a burst"
     interval: 15s
     input_series:
       - {series: 'redis_sentinel_node_up{master_name="a",node="a"}', values: 1x40}
@@ -25,6 +25,13 @@ tests:
       - {series: 'redis_sentinel_expected_persistence{master_name="c",kind="aof"}', values: 1x40}
       - {series: 'redis_sentinel_expected_persistence{master_name="b",kind="none"}', values: 1x40}
       - {series: 'ha_cause_info{service="redis",scope="c",who="c",cause="evicted"}', values: 1x40}
+      - {series: 'ha_cause_info{service="redis",scope="a",who="a",cause="memory_near_limit"}', values: 1x40}
+      - {series: 'redis_sentinel_node_up{master_name="d",node="d"}', values: 1x40}
+      - {series: 'redis_sentinel_memory_objective_ratio{master_name="d"}', values: 0.9x40}
+      - {series: 'redis_sentinel_node_memory_used_bytes{node="d"}', values: 99x40}
+      - {series: 'redis_sentinel_node_memory_max_bytes{node="d"}', values: 100x40}
+      - {series: 'redis_sentinel_node_memory_evicts{node="d"}', values: 1x40}
+      - {series: 'redis_sentinel_expected_persistence{master_name="d",kind="any"}', values: 1x40}
     promql_expr_test:
       - eval_time: 7m
         expr: 'count by (node) (ALERTS{alertname="RedisMemoryNearLimit",alertstate="firing"})'

@@ -71,7 +71,6 @@ tests:
               summary: "a: no writable master for 1m 0s"
               description: >-
                 n2: it could not save. No failover: they are in TILT. This has lasted longer than the objective allows.
-                Check the master from its console or from a client's host, because only the link to it may have failed.
                 Read the runbook before you start or promote a server: replicas copy whatever their master loads.
 
   - name: "RedisNoMaster: an empty replica stops no failover"
@@ -91,7 +90,6 @@ tests:
               summary: "a: no writable master for 1m 0s"
               description: >-
                 Set replica-priority 0 on a replica that lacks the data: it is empty. This has lasted longer than the objective allows.
-                Check the master from its console or from a client's host, because only the link to it may have failed.
                 Read the runbook before you start or promote a server: replicas copy whatever their master loads.
 
   - name: "RedisNoMaster: the boundary itself is quiet; a failed scrape changes nothing (b), nor does
