@@ -1,6 +1,7 @@
 #include "exporters/postgres-ha/verdict/login_pace.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "exporters/postgres-ha/verdict/routes.h"
 
@@ -18,15 +19,40 @@ constexpr Duration kPauseWhileMixed = 50ms;
 constexpr Duration kPauseAfterChange = 250ms;
 constexpr Duration kPauseWhileFailing = 1s;
 constexpr Duration kPauseWhileRefused = 2s;
+constexpr Duration kPauseWhileUnsettled = 5s;
 constexpr Duration kFullnessHolds = 5s;  // The polls count the sessions every 2 s.
-
-// One outage is often followed by another, whose start is only known to within the time since the last login.
-constexpr Duration kAftermath = 2min;
 constexpr Duration kRefusalsRecurWithin = 1min;
+
+// A route may confirm two recoveries quickly within the window.
+constexpr std::size_t kQuickLogins = 2 * static_cast<std::size_t>(kRouteRise);
+constexpr Duration kQuickLoginsWindow = 2min;
+// A write route that has led to a standby for longer than this waits for an operator, not for a proxy or DNS.
+constexpr Duration kLongestRerouting = 2min;
 
 bool LacksResources(Answer answer) { return answer == Answer::kFull || answer == Answer::kFailing; }
 
 }  // namespace
+
+bool LoginPace::RouteRecord::Flaps(Instant now) const {
+  return !is_partial && quick_logins.size() == kQuickLogins && now - quick_logins.front() < kQuickLoginsWindow;
+}
+
+void LoginPace::RouteRecord::CountLogin(bool works, Instant begin) {
+  const bool is_quick = begin < std::exchange(last_login, begin) + kPauseWhileFailing;
+  if (!works) return;
+  worked_at = begin;
+  if (is_quick) quick_logins.push_back(begin);
+  if (quick_logins.size() > kQuickLogins) quick_logins.pop_front();
+}
+
+// That server works. Behind a read route it is the leader, to which the application is reconnecting. Behind a write
+// route that has never worked it is usually the leader of a standby site, and the route is meant to lead there.
+std::optional<Duration> LoginPace::RouteRecord::PauseWhileWrong(RouteKind kind, Instant now) const {
+  const Instant since = wrong_since.value_or(now);
+  const bool stops_writes = kind == RouteKind::kReadWrite && worked_at;
+  if (stops_writes && now - std::max(since, *worked_at) < kLongestRerouting) return kPauseAfterChange;
+  return now - since < kRouteTransition ? std::optional(kPauseWhileFailing) : std::nullopt;
+}
 
 const LoginPace::ServerRecord& LoginPace::RecordOf(const MemberId& member) const {
   static const ServerRecord unknown;
@@ -66,15 +92,21 @@ void LoginPace::ObserveHeartbeat(const MemberId& member, const HeartbeatLook& lo
 void LoginPace::ObserveRoute(const Route& route, const RouteLook& look, const MemberId& landed, bool works,
                              bool is_down, PollTime time) {
   RouteRecord& record = routes_[route];
-  if (!landed.name.empty()) record.member = landed;
+  if (!landed.name.empty() && std::exchange(record.member, landed) != landed) record.quick_logins.clear();
   ObserveDelay(record.member, look.landed, time.end);
-  if (IsSlow(record.member, time.end)) record.aftermath_until = Instant::min();
   if (look.fresh) {
     record.fails = !works;
+    record.kept_has_news = false;
+    if (!look.by_application) record.CountLogin(works, time.begin);
     const Duration allowance = kPauseAfterChange + 2 * (time.end - time.begin);
     if (look.by_application) record.covered_until = time.begin + kApplicationInterval + allowance;
     if (works) record.successes_wanted = record.stalled && !is_down ? 0 : std::max(0, record.successes_wanted - 1);
-    if (record.successes_wanted == 0) record.wrong_since.reset();
+    if (record.successes_wanted == 0) {
+      record.wrong_since.reset();
+      record.is_partial = false;
+    }
+  } else if (works != record.kept_works) {
+    record.kept_has_news = works == record.fails;
   }
   // The open session only tells when to begin, because it may fail for reasons of its own.
   const bool is_news = look.fresh || std::exchange(record.kept_works, works);
@@ -85,17 +117,15 @@ void LoginPace::ObserveRoute(const Route& route, const RouteLook& look, const Me
   const bool is_wrong = answer == Answer::kAnswered && !record.stalled;
   if (is_wrong && !record.wrong_since) record.wrong_since = time.begin;
   if (!is_wrong && look.fresh) record.wrong_since.reset();
-  if (is_down && !record.stalled) record.aftermath_until = time.end + kAftermath;
-  if (LacksResources(answer)) record.aftermath_until = Instant::min();
+  record.is_partial = is_wrong || (record.kept_works && !record.stalled && !LacksResources(answer));
   const bool may_be_mixed = is_down || is_wrong || (look.fresh && !IsRefusal(MetBy(answer)));
   record.successes_wanted = std::max(record.successes_wanted, may_be_mixed ? kRouteRise : 1);
 }
 
 void LoginPace::ObserveNewLeader(Instant now) {
   for (auto& [route, record] : routes_) {
-    record.successes_wanted = kRouteRise;
     record.stalled = false;
-    record.aftermath_until = now + kAftermath;
+    if (route.second == RouteKind::kReadWrite && !record.Flaps(now)) record.successes_wanted = kRouteRise;
   }
 }
 
@@ -125,14 +155,20 @@ Instant LoginPace::NextLogin(const Route& route, Instant last, const Situation& 
   if (IsMerelySlow(route, now)) return std::max(regular, record.covered_until + kApplicationInterval);
 
   const auto after = [&](Duration pause) { return std::min(regular, last + pause); };
-  const bool awaits_failover = situation.failed_leader && !IsSlow(*situation.failed_leader, now);
-  const bool is_in_transition = record.wrong_since && now - *record.wrong_since < kRouteTransition;
-  if (situation.has_changed && is_in_transition) return after(kPauseWhileMixed);
-  if (situation.has_changed && (record.successes_wanted > 0 || awaits_failover)) return after(kPauseAfterChange);
-  const bool stays_wrong = record.wrong_since && !is_in_transition;
-  if (record.fails && !stays_wrong) return after(kPauseWhileFailing);
-  const bool is_in_aftermath = !record.fails && now < record.aftermath_until;
-  if (is_in_aftermath && now >= RecordOf(record.member).may_refuse_until) return after(kPauseAfterChange);
+  if (record.kept_has_news) return after(kPauseAfterChange);
+  if (record.fails && record.wrong_since)
+    return after(record.PauseWhileWrong(route.second, now).value_or(situation.interval));
+  // The canary decides when a server that keeps running out of slots works again, and the open session reports that.
+  if (record.fails && record.stalled && now < RecordOf(record.member).may_refuse_until)
+    return after(kPauseWhileUnsettled);
+  if (record.fails) return after(situation.has_changed ? kPauseAfterChange : kPauseWhileFailing);
+
+  const bool is_unconfirmed = record.successes_wanted > 0;
+  if (is_unconfirmed && situation.has_changed && !record.Flaps(now)) {
+    const bool is_in_transition = record.wrong_since && now - *record.wrong_since < kRouteTransition;
+    return after(is_in_transition && route.second == RouteKind::kReadWrite ? kPauseWhileMixed : kPauseAfterChange);
+  }
+  if (is_unconfirmed || situation.failed_leader) return after(kPauseWhileUnsettled);
   return std::max(regular, record.covered_until);
 }
 

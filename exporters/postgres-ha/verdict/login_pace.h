@@ -11,9 +11,9 @@ constexpr Duration kLongestHoldUp = std::chrono::seconds(15);
 
 // Decides when each check may log in at a server.
 //
-// A login is the most expensive request. There are more than the configured intervals say only while they narrow the
-// bounds of an outage, and not at a server that is merely slow: that would add to the cause of the timeouts. A full
-// server gets none from the checks that measure no outage.
+// A login is the most expensive request. A route gets more than its interval says only while it fails, and to confirm
+// its recovery, whatever happens to other servers and routes. A server that is merely slow gets no more: that would add
+// to the cause of the timeouts. A full server gets none from the checks that measure no outage.
 class LoginPace {
  public:
   enum class Check { kCanary, kApplication, kBackend, kStatistics, kShutdown };
@@ -38,7 +38,7 @@ class LoginPace {
   // `landed` has no name if the session reached no member. `is_down` is the route's state after this poll.
   void ObserveRoute(const Route& route, const RouteLook& look, const MemberId& landed, bool works, bool is_down,
                     PollTime time);
-  // A proxy may now use the old and the new leader side by side.
+  // A write route may now use the old and the new leader side by side.
   void ObserveNewLeader(Instant now);
   void KeepOnly(const Members& members);
 
@@ -65,12 +65,22 @@ class LoginPace {
   struct RouteRecord {
     MemberId member;  // Where it led last.
     bool kept_works = true;
-    bool fails = false;    // The last new session did.
-    bool stalled = false;  // The last failure was a wait.
+    bool kept_has_news = false;  // The open session has changed, and now contradicts the last new one.
+    bool fails = false;          // The last new session did.
+    bool stalled = false;        // The last failure was a wait.
+    bool is_partial = false;     // The last failure may affect only some sessions, so a success may be luck.
     int successes_wanted = 0;
+    std::optional<Instant> worked_at;
     std::optional<Instant> wrong_since;      // Sessions reach a wrong server, with right ones in between or not.
     Instant covered_until = Instant::min();  // The application's next check should have ended by then.
-    Instant aftermath_until = Instant::min();
+    Instant last_login = Instant::min();
+    std::deque<Instant> quick_logins;  // The last successful ones at `member` that closely followed another.
+
+    // Whether the same server has had to confirm so many recoveries lately that it gets no further quick logins.
+    bool Flaps(Instant now) const;
+    void CountLogin(bool works, Instant begin);
+    // The pause after a login that has reached a wrong server. Absent if the configured interval applies.
+    std::optional<Duration> PauseWhileWrong(RouteKind kind, Instant now) const;
   };
   const ServerRecord& RecordOf(const MemberId& member) const;
   void ObserveDelay(const MemberId& member, const SqlLook& look, Instant end);

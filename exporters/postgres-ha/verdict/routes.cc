@@ -14,6 +14,8 @@ constexpr Duration kNewShare = 250ms;
 // So many in a row make it sure that it is mended since: fewer may be luck.
 constexpr int kSure = 7;
 constexpr int kDistantRise = 3;
+// After a longer pause between two new sessions, the open one dates the end of an outage better than they do.
+constexpr Duration kLongPause = 500ms;
 // A load balancer that has sent no session to a member for this long has taken it out. The rules assume the same.
 constexpr Duration kReachedFor = std::chrono::minutes(10);
 // How long new sessions may time out on a busy server before that counts as a failure. The canary waits as long.
@@ -195,10 +197,12 @@ bool Routes::Step(const Evidence& e, const RouteLook& look, const Landing& lande
   const bool awaits_promotion = look.route == RouteKind::kReadWrite && AwaitsPromotion(e.member.site, landed_on, leading);
   const RouteState state = awaits_promotion ? RouteState::kOk : StateOf(e.member.site, look, landed_on);
   bool right = state == RouteState::kOk, edge = w.state && right != w.right;
+  const Instant previous_end = w.state ? w.end : e.begin;
   Account(w, state, e);
   w.right = right;
   const Result proven = ProvenBy(look, right);
   w.works = proven == Result::kOk || proven == Result::kLikely;
+  w.works_since = w.works ? std::min(w.works_since, e.begin) : Instant::max();
   if (!look.fresh && look.route == RouteKind::kReadWrite) kept_writers_[e.member.site] = {e.begin, look.landed};
   w.landed_on = landed_on;
   w.answer = look.landed.answer;
@@ -225,13 +229,18 @@ bool Routes::Step(const Evidence& e, const RouteLook& look, const Landing& lande
     return edge;
   }
   sweep.SetCandidates(std::move(candidates));
-  auto whole = sweep.Add(e.eye, AttemptBy(proven, look.landed, e));
+  Attempt attempt = AttemptBy(proven, look.landed, e);
+  const Instant kept_works_since = watched_.at({e.member.site, look.route, false}).works_since;
+  if (look.fresh && e.begin - previous_end > kLongPause && kept_works_since > previous_end)
+    attempt.likely = std::min(attempt.likely, kept_works_since);
+  auto whole = sweep.Add(e.eye, attempt);
   if (!whole) return edge;
   if (whole->result != Result::kLikely) service.Looked(e.end);
   ServiceOptions debounce = ToServiceOptions(options_, look.route);
-  // Ten logins at a distant server would keep the outage open for so long that it pages.
-  if (look.fresh && e.end > e.begin)
-    debounce.rise = static_cast<int>(std::clamp<long>(kRouteTransition / (e.end - e.begin), kDistantRise, kRouteRise));
+  // Ten logins at a distant server, or at the normal interval, would keep the outage open for so long that it pages.
+  const Duration per_login = e.end - std::min(e.begin, previous_end);
+  if (look.fresh && per_login > Duration::zero())
+    debounce.rise = static_cast<int>(std::clamp<long>(kRouteTransition / per_login, kDistantRise, kRouteRise));
   if (server_is_slow) debounce.rise = 1;
   service.Configure(std::move(debounce));
   // Sessions that reach either server after a switchover are covered by kRouteRise.

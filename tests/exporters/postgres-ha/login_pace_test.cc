@@ -3,6 +3,7 @@
 
 #include <cmath>
 #include <functional>
+#include <random>
 
 #include "tests/exporters/postgres-ha/replay.h"
 
@@ -50,7 +51,8 @@ class Logins : public testing::Test {
     int logins = 0;
     for (const double end = now_ + seconds; now_ < end; now_ += 0.25) {
       const auto poll_route = [&](bool fresh) {
-        const RouteLook look{kWrite, fresh, (port ? port : server)(now_)};
+        const Server& behind_port = port ? port : server;
+        const RouteLook look{kWrite, fresh, (fresh && new_sessions_ ? new_sessions_ : behind_port)(now_)};
         set_.Observe(EvidenceOf(RouteEyeName("on-premise", kWrite, fresh), kOnPremise, now_, 0, look), NowAt(now_));
       };
       set_.Observe(SqlEvidence("pg1", now_, 0, server(now_)), NowAt(now_));
@@ -69,6 +71,7 @@ class Logins : public testing::Test {
 
   DataSet set_{Options()};
   std::optional<ApplicationLook> application_;
+  Server new_sessions_;  // What they meet at the port, if that differs from the open session.
   double now_ = 0;
   Instant last_login_ = Instant::min();
 };
@@ -109,16 +112,34 @@ TEST_F(Logins, DeadProxyIsMeasuredCloselyEvenIfTheServerIsSlow) {
   EXPECT_EQ(During(60, Healthy), 12);
 }
 
-TEST_F(Logins, OutageSoonAfterAnotherHasCloseBounds) {
-  for (int outage = 0; outage < 2; ++outage) {
+TEST_F(Logins, OutagesInQuickSuccessionKeepTrueBoundsAndExactEnds) {
+  for (std::size_t count = 1; count <= 4; ++count) {
     During(8, Healthy, Failing(Answer::kRefused));
-    During(106, Healthy);
+    const double end = now_;
+    During(count <= 2 ? 3 : 11, Healthy);
+    const Service port = Port();
+    ASSERT_EQ(port.outages().size(), count);
+    const auto& outage = port.outages().back();
+    EXPECT_NEAR(outage.end_unix_seconds - kOrigin, end, 0.25);
+    EXPECT_NEAR(outage.mid_seconds.value(), 8, 0.25);
+    EXPECT_LE(outage.low_seconds, 8);
+    EXPECT_GE(outage.high_seconds.value(), 8);
+    During(27, Healthy);
   }
-  const Service port = Port();
-  ASSERT_EQ(port.outages().size(), 2U);
-  EXPECT_NEAR(port.outages()[1].high_seconds.value(), 8, 0.3);
-  During(14, Healthy);
-  EXPECT_EQ(During(60, Healthy), 12);
+}
+
+// One of two poolers behind the port is dead.
+TEST_F(Logins, PortThatFailsForSomeSessionsStaysDown) {
+  During(2, Healthy, Failing(Answer::kRefused));
+  std::mt19937 random(1);
+  int successes = 0;
+  new_sessions_ = [&](double seconds) {
+    successes = successes < 5 && random() % 2 == 0 ? successes + 1 : 0;
+    return successes > 0 ? Healthy(seconds) : Failed(Answer::kRefused);
+  };
+  During(300, Healthy);
+  EXPECT_TRUE(Port().open_outage());
+  EXPECT_TRUE(Port().outages().empty());
 }
 
 TEST_F(Logins, OutageFromOverloadIsFollowedByTheNormalInterval) {
@@ -130,12 +151,16 @@ TEST_F(Logins, OutageFromOverloadIsFollowedByTheNormalInterval) {
   }
 }
 
-TEST_F(Logins, AftermathOfAnOutageSurvivesOneStallButSparesASlowServer) {
-  During(8, Healthy, Failing(Answer::kRefused));
-  During(4, Healthy);
-  EXPECT_EQ(During(3, RespondsLate), 12);
-  During(6, RespondsLate);
-  EXPECT_EQ(During(60, RespondsLate), 12);
+TEST_F(Logins, EndOfAWrongWritePortIsDatedClosely) {
+  const Server standby = [](double) { return Standby(1000, 1, 78); };
+  for (double seconds : {42, 203}) {
+    During(seconds, Healthy, standby);
+    During(5, Healthy);
+    const Service port = Port();
+    EXPECT_FALSE(port.open_outage());
+    EXPECT_NEAR(port.outages().back().mid_seconds.value(), seconds, 0.25);
+    EXPECT_NEAR(port.outages().back().low_seconds, seconds, seconds < 120 ? 0.25 : 5);
+  }
 }
 
 TEST_F(Logins, PortThatStaysWrongReturnsToTheNormalInterval) {
