@@ -1161,10 +1161,10 @@ groups:
             increase(postgres_ha_route_sessions_total{route="ro"}[10m]) > 0
           )
 
-      # A replay that was paused is a ticket, while WAL arrives and no read route depends on it. Lag that a standby inherits
-      # from the archive is a note. A standby that has neither streamed nor led for a day is fed from the archive
-      # (restore_command). It is always some files behind, and only PostgresRpoAtRisk applies to it. The exporter knows if it
-      # should stream.
+      # A standby whose replay was paused raises only a ticket, as long as it receives WAL and no proxy sends it readers. One
+      # that is fed from the WAL archive, or follows a standby that is, is expected to lag. A standby that has neither
+      # streamed nor led for a day is fed from the archive (restore_command). It is always some files behind, and only
+      # PostgresRpoAtRisk applies to it. The exporter knows if it should stream.
       - record: postgres:lagging_on_purpose
         expr: >-
           group by (namespace, env, environment, team, pg_cluster, member) (
@@ -1224,7 +1224,7 @@ groups:
             ) == 1
           )
 
-      # Only the lag beyond recovery_min_apply_delay counts.
+      # A standby with recovery_min_apply_delay may lag by that much in addition to the objective.
       - record: postgres:delayed_on_purpose
         expr: >-
           (
@@ -1250,9 +1250,10 @@ groups:
             )
           )
 
-      # Another page reports the standbys of this site, or is about to. After a lost site or link, they have to catch up.
-      # PostgresSiteWithoutStandby became pending in the last three minutes, and will report the fault. It does not count if
-      # it keeps becoming pending anew, because it may then never fire.
+      # Another page, such as PostgresSiteWithoutStandby, reports the standbys of this site or is about to. Or the site or
+      # its link was lost a moment ago, and its standbys need time to catch up. PostgresSiteWithoutStandby became pending in
+      # the last three minutes, and will report the fault. It does not count if it keeps becoming pending anew, because it
+      # may then never fire.
       - record: postgres:lag_explained
         expr: >-
           group by (namespace, env, environment, team, pg_cluster, target_site) (
@@ -1267,8 +1268,8 @@ groups:
             )
           )
 
-      # Readers get old data, and a failover to this standby would lose writes or wait for their replay. The exceptions are
-      # intended, or have other alerts.
+      # Readers get old data, and a failover to this standby would lose writes or wait for their replay. Each `unless` below
+      # leaves out a lag that is intended, or that another alert reports.
       - alert: PostgresReplicationLag
         expr: >-
           (

@@ -501,8 +501,8 @@ RULES: list[Rule] = [
     record(
         "postgres:lagging_on_purpose",
         why="""
-            A replay that was paused is a ticket, while WAL arrives and no read route depends on it. Lag that a standby
-            inherits from the archive is a note.""",
+            A standby whose replay was paused raises only a ticket, as long as it receives WAL and no proxy sends it readers. One that
+            is fed from the WAL archive, or follows a standby that is, is expected to lag.""",
         expr=f"""group by (pg_cluster, member) (
             postgres:archive_fed or {members_with('cause="replay_paused"')}
             or {members_with('cause="data_old",cause_level="note"')})"""),
@@ -514,7 +514,7 @@ RULES: list[Rule] = [
             unless on (pg_cluster) postgres:leader_up:fresh == 1"""),
     record(
         "postgres:delayed_on_purpose",
-        why="Only the lag beyond recovery_min_apply_delay counts.",
+        why="A standby with recovery_min_apply_delay may lag by that much in addition to the objective.",
         expr="""
             postgres:replication_lag_seconds:fresh
             - on (pg_cluster, target_site, member) (
@@ -527,7 +527,9 @@ RULES: list[Rule] = [
            why="PostgresNoFailoverCandidate reports the last standby if it cannot catch up by itself."),
     record(
         "postgres:lag_explained",
-        why="Another page reports the standbys of this site, or is about to. After a lost site or link, they have to catch up.",
+        why="""
+            Another page, such as PostgresSiteWithoutStandby, reports the standbys of this site or is about to. Or the site or its
+            link was lost a moment ago, and its standbys need time to catch up.""",
         expr="""
             group by (pg_cluster, target_site) (
               ALERTS{alertname=~"PostgresSiteWithoutStandby|PostgresNoFailoverCandidate",alertstate="firing"}
@@ -536,11 +538,11 @@ RULES: list[Rule] = [
     alert(
         "PostgresReplicationLag", P1, for_="90s", keep="1m", site=TARGET_SITE,
         when="""
-            a standby has lagged by more than the objective for 90 s; a paused replay, or a broken standby beside a
-            healthy one, is a ticket if no reader depends on it""",
+            a standby has been more than `objectives.replication_lag` behind for 90 s; one without readers raises only a ticket if its
+            replay was paused, or if it is disconnected while another keeps up""",
         why="""
-            Readers get old data, and a failover to this standby would lose writes or wait for their replay. The exceptions are
-            intended, or have other alerts.""",
+            Readers get old data, and a failover to this standby would lose writes or wait for their replay. Each `unless` below leaves
+            out a lag that is intended, or that another alert reports.""",
         expr="""
             postgres:replication_lag_seconds:fresh
             > on (pg_cluster) group_left ()
