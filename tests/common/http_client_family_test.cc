@@ -47,7 +47,8 @@ ISOLATED_TEST(HttpClientFamily, AreAskedOneAfterTheOtherIfToldTo) {
   auto get = [&](bool one_connection) {
     HttpOptions options;
     options.one_connection = one_connection;
-    return HttpClient(options).Get(url, Deadline::In(1s)).status();
+    // With two connections, libcurl also watches the deadline, and does so on the real clock.
+    return HttpClient(options).Get(url, Deadline::In(one_connection ? 1s : 60s)).status();
   };
   {
     Silent6 silent(peer.port());
@@ -55,7 +56,9 @@ ISOLATED_TEST(HttpClientFamily, AreAskedOneAfterTheOtherIfToldTo) {
       std::cout << "[  SKIPPED ] needs IPv6" << std::endl;  // GoogleTest does not watch this process.
       return;
     }
+    const Instant begin = Clock::now();
     CHECK_THAT(get(false).ok());
+    CHECK_THAT(Clock::now() - begin < 1s);
     CHECK_THAT(peer.connections() == 1);
     CHECK_THAT(absl::IsDeadlineExceeded(get(true)));
     CHECK_THAT(peer.connections() == 1);

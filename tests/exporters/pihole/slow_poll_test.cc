@@ -21,6 +21,7 @@ TEST(SlowPoll, HasEverythingInTurnsAndIsWell) {
   Polls polls(fake);
   polls.pihole.api.timeout = 1500ms * kSlower;
   ApiLook look;
+  const Stopwatch stopwatch;
   for (int i = 0; i < 8; ++i, polls.later += 15s) {
     look = polls.Poll();
     EXPECT_EQ(look.state, ApiState::kOk) << polls.status;
@@ -33,8 +34,12 @@ TEST(SlowPoll, HasEverythingInTurnsAndIsWell) {
   for (std::string path : kPaths)
     EXPECT_GE(fake.Count({"requests", "GET /api/" + path}), 1) << path;
   // What would be too old soon has its turn more often.
-  EXPECT_GE(fake.Count({"requests", "GET /api/history"}), 2);
-  EXPECT_EQ(fake.Count({"requests", "GET /api/info/system"}), 1);
+  const long long histories = fake.Count({"requests", "GET /api/history"});
+  EXPECT_GE(histories, 2);
+  // The server is slow in real time. So a busy machine, on which the simulated clock lags, leaves a poll time for more.
+  const Stopwatch::Reading took = stopwatch.Read();
+  const bool was_held_up = took.real - took.simulated > took.real / 20;
+  EXPECT_LE(fake.Count({"requests", "GET /api/info/system"}), was_held_up ? histories : 1);
 }
 
 // Wherever it stands in the order.

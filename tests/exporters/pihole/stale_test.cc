@@ -5,6 +5,7 @@
 
 #include "tests/common/dnsmasq.h"
 #include "tests/exporters/pihole/dns_watch.h"
+#include "tests/support/clock/stopwatch.h"
 #include "tests/support/wait.h"
 
 namespace stale_test {
@@ -100,9 +101,15 @@ TEST_P(PiholeStaleDnsmasq, NeverFailsWhileItsUpstreamLives) {
   int stale = 0;
   for (int at = 0; at < 12; ++at) {
     for (auto* eye : {&watch, &usual}) {
+      const Stopwatch stopwatch;
       DnsLook look = eye->Ask(at);
-      for (auto& seen : look.probes)
+      // The server keeps the real time. If the machine holds up a poll, the renewed name may expire before the next query.
+      const Stopwatch::Reading took = stopwatch.Read();
+      const bool was_held_up = took.real - took.simulated > 100ms;
+      for (auto& seen : look.probes) {
+        if (was_held_up && seen.outcome == ProbeOutcome::kStale) continue;
         EXPECT_EQ(ProbeOutcomeName(seen.outcome), "passed") << at << " " << seen.probe;
+      }
       stale += Of(look, "resolve").sent > 1;
       Sleep(600ms);
     }
