@@ -33,13 +33,18 @@ class TruthLab : public LabTest {
     since = Clock::now();
     ASSERT_TRUE(ServerEventually(10, "rows are written", [&] { return writer->HasRowAfter(since); }));
   }
-  // The page after the outage, and the outage compared with the truth.
-  Page ExpectOutageAsItWas() {
+  Page AwaitEndOfOutage() {
     Page page = exporter->Await(60, "the outage is over", [&](const Page& p) {
       return p.Is("ha_service_up", kScope, 1) && p.Is("ha_outages_total", kScope, 1) &&
              p.Has("ha_last_outage_seconds", kScope);
     });
     gap = writer->LongestGap(since).value_or(Writer::Gap{});
+    EXPECT_TRUE(page.Is("ha_split_brain_seconds_total", kScope, 0));
+    return page;
+  }
+  // The page after the outage, and the outage compared with the truth.
+  Page ExpectOutageAsItWas() {
+    Page page = AwaitEndOfOutage();
     double truth = gap.seconds();
     double low = page.Get("ha_last_outage_low_seconds", kScope).value_or(1e9);
     double high = page.Get("ha_last_outage_high_seconds", kScope).value_or(0);
@@ -55,10 +60,16 @@ class TruthLab : public LabTest {
                 now.Unix(gap.before.end), 0.5);
     EXPECT_NEAR(page.Get("ha_last_outage_end_timestamp_seconds", kScope).value_or(0),
                 now.Unix(gap.after.begin), 0.5);
-    EXPECT_TRUE(page.Is("ha_split_brain_seconds_total", kScope, 0));
     return page;
   }
   void ExpectFailover(const Page& page, const std::string& kind) {
+    ExpectFailoverCounted(page, kind);
+    EXPECT_EQ(gap.before.member, leader);
+    EXPECT_EQ(gap.after.member, replica);
+    EXPECT_NEAR(page.Get("ha_last_failover_timestamp_seconds", kScope).value_or(0),
+                Now::Read().Unix(gap.after.begin), 0.5);
+  }
+  void ExpectFailoverCounted(const Page& page, const std::string& kind) {
     for (auto* other : {"failover", "switchover", "unseen"})
       EXPECT_TRUE(page.Is("ha_failovers_total", With("kind", other), other == kind))
           << page.Lines("ha_failovers_total");
@@ -68,10 +79,6 @@ class TruthLab : public LabTest {
     EXPECT_TRUE(page.Is("ha_last_failover_info", info, 1)) << page.Lines("ha_last_failover_info");
     EXPECT_TRUE(page.Is("ha_active", With("holder", replica), 1));
     EXPECT_TRUE(page.Is("ha_active", With("holder", leader), 0));
-    EXPECT_EQ(gap.before.member, leader);
-    EXPECT_EQ(gap.after.member, replica);
-    EXPECT_NEAR(page.Get("ha_last_failover_timestamp_seconds", kScope).value_or(0),
-                Now::Read().Unix(gap.after.begin), 0.5);
     for (auto& incidents : page.All("postgres_ha_incidents_total"))
       EXPECT_EQ(incidents.value, 0) << page.Lines("postgres_ha_incidents_total");
   }
@@ -89,7 +96,15 @@ TEST_F(TruthLab, Switchover) {
   ExpectFailover(ExpectOutageAsItWas(), "switchover");
 }
 
+// This one is in the basic set, which must pass on a busy machine. The next one compares the times.
 TEST_F(TruthLab, FailoverAfterTheLossOfTheLeader) {
+  auto killed = Killed(leader);
+  Page page = AwaitEndOfOutage();
+  ExpectFailoverCounted(page, "failover");
+  EXPECT_TRUE(InState(page, leader, "refused"));
+}
+
+TEST_F(TruthLab, FailoverIsTimedAsTheWriterSawIt) {
   auto killed = Killed(leader);
   Page page = ExpectOutageAsItWas();
   ExpectFailover(page, "failover");

@@ -96,7 +96,6 @@ TEST_F(RedisFaultsLab, AMasterThatIsKilledIsOneOutageAndOneFailover) {
       << page.Lines("ha_last_failover");
   double low = Total(page, "ha_last_outage_low_seconds");
   double high = Total(page, "ha_last_outage_high_seconds");
-  EXPECT_GT(low, 0.5);  // down-after alone takes longer
   EXPECT_GE(high, 1.5);
   EXPECT_LE(low, most);
   EXPECT_FALSE(page.Has("ha_open_outage_start_timestamp_seconds", Scope()));
@@ -115,8 +114,11 @@ TEST_F(RedisFaultsLab, AFormerMasterCanTakeOverOnceItHasRejoined) {
   RedisExporter exporter;
   exporter.AwaitHealthy();
   RedisFault killed("kill", "start", lab.Master());
-  exporter.Await(30, "another master",
-                 [](const Page& p) { return Total(p, "ha_failovers_total", {{"kind", "failover"}}) == 1; });
+  const Page page = exporter.Await(30, "another master", [](const Page& p) {
+    return Total(p, "ha_failovers_total", {{"kind", "failover"}}) == 1 && p.Has("ha_last_outage_seconds", Scope());
+  });
+  // Sentinel's down-after alone takes longer. This needs punctual polls, so the test of the basic set leaves it out.
+  EXPECT_GT(Total(page, "ha_last_outage_low_seconds"), 0.5);
   killed.End();
   lab.Do("wait");
   const Labels forecast = Scope({{"by", "part"}, {"gone", lab.Address(lab.Master())}, {"after", "takes_over"}});
