@@ -1,14 +1,16 @@
 """Builds the dashboard files, adapted to the settings of sentinel-rules."""
+import itertools
 import json
 from typing import Any
 
 from component_health import component_health
 from failover import failover
 from grafana import ENVIRONMENT, Json, constant, variable
+from layout import OF_DATABASES, Exporters
 from overview import overview
 from promql import one_line
 from rewrite import Rewriter
-from settings import Settings
+from settings import EXPORTERS, Settings
 from shorten import chosen_environments, shortened
 from suite import known
 
@@ -58,10 +60,11 @@ def _finished(board: Json, settings: Settings) -> Json:
     rewriter = Rewriter(settings.keep_labels, settings.selector + chosen, settings.node_selector, recorded + chosen, settings.jobs,
                         renamed_labels=settings.renamed_labels)
     services = one_line(rewriter.restrict('ha_look_interval_seconds{service=~"postgres|redis"}'))
+    has_databases = bool(OF_DATABASES.intersection(settings.exporters))
+    databases = [variable("scope", "Database", f"label_values({services}, scope)")] if has_databases else []
     source, *others = board["templating"]["list"]
     board["templating"]["list"] = [
-        source, *(_environment_variable(label, every_environment) for label in settings.keep_labels),
-        variable("scope", "Database", f"label_values({services}, scope)"), *others]
+        source, *(_environment_variable(label, every_environment) for label in settings.keep_labels), *databases, *others]
     if "$alerts" in json.dumps(board):
         board["templating"]["list"].append(constant("alerts", "|".join(sorted(known().alerts))))
     for panel in board["panels"]:
@@ -74,10 +77,29 @@ def _finished(board: Json, settings: Settings) -> Json:
     # Links between the dashboards keep the chosen environment.
     parameters = "".join(f"&${{{label}:queryparam}}" for label in settings.keep_labels)
     text = json.dumps(_adapted(board, rewriter)).replace("&${scope:queryparam}", "&${scope:queryparam}" + parameters)
+    if not has_databases:
+        text = text.replace("&${scope:queryparam}", "").replace("$scope", ".+")
     finished: Json = json.loads(text)
     return finished
 
 
+def _boards(exporters: Exporters) -> list[Json]:
+    return [overview(exporters), failover(exporters), component_health(exporters)]
+
+
 def dashboard_files(settings: Settings) -> dict[str, str]:
     return {f"{board['uid']}.json": json.dumps(_finished(board, settings), indent=1, ensure_ascii=False) + "\n"
-            for board in (overview(), failover(), component_health())}
+            for board in _boards(frozenset(settings.exporters))}
+
+
+def chart_layouts() -> str:
+    """Helm cannot run this generator. For each set of exporters, this tells it which parts of the shipped files remain, and where.
+    Nothing but the place of a panel may therefore depend on the exporters."""
+    def layout(board: Json, exporters: Exporters) -> Json:
+        return {"hasDatabases": bool(exporters & OF_DATABASES), "hasAnnotations": bool(board["annotations"]["list"]),
+                "panels": [[panel["title"], *(panel["gridPos"][key] for key in "xywh")] for panel in board["panels"]]}
+
+    subsets = [names for count in range(1, len(EXPORTERS) + 1) for names in itertools.combinations(sorted(EXPORTERS), count)]
+    entries = [f'"{board["uid"]} {",".join(names)}": {json.dumps(layout(board, frozenset(names)), separators=(",", ":"))}'
+               for names in subsets for board in _boards(frozenset(names))]
+    return "{\n" + ",\n".join(entries) + "\n}\n"

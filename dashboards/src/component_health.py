@@ -1,12 +1,13 @@
 """The Component Health dashboard shows each component in detail, including the monitoring itself."""
 from collections.abc import Callable
 
-from grafana import (BROKEN, CALM, EVENT, LEADS, ORANGE, RED, UNKNOWN, WORKS, YELLOW, Column, Json, Query, dashboard,
-                     graph, limits, row, table, timeline, words)
+from grafana import (BROKEN, CALM, DURATION, EVENT, GRAPH_STEPS, LEADS, ORANGE, RED, TINY, UNKNOWN, WORKS, YELLOW, Column, Json, Query,
+                     dashboard, duration, graph, limits, row, table, timeline, with_steps, words)
+from layout import BACKUP_STATUS, OF_DATABASES, PIHOLE_EXPORTER, POSTGRES_HA, REDIS_SENTINEL, SITE_PROBE, Exporters, needing
 from queries import (CLUSTER, MASTER, SCOPE, ago, firing, fresh, last_backup_run, last_seen, now_or_unknown, once, pace,
                      pihole_states, rate_in_graph, watched, what)
 from rule import with_own
-from server_load import server_load
+from server_load import by_redis_node, dns_load, redis_load, sessions, usual_series
 from shared import ANNOTATIONS, LINKS, PIHOLE, SERVICE_NAMES, STATE, VARIABLES
 
 NOBODY_KNOWS = {"-1": ("UNKNOWN", UNKNOWN)}
@@ -32,7 +33,6 @@ def postgres() -> list[Json]:
     def of_standby(name: str) -> Query:
         return by_member(f"max by ({member}) ({fresh(f'{name}{{{CLUSTER}}}')})")
 
-    sessions = f"sum by ({member}) (max by ({member}, state) (postgres_ha_connections{{{CLUSTER}}}))"
     writable = f"postgres_ha_writable_members{{{CLUSTER}}}"
     unknown = words(NOBODY_KNOWS)
     room = f"max by ({member}) (postgres_ha_max_connections - postgres_ha_reserved_connections)"
@@ -54,8 +54,9 @@ def postgres() -> list[Json]:
               "no clusters", sort="Cluster"),
         graph("PostgreSQL sessions", """Client sessions as a share of each member's limit. At 100 % new sessions are
               rejected. Find the application that opens them.""", (9, 6),
-              [Query(f"{sessions} / on ({member}) {room}", "{{pg_cluster}} {{member}}"),
-               Query(f"max(postgres_ha_connections_objective_ratio{{{CLUSTER}}})", "objective", RED)], "percentunit"),
+              [Query(f"sum by ({member}) ({sessions()}) / on ({member}) {room}", "{{pg_cluster}} {{member}}"),
+               Query(f"max(postgres_ha_connections_objective_ratio{{{CLUSTER}}})", "objective", RED)], "percentunit", "no server responds",
+              steps=180),
         table("PostgreSQL members", """The state of each member according to SQL, whatever Patroni reports. Red: check the
               logs of PostgreSQL and Patroni on that machine. Diverged: it has writes that no other member has; save them
               before it is rebuilt.""", (24, 5),
@@ -67,7 +68,7 @@ def postgres() -> list[Json]:
                of_standby("postgres_ha_patroni_pending_restart")],
               [Column("id", "Member"), Column("target_site", "Site", 100),
                Column("state", "State", 125, mappings=words(STATES)),
-               Column("Value #B", "Lag", 90, unit="s"),
+               duration("Value #B", "Lag"),
                Column("Value #C", "Lag, % of limit", 125, unit="percentunit", decimals=0, thresholds=SHARE, solid=False),
                Column("Value #D", "Diverged", 85, mappings=words({"0": ("no", CALM), "1": ("DIVERGED", RED)})),
                Column("Value #E", "Restart", 80, mappings=words({"0": ("no", CALM), "1": ("pending", ORANGE)}))],
@@ -96,51 +97,33 @@ def waiting_clients() -> list[Json]:
 
     lock_wait, pool_wait = of_blocker("lock_queue_seconds"), of_pool("longest_wait_seconds")
     # The length of a queue lacks the labels that describe its blocker.
-    sessions = f"{lock_wait} * 0 + on ({member}) group_left () {current('lock_queue_sessions', member)}"
+    queued = f"{lock_wait} * 0 + on ({member}) group_left () {current('lock_queue_sessions', member)}"
     return [
         table("PostgreSQL waiting clients", """Clients that have stopped behind a lock, with the blocker's application, state
               and pid. Clients that wait in PgBouncer, with the pool's database and user. See the runbook of
               PostgresClientsBlocked.""", (15, 5),
-              [by_queue(sessions, of_pool("waiting_clients")), by_queue(lock_wait, pool_wait),
+              [by_queue(queued, of_pool("waiting_clients")), by_queue(lock_wait, pool_wait),
                by_queue(of_blocker("lock_blocker_pid"), f"{pool_wait} * 0 - 1")],
               [Column("pg_cluster", "Cluster", 90), Column("queue", "Queue"), Column("detail", "Blocker or pool"),
                Column("Value #C", "PID", 75, unit="none", decimals=0, mappings=words({"-1": ("-", CALM)})),
-               Column("Value #A", "Clients", 70, decimals=0), Column("Value #B", "Waiting for", 100, unit="s", decimals=0)],
-              "none reported", sort="Cluster, Queue"),
+               Column("Value #A", "Clients", 70, decimals=0), duration("Value #B", "Waiting for")],
+              "no waiting clients reported", sort="Cluster, Queue"),
         graph("PostgreSQL blocked time", """For how much of the last three minutes clients were blocked, or the application's
               check failed. If it rises, open the exporter's status page for the cause.""", (9, 5),
-              [Query(current("clients_blocked_seconds", "pg_cluster"), "{{pg_cluster}}")], "s"),
+              [Query(current("clients_blocked_seconds", "pg_cluster"), "{{pg_cluster}}")], "suffix:s", "no clusters"),
     ]
 
 
 def redis() -> list[Json]:
-    up = f"redis_sentinel_node_up{{{MASTER}}}"
-
-    def by_node(values: str) -> str:
-        """Nodes of two sites may have the same private address. Each gets the master's name that its own exporter reports."""
-        return f"max by (master_name, node) (({up} * 0) + on (job, instance, node) group_left () {values})"
+    up, sentinels = (f"redis_sentinel_{name}{{{MASTER}}}" for name in ("node_up", "reachable_sentinels"))
 
     def of_node(series: str) -> str:
-        return by_node(fresh(series))
+        return by_redis_node(fresh(series))
 
     aof, aof_wanted, rdb = (of_node(f"redis_sentinel_persistence_{name}") for name in ("aof_write_ok", "aof_enabled", "rdb_ok"))
 
     return [
         row("Redis"),
-        table("Redis Sentinel", """Sentinels that respond, replicas that they could promote, and masters that they announce.
-              Without a replica there is no failover: repair one today. With two masters, clients write to both; see the
-              runbook of RedisSentinelsDisagree.""", (15, 6),
-              [Query(now_or_unknown(f"redis_sentinel_reachable_sentinels{{{MASTER}}}", "master_name")),
-               Query(now_or_unknown(f"redis_sentinel_eligible_replicas{{{MASTER}}}", "master_name")),
-               Query(now_or_unknown(f"redis_sentinel_master_addresses{{{MASTER}}}", "master_name"))],
-              [Column("master_name", "Master"),
-               Column("Value #A", "Sentinels up", 130, mappings=words(NOBODY_KNOWS), thresholds=limits("text", (0, BROKEN), (1, "text")), solid=False),
-               Column("Value #B", "Eligible replicas", 150, mappings=words(NOBODY_KNOWS), thresholds=limits("text", (0, BROKEN), (1, "text")), solid=False),
-               Column("Value #C", "Announced masters", 170, mappings=words(NOBODY_KNOWS), thresholds=SEVERAL, solid=False)],
-              "no masters", sort="Master"),
-        graph("Redis replication lag", """How much of the replication stream each replica lacks. A failover to it would lose
-              that much. If it keeps growing, check the replica and its link.""", (9, 6),
-              [Query(of_node("redis_sentinel_replication_lag_bytes"), "{{master_name}} {{node}}")], "bytes"),
         table("Redis nodes", """The state that each node reports. DOWN or link down: check the Redis log on that machine.
               Two masters: see the runbook of RedisSplitBrain. Persistence FAILED: free space on its disk. Evictions: keys
               removed because the memory is full.""", (24, 5),
@@ -149,7 +132,7 @@ def redis() -> list[Json]:
                *(Query(of_node(f"redis_sentinel_{name}")) for name in (
                    "replication_lag_bytes", "node_memory_used_bytes", "node_ops_per_second")),
                Query(f"{rdb} * ({aof} >= bool {aof_wanted})"),
-               Query(by_node(pace("redis_sentinel_node_evicted_keys_total")))],
+               Query(by_redis_node(pace("redis_sentinel_node_evicted_keys_total")))],
               [Column("master_name", "Master"), Column("node", "Node"), Column("Value #A", "Status", 90, mappings=STATE),
                Column("Value #B", "Role", 85, solid=False, mappings=words(
                    {"-1": ("link down", ORANGE), "0": ("replica", "text"), "1": ("master", LEADS)})),
@@ -160,6 +143,22 @@ def redis() -> list[Json]:
                Column("Value #E", "Commands", 95, unit="ops", decimals=0),
                Column("Value #G", "Evictions", 85, unit="ops", decimals=0)],
               "no masters", sort="Status, Master, Node"),
+        *redis_load(),
+        table("Redis Sentinel", """Sentinels that respond, replicas that they could promote, and masters that they announce.
+              Without a replica there is no failover: repair one today. With two masters, clients write to both; see the
+              runbook of RedisSentinelsDisagree.""", (15, 6),
+              [Query(f"{now_or_unknown(sentinels, 'master_name')} or {once(fresh(up), 'master_name')} * 0 - 2"),
+               Query(now_or_unknown(f"redis_sentinel_eligible_replicas{{{MASTER}}}", "master_name")),
+               Query(now_or_unknown(f"redis_sentinel_master_addresses{{{MASTER}}}", "master_name"))],
+              [Column("master_name", "Master"),
+               Column("Value #A", "Sentinels up", 130, mappings=words(NOBODY_KNOWS | {"-2": ("no Sentinel", "text")}),
+                      thresholds=limits("text", (0, BROKEN), (1, "text")), solid=False),
+               Column("Value #B", "Eligible replicas", 150, mappings=words(NOBODY_KNOWS), thresholds=limits("text", (0, BROKEN), (1, "text")), solid=False),
+               Column("Value #C", "Announced masters", 170, mappings=words(NOBODY_KNOWS), thresholds=SEVERAL, solid=False)],
+              "no masters", sort="Master"),
+        graph("Redis replication lag", """How much of the replication stream each replica lacks. A failover to it would lose
+              that much. If it keeps growing, check the replica and its link.""", (9, 6),
+              [Query(of_node("redis_sentinel_replication_lag_bytes"), "{{master_name}} {{node}}")], "bytes", "needs a replica"),
     ]
 
 
@@ -170,8 +169,8 @@ def successors() -> list[Json]:
         return f"({chosen} or {piholes})"
 
     by_effect = f"{having('breaking')} * 2 or {having('unknown')} or {having('accepted')} * 0"
-    return [
-        row("Successors"),
+    return [row("Successors")] + needing(
+        OF_DATABASES | PIHOLE_EXPORTER,
         table("Differences from the active server", """Each setting in which a possible successor differs, with both values and
               the worst first. BREAKING: the failover would fail, so make them equal. UNKNOWN: check whether it matters, then
               make them equal or list it under accept_differences. The rows of an exporter that is down disappear.""", (24, 5),
@@ -179,15 +178,14 @@ def successors() -> list[Json]:
               [Column("what", "Service", mappings=SERVICE_NAMES), Column("successor", "Successor"), Column("setting", "Setting"),
                Column("active_value", "Active server"), Column("successor_value", "Successor's value"),
                Column("Value", "Effect", mappings=words({"2": ("BREAKING", RED), "1": ("UNKNOWN", UNKNOWN), "0": ("accepted", CALM)}))],
-              "none reported", sort="-Effect, Service, Setting"),
-    ]
+              "no differences reported; a single server has none", sort="-Effect, Service, Setting"))
 
 
 def dns() -> list[Json]:
     def asked(rate: Callable[[str], str]) -> str:
         """The exporter's own probes are subtracted, because in a home network they may outnumber all other queries."""
-        return f"""(sum by (pihole) (max by (pihole, result) {rate('pihole_queries_observed_total')})
-                   - max by (pihole) {rate('pihole_probes_counted_total')})"""
+        return f"""clamp_min(sum by (pihole) (max by (pihole, result) {rate('pihole_queries_observed_total')})
+                   - max by (pihole) {rate('pihole_probes_counted_total')}, 0)"""
 
     blocked = f"""(max by (pihole) {rate_in_graph('pihole_queries_observed_total{result="blocked"}')}
                   - max by (pihole) {rate_in_graph('pihole_probes_blocked_total')})"""
@@ -197,7 +195,7 @@ def dns() -> list[Json]:
     return [
         row("DNS"),
         table("Pi-holes", """The state of each Pi-hole, determined primarily by DNS queries. Red: see the runbook under
-              Active alerts on HA Overview. If the lists are too old, run pihole -g.""", (15, 5),
+              Active alerts on HA Overview. If the lists are too old, run pihole -g.""", (24, 5),
               [Query(pihole_states()),
                Query(f"max by (pihole) ({latency})"),
                Query(asked(pace)), Query(f"{age} / on () group_left () max(pihole_gravity_age_objective_seconds)")],
@@ -207,13 +205,25 @@ def dns() -> list[Json]:
                Column("Value #D", "List age, % of limit", 160, unit="percentunit", decimals=0, thresholds=SHARE,
                       solid=False)],
               "no Pi-holes", sort="Pi-hole"),
+        *dns_load(),
         graph("Blocked queries", """The blocked share of the clients' queries. If it falls to 0 on only one Pi-hole, that
-              one does not filter: check its state.""", (9, 5),
-              [Query(f"clamp({blocked} / ({asked(rate_in_graph)} > 0.01), 0, 1)", "{{pihole}}")], "percentunit"),
+              one does not filter: check its state.""", (8, 7),
+              [Query(f"clamp({blocked} / ({asked(rate_in_graph)} > 0.01), 0, 1)", "{{pihole}}")], "percentunit",
+              "no queries from clients", largest=1, steps=180),
     ]
 
 
 def sites() -> list[Json]:
+    return [
+        row("Sites"),
+        graph("Response time by phase", """The slowest check of each site. Resolve: check its DNS. Connect and tls: check
+              the network and the load balancer. Wait: check the application.""", (12, 6),
+              [Query(once(with_own(fresh("site_check_phase_seconds"), "phase"), "target_site, phase"), "{{target_site}} {{phase}}")],
+              "s", "no check has a response"),
+    ]
+
+
+def certificates() -> list[Json]:
     def by_name(of_checks: str, of_servers: str) -> str:
         return f"""max by (id) (label_join({of_checks}, "id", " ", "target_site", "check")
           or label_join({of_servers}, "id", " ", "tls_server"))"""
@@ -225,17 +235,12 @@ def sites() -> list[Json]:
     expiring = firing('alertname="ServerCertificateExpiring"')
     server_is_due = f"{once(expiring, 'tls_server')} or {servers} <= bool 0"
     return [
-        row("Sites"),
-        graph("Response time by phase", """The slowest check of each site. Resolve: check its DNS. Connect and tls: check
-              the network and the load balancer. Wait: check the application.""", (12, 6),
-              [Query(once(with_own(fresh("site_check_phase_seconds"), "phase"), "target_site, phase"), "{{target_site}} {{phase}}")],
-              "s"),
         table("Certificates", """How long the certificate of each check, and of each server that an exporter connects to, is
               still valid. Orange: find out why it was not renewed, and renew it this week.""", (12, 6),
               [Query(f"{by_name(checks, servers)} / 86400"), Query(by_name(check_is_due, server_is_due))],
               [Column("id", "Check"), Column("Value #A", "Valid for", 120, unit="suffix:d", decimals=0),
                Column("Value #B", "Renew", 90, mappings=words({"0": ("no", CALM), "1": ("now", ORANGE)}))],
-              "no certificates", sort="Valid for, Check"),
+              "needs a connection with TLS", sort="Valid for, Check"),
     ]
 
 
@@ -252,12 +257,12 @@ def backups() -> list[Json]:
               [Query("max by (backup) (backup_runs_expected)"), Query("max by (backup) (backup_runs_missed)"),
                Query("max by (backup) (backup_runs_late)"), Query("max by (backup) (backup_newest_file_bytes)"),
                Query("max by (backup) (backup_last_run_duration_seconds)"),
-               Query("1 - max by (backup) (backup_runs_missed) / clamp_min(max by (backup) (backup_runs_expected), 1)")],
+               Query("1 - max by (backup) (backup_runs_missed) / (max by (backup) (backup_runs_expected) > 0)")],
               [Column("backup", "Backup"), Column("Value #F", "Success", 80, unit="percentunit", decimals=0),
                Column("Value #A", "Runs", 60, decimals=0),
                Column("Value #B", "Missed", 70, decimals=0, thresholds=limits("text", (1, BROKEN)), solid=False),
                Column("Value #C", "Late", 60, decimals=0, thresholds=limits("text", (1, ORANGE)), solid=False),
-               Column("Value #D", "Size", 80, unit="bytes", decimals=0), Column("Value #E", "Duration", 80, unit="s", decimals=0)],
+               Column("Value #D", "Size", 80, unit="bytes", decimals=0), duration("Value #E", "Duration")],
               "no backups", sort="Backup"),
         table("Recovery points", """The age of the data that a restore would recover: from the backup alone, with the WAL
               archive, and from another site. A dash means that this kind of restore is impossible. If copies are
@@ -265,24 +270,21 @@ def backups() -> list[Json]:
               (12, 4),
               [Query(f"time() - {point('backup')}"), Query(f"time() - ({with_wal})"), Query(f"time() - {point('other_site')}"),
                Query("""max by (backup) (sum by (backup, job, instance) (backup_copies{state=~"late|different"}))
-                     or max by (backup) (backup_deadline_timestamp_seconds or backup_retention_objective_seconds) * 0""")],
-              [Column("backup", "Backup"), Column("Value #A", "Backup only", 105, unit="s", decimals=0),
-               Column("Value #B", "With WAL", 85, unit="s", decimals=0),
-               Column("Value #C", "Off-site", 90, unit="s", decimals=0),
-               Column("Value #D", "Late copies", 95, thresholds=limits("text", (1, BROKEN)), solid=False)],
+                     or max by (backup) (backup_deadline_timestamp_seconds or backup_retention_objective_seconds) * 0 - 1""")],
+              [Column("backup", "Backup"), duration("Value #A", "Backup only"), duration("Value #B", "With WAL"),
+               duration("Value #C", "Off-site"),
+               Column("Value #D", "Late copies", 95, mappings=words({"-1": ("-", "text")}), thresholds=limits("text", (1, BROKEN)),
+                      solid=False)],
               "no backups", sort="Backup"),
-        timeline("Backup history", """The result of the latest run at each moment. Red: check the log of that run, then run
+        with_steps(GRAPH_STEPS, timeline(
+                 "Backup history", """The result of the latest run at each moment. Red: check the log of that run, then run
                  it again.""",
                  (24, 5), [Query(last_backup_run(), "{{backup}}")],
-                 words({"0": ("FAILED", BROKEN), "1": ("OK", WORKS)})),
+                 words({"0": ("FAILED", BROKEN), "1": ("OK", WORKS)}), "no verified run in this time range")),
     ]
 
 
-def monitoring() -> list[Json]:
-    def of_exporter(series: str) -> Query:
-        ours = "max_over_time(sentinel_exporter_build_info[1d:5m]) or sentinel_exporter_build_info"
-        return Query(f'max by (id) (label_join({fresh(series)} and on (job, instance) ({ours}), "id", " ", "job", "instance"))')
-
+def machines() -> list[Json]:
     disk = 'node_filesystem_avail_bytes{fstype!~"tmpfs|ramfs|squashfs|overlay"} / node_filesystem_size_bytes'
     memory = "node_memory_MemAvailable_bytes / node_memory_MemTotal_bytes"
     machine = "node_memory_MemTotal_bytes"
@@ -292,47 +294,65 @@ def monitoring() -> list[Json]:
                      or {watched(machine, "instance")}""")
 
     unknown = words(NOBODY_KNOWS)
-    failing = f"({fresh('sentinel_exporter_collector_success')} == 0)"
-    succeeded = words({"0": ("FAILED", BROKEN), "1": ("OK", CALM)})
     return [
-        row("Monitoring"),
-        table("Exporters", """Whether Prometheus can scrape each exporter. DOWN: check systemctl status on its host. Config:
-              whether the last reload succeeded; the log names file and line. State dir: whether the state directory is
-              writable; check its owner.""", (14, 8),
-              [of_exporter("up"), of_exporter("sentinel_exporter_config_last_reload_successful"),
-               of_exporter("sentinel_exporter_state_directory_writable"), of_exporter("process_resident_memory_bytes")],
-              [Column("id", "Exporter"), Column("Value #A", "Status", 75, mappings=STATE),
-               Column("Value #B", "Config", 70, mappings=succeeded), Column("Value #C", "State dir", 85, mappings=succeeded),
-               Column("Value #D", "Memory", 75, unit="bytes", decimals=0)],
-              "no exporters", sort="Status, Exporter"),
-        table("Prometheus federation", """The age of the newest sample from each Prometheus server. Red: that site or the
-              link to it is down, and its data here are outdated. Open the dashboards of that site instead.""", (10, 4),
-              [Query(f"time() - {last_seen('prometheus_build_info', 'instance')}")],
-              [Column("instance", "Prometheus"),
-               Column("Value", "Last sample age", 140, unit="s", decimals=0, thresholds=limits("text", (90, BROKEN)), solid=False)],
-              "no job scrapes Prometheus", sort="Prometheus"),
         table("Machines", """The fullest disk and the memory in use, from node_exporter. Orange: free space today, because
-              PostgreSQL stops when its disk is full.""", (10, 4),
+              PostgreSQL stops when its disk is full.""", (8, 5),
               [in_use(disk), in_use(memory)],
               [Column("instance", "Machine"),
                Column("Value #A", "Disk used", 100, unit="percentunit", decimals=0, mappings=unknown,
                       thresholds=limits("text", (0.85, EVENT), (0.95, BROKEN)), solid=False),
                Column("Value #B", "Memory used", 120, unit="percentunit", decimals=0, mappings=unknown,
                       thresholds=limits("text", (0.9, EVENT), (0.95, BROKEN)), solid=False)],
-              "no node_exporter", sort="Machine"),
-        table("Unreachable targets", """Targets that did not respond at the last scrape. If the target itself is up, check
-              the firewall, the password and the host name.""", (24, 5),
-              [Query(once(with_own(f"""{ago("sentinel_exporter_collector_last_success_timestamp_seconds")} and {failing}
-                                       or {failing} - 1""", "target"), "job, collector, target"))],
-              [Column("job", "Exporter", 130), Column("collector", "Collector", 110), Column("target", "Target"),
-               Column("Value", "Unreachable for", 140, unit="s", decimals=0, mappings=words({"-1": ("since the start", CALM)}))],
-              "none", sort="Exporter"),
+              "needs node_exporter", sort="Machine"),
     ]
 
 
-def component_health() -> Json:
+def monitoring(exporters: Exporters) -> list[Json]:
+    def of_exporter(series: str, ours: str = "sentinel_exporter_build_info") -> Query:
+        return Query(f'max by (id) (label_join({fresh(series)} and on (job, instance) ({ours}), "id", " ", "job", "instance"))')
+
+    # An exporter that is down has no series of its own.
+    seen_today = "max_over_time(sentinel_exporter_build_info[1d:5m]) or sentinel_exporter_build_info"
+    height = min(8, 3 + 2 * len(exporters))
+    polled = fresh("sentinel_exporter_collector_success")
+    all_respond = f'''label_replace(label_replace(min by (job) ({polled}) == 1, "target", "all respond", "", ""),
+      "collector", "-", "", "") * -2'''
+    failing = f"({polled} == 0)"
+    succeeded = words({"0": ("FAILED", BROKEN), "1": ("OK", CALM)})
+    return [
+        row("Monitoring"),
+        table("Exporters", """Whether Prometheus can scrape each exporter. DOWN: check systemctl status on its host. Config:
+              whether the last reload succeeded; the log names file and line. State dir: whether the state directory is
+              writable; check its owner.""", (24, height),
+              [of_exporter("up", seen_today), of_exporter("sentinel_exporter_config_last_reload_successful"),
+               of_exporter("sentinel_exporter_state_directory_writable"), of_exporter("process_resident_memory_bytes")],
+              [Column("id", "Exporter"), Column("Value #A", "Status", 75, mappings=STATE),
+               Column("Value #B", "Config", 70, mappings=succeeded), Column("Value #C", "State dir", 85, mappings=succeeded),
+               Column("Value #D", "Memory", 75, unit="bytes", decimals=0)],
+              "no exporters", sort="Status, Exporter"),
+        table("Unreachable targets", """Targets that did not respond at the last scrape. If the target itself is up, check
+              the firewall, the password and the host name. An exporter that is down has no row.""", (24, max(5, height - 1)),
+              [Query(once(with_own(f"""{ago("sentinel_exporter_collector_last_success_timestamp_seconds")} and {failing}
+                                       or {failing} - 1""", "target"), "job, collector, target") + f" or {all_respond}")],
+              [Column("job", "Exporter", 130), Column("collector", "Collector", 110), Column("target", "Target"),
+               duration("Value", "Unreachable for", {"-1": ("since the start", CALM), "-2": ("-", CALM)})],
+              "no exporter reports", sort="-Unreachable for, Exporter"),
+        *certificates(),
+        table("Prometheus federation", """The age of the newest sample from each Prometheus server. Red: that site or the
+              link to it is down, and its data here are outdated. Open the dashboards of that site instead.""", (12, 4),
+              [Query(f"time() - {last_seen('prometheus_build_info', 'instance')}")],
+              [Column("instance", "Prometheus"),
+               Column("Value", "Last sample age", 140, DURATION, 0, TINY, limits("text", (90, BROKEN)), solid=False)],
+              "needs a job that scrapes Prometheus", sort="Prometheus"),
+    ]
+
+
+def component_health(exporters: Exporters) -> Json:
+    """The panels that a single server leaves empty come last."""
     return dashboard(
         "sentinel-component-health", "Sentinel / Component Health",
         "Each part in detail: PostgreSQL, Redis, DNS, backups, and the monitoring itself.", "now-6h",
-        [*postgres(), *waiting_clients(), *redis(), *successors(), *server_load(), *dns(), *sites(), *backups(), *monitoring()],
-        variables=VARIABLES, annotations=ANNOTATIONS, links=LINKS)
+        [*needing(POSTGRES_HA, *postgres(), *waiting_clients()), *needing(REDIS_SENTINEL, *redis()), *needing(PIHOLE_EXPORTER, *dns()),
+         *needing(SITE_PROBE, *sites()), *needing(BACKUP_STATUS, *backups()), *monitoring(exporters),
+         row("Server load"), *usual_series(), *machines(), *successors()],
+        exporters, variables=VARIABLES, annotations=ANNOTATIONS, links=LINKS)

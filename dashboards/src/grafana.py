@@ -3,10 +3,9 @@ from __future__ import annotations
 
 import dataclasses
 import string
-import zlib
 from typing import Any
 
-Json = dict[str, Any]
+from layout import Exporters, Json, kept, placed
 
 DATA_SOURCE: Json = {"type": "prometheus", "uid": "${datasource}"}
 # Each colour has one meaning and always comes with a word. White text is legible on the darker green, even at night.
@@ -16,6 +15,10 @@ WORKS, BROKEN, EVENT, LEADS, UNKNOWN = GREEN, RED, ORANGE, BLUE, PURPLE
 CALM = "transparent"
 # boards.py gives this label to the series of each environment, so that tables and legends tell them apart.
 ENVIRONMENT = "environment_name"
+# This unit writes "1 minute" and "47 minutes". The unit "s" would write "1 mins" and "1.33 mins".
+DURATION = "dtdurations"
+# A graph has at most so many points, so that it costs no more where the layout makes it wider.
+GRAPH_STEPS = 360
 
 
 @dataclasses.dataclass(frozen=True)
@@ -38,6 +41,25 @@ def renamed(texts: dict[str, str]) -> list[Json]:
     """Shows a value that matches a pattern as its text, in which $1 is the first group."""
     return [{"type": "regex", "options": {"pattern": pattern, "result": {"text": text, "index": index}}}
             for index, (pattern, text) in enumerate(texts.items())]
+
+
+def _between(low: float, high: float, text: str) -> Json:
+    return {"type": "range", "options": {"from": low, "to": high, "result": {"text": text}}}
+
+
+def whole_seconds() -> list[Json]:
+    """With one decimal, DURATION writes "1 minute, 20 seconds", but also "27 seconds, 314 milliseconds". These mappings round
+    the latter."""
+    return [_between(1, 1.5, "1 second"), *(_between(seconds - 0.5, seconds + 0.5, f"{seconds} seconds") for seconds in range(2, 60)),
+            _between(59.5, 60.999, "1 minute"), *TINY]
+
+
+def when_negative(text: str) -> list[Json]:
+    """DURATION would write "1 minute ago"."""
+    return [_between(-1e12, -1e-9, text), *TINY]
+
+
+TINY = [_between(0, 0.000999, "0 seconds")]  # DURATION has no text for less than a millisecond.
 
 
 def limits(base: str, *steps: tuple[float, str]) -> Json:
@@ -152,26 +174,29 @@ def bars(title: str, about: str, size: tuple[int, int], queries: list[Query], un
         "orientation": "horizontal", "displayMode": "basic", "showUnfilled": True, "valueMode": "text", "namePlacement": "left",
         "sizing": "auto", "minVizWidth": 8, "minVizHeight": 16, "maxVizHeight": 40, "text": {"titleSize": 14, "valueSize": 14},
         "reduceOptions": _LATEST},
-        {"unit": unit, "noValue": nothing, "min": 0, "color": {"mode": "thresholds"}, "thresholds": limits(BLUE), "links": []}, [])
+        {"unit": unit, "decimals": 1, "noValue": nothing, "min": 0, "color": {"mode": "thresholds"}, "thresholds": limits(BLUE),
+         "links": []}, [])
 
 
-def timeline(title: str, about: str, size: tuple[int, int], queries: list[Query], mappings: list[Json], *,
+def timeline(title: str, about: str, size: tuple[int, int], queries: list[Query], mappings: list[Json], nothing: str, *,
              legend: bool = True, value: str = "auto", links: list[Json] | None = None) -> Json:
     """Returns a panel with one row for each series. A bar lasts while the value is constant; missing data leave a gap.
 
     The colour mode must not be `thresholds`: Grafana would replace each value by its threshold, and ignore the mappings.
+    The transformation drops the empty results, for which Grafana would say "Data does not have a time field".
     """
     return _panel("state-timeline", title, about, size, _targets(queries, over_time=True), {
         "mergeValues": True, "showValue": value, "alignValue": "left", "rowHeight": 0.85,
         "legend": {"showLegend": legend, "displayMode": "list", "placement": "bottom"},
         "tooltip": {"mode": "single", "sort": "none"}},
-        {"unit": "none", "noValue": "no data", "color": {"mode": "fixed", "fixedColor": GREY},
-         "mappings": mappings, "links": links or [], "custom": {"fillOpacity": 80, "lineWidth": 0}}, [])
+        {"unit": "none", "noValue": nothing, "color": {"mode": "fixed", "fixedColor": GREY},
+         "mappings": mappings, "links": links or [], "custom": {"fillOpacity": 80, "lineWidth": 0}}, [],
+        [{"id": "filterFieldsByName", "options": {"include": {"pattern": ".*"}}}])
 
 
-def graph(title: str, about: str, size: tuple[int, int], queries: list[Query], unit: str, *,
+def graph(title: str, about: str, size: tuple[int, int], queries: list[Query], unit: str, nothing: str, *,
           largest: float | None = None, stacked: bool = False, logarithmic: bool = False,
-          links: list[Json] | None = None, nothing: str = "no data") -> Json:
+          links: list[Json] | None = None, steps: int = GRAPH_STEPS) -> Json:
     """Returns a line graph whose axis starts at 0. A query with a colour is a limit, and is drawn dashed."""
     defaults: Json = {
         "unit": unit, "noValue": nothing, "min": 0, "color": {"mode": "palette-classic"},
@@ -181,14 +206,16 @@ def graph(title: str, about: str, size: tuple[int, int], queries: list[Query], u
     if logarithmic:  # This scale keeps both short and long durations readable.
         defaults["custom"]["scaleDistribution"] = {"type": "symlog", "log": 10, "linearThreshold": 1}
         defaults["mappings"] = [{"type": "value", "options": {"-1": {"text": " ", "index": 0}}}]  # Hides the tick label -1.
+    if unit == "none":  # Sessions and clients are whole numbers.
+        defaults["decimals"] = 0
     if largest is not None:
         defaults["max"] = largest
     overrides = _colors(queries)
     for override in overrides:
         override["properties"].append({"id": "custom.lineStyle", "value": {"fill": "dash", "dash": [10, 10]}})
-    return _panel("timeseries", title, about, size, _targets(queries, over_time=True), {
+    return with_steps(steps, _panel("timeseries", title, about, size, _targets(queries, over_time=True), {
         "legend": {"showLegend": True, "displayMode": "list", "placement": "bottom", "calcs": []},
-        "tooltip": {"mode": "multi", "sort": "desc"}}, defaults, overrides)
+        "tooltip": {"mode": "multi", "sort": "desc"}}, defaults, overrides))
 
 
 @dataclasses.dataclass(frozen=True)
@@ -203,6 +230,21 @@ class Column:
     thresholds: Json | None = None
     links: list[Json] | None = None
     solid: bool = True  # The colour fills the cell, not only the text.
+
+
+def duration(field: str, heading: str, special: dict[str, tuple[str, str]] | None = None) -> Column:
+    """Returns a column with the largest unit of a duration, such as "4 minutes". `special` has the words for other values."""
+    return Column(field, heading, 135, DURATION, 0, (words(special) if special else []) + TINY)
+
+
+def measured(field: str, heading: str, special: dict[str, tuple[str, str]] | None = None) -> Column:
+    """Returns a column for a downtime or a loss, which must not be rounded down to whole minutes."""
+    return Column(field, heading, 190, DURATION, 1, (words(special) if special else []) + whole_seconds())
+
+
+def time_left(field: str, heading: str, when_over: str) -> Column:
+    """Returns a column that turns red below 0. The first colour is that of an empty cell."""
+    return Column(field, heading, 110, DURATION, 0, when_negative(when_over), limits("text", (-1e12, RED), (0, "text")), solid=False)
 
 
 def _cell(column: Column) -> Json:
@@ -267,21 +309,6 @@ def row(title: str) -> Json:
     return {"type": "row", "title": title, "collapsed": False, "gridPos": {"w": 24, "h": 1}, "panels": []}
 
 
-def _placed(panels: list[Json]) -> list[Json]:
-    """Places the panels from left to right, each at the highest free position, so that two fit beside a tall one.
-
-    A panel's id is derived from its title, so that links remain valid when another panel is inserted.
-    """
-    filled = [0] * 24  # This is the first free grid row of each column.
-    for panel in panels:
-        width, height = panel["gridPos"]["w"], panel["gridPos"]["h"]
-        y, x = min((max(filled[left:left + width]), left) for left in range(24 - width + 1))
-        panel["gridPos"] = {"x": x, "y": y, "w": width, "h": height}
-        panel["id"] = zlib.crc32(panel["title"].encode()) % 99991 + 1
-        filled[x:x + width] = [y + height] * width
-    return panels
-
-
 def variable(name: str, label: str, query: str) -> Json:
     """Returns a multi-value variable that selects All by default."""
     return {"name": name, "label": label, "type": "query", "datasource": DATA_SOURCE, "definition": query,
@@ -314,7 +341,7 @@ def annotation(name: str, color: str, expr: str, title: str, text: str) -> Json:
             "titleFormat": title, "textFormat": text, "tagKeys": "service,scope"}
 
 
-def dashboard(uid: str, title: str, about: str, since: str, panels: list[Json], *, variables: list[Json],
+def dashboard(uid: str, title: str, about: str, since: str, panels: list[Json], exporters: Exporters, *, variables: list[Json],
               annotations: list[Json], links: list[Json], refresh: str = "30s") -> Json:
     source = {"name": "datasource", "label": "Data source", "type": "datasource", "query": "prometheus", "regex": "",
               "hide": 0, "includeAll": False, "multi": False, "refresh": 1, "options": [],
@@ -324,4 +351,4 @@ def dashboard(uid: str, title: str, about: str, since: str, panels: list[Json], 
             "schemaVersion": 39, "version": 1, "refresh": refresh, "timezone": "browser", "graphTooltip": 1,
             "fiscalYearStartMonth": 0, "liveNow": False, "weekStart": "", "timepicker": {},
             "time": {"from": since, "to": "now"}, "links": links, "templating": {"list": [source, *variables]},
-            "annotations": {"list": annotations}, "panels": _placed(panels)}
+            "annotations": {"list": kept(annotations, exporters)}, "panels": placed(kept(panels, exporters))}

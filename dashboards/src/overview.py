@@ -1,12 +1,15 @@
 """HA Overview is the first dashboard that the on-call operator opens."""
-from grafana import (BROKEN, CALM, ORANGE, RED, UNKNOWN, WORKS, YELLOW, Column, Json, Query,
-                     all_of, dashboard, graph, highest_of, link, table, tiles, timeline, words, worst_of_each)
-from budget import left_of_month
-from queries import (CLUSTER, DATABASES, DNS_ROUTES, PUBLIC, SCOPE, SERVICE, active, ago, down_for, firing, fresh, history,
+from grafana import (BROKEN, CALM, GRAPH_STEPS, ORANGE, RED, UNKNOWN, WORKS, YELLOW, Column, Json, Query, all_of, dashboard, duration,
+                     graph, highest_of, link, measured, table, tiles, time_left, timeline, with_steps, words, worst_of_each)
+from budget import down_in_month, left_of_month
+from layout import BACKUP_STATUS, OF_DATABASES, OF_SERVICES, PIHOLE_EXPORTER, POSTGRES_HA, SITE_PROBE, Exporters, is_small, needing
+from queries import (CLUSTER, DATABASES, DNS_ROUTES, PUBLIC, SCOPE, SERVICE, active, ago, awaiting_promotion, down_for, firing, fresh,
                      judged, last_backup_run, last_seen, leader_failures, leaderless, leaders, lost_in, newest, of_ours, once, outcome,
-                     overall, pihole_states, rules_run, split_brain, up, watched, what, without_forecast, works, worst_history)
-from shared import (ANNOTATIONS, HISTORY, LINKS, PIHOLE, PRIORITY, RUNBOOKS, SERVICE_NAMES, STATE, TIME_LEFT, TO_COMPONENTS,
-                    TO_FAILOVER, VARIABLES)
+                     overall, pihole_states, rules_run, split_brain, up, watched, what, without_forecast, without_standby, works,
+                     worst_history)
+from server_load import load_of_services
+from shared import (ANNOTATIONS, HISTORY, LINKS, NOT_DOWN, PIHOLE, PRIORITY, RUNBOOKS, SERVICE_NAMES, STATE, TO_COMPONENTS, TO_FAILOVER,
+                    VARIABLES)
 
 USERS, DNS, SITES = 'service="site", scope="all"', 'service="dns", scope="all"', 'service="site", scope!="all"'
 POSTGRES, WRITE_PORT, REDIS, REDIS_PORT = (f'service="{name}", {SCOPE}' for name in ("postgres", "postgres_rw", "redis", "redis_rw"))
@@ -108,12 +111,12 @@ def active_alerts() -> list[Json]:
               an alert yet. Soon: the alert is pending.""", (18, 5), all_of(ages),
               [Column("priority", "Priority", 95, mappings=PRIORITY),
                Column("alertname", "Alert", 260, links=[link("Runbook", f"{RUNBOOKS}/${{__value.raw}}.md", True)]),
-               Column("about", "Affects"), Column("Age", "Duration", 100, unit="s", decimals=0, mappings=words({"-1": ("-", CALM)}))],
+               Column("about", "Affects"), duration("Age", "Duration", {"-1": ("-", CALM)})],
               "no alerts", sort="Priority, Duration", computed=highest_of(ages)),
     ]
 
 
-def services() -> list[Json]:
+def services(exporters: Exporters) -> list[Json]:
     def paged(match: str) -> str:
         return f"{firing(f'{WAKES}, {match}')} * {DEGRADED}"
 
@@ -135,29 +138,30 @@ def services() -> list[Json]:
         *tile("Backups", " or ".join((f"(1 - {last_backup_run()}) * {DEGRADED}", unseen_backups(UNSEEN), paged('component="backup"'))),
               cause_rank('service="backup"', DEGRADED))]
     shown = {str(rank): RANKS[rank] for rank in (ATTENTION, DEGRADED, UNSEEN, DOWN)} | {str(OK): ("UP", WORKS)}
-    return [
+    count = len(exporters) + bool(exporters & SITE_PROBE)  # site-probe has the tiles Users and Sites.
+    return needing(
+        OF_SERVICES | BACKUP_STATUS,
         worst_of_each(tiles(
             "Service status", """The worst service of each kind. DOWN: writes, lookups or the public page fail now, or again
             and again. DEGRADED: a site is down, data are at risk, or the next failure would cause an outage;
             see the tables below and Active alerts. ATTENTION: a defect can wait for the next working day. UNKNOWN: its exporter
-            is down; see Component Health.""", (24, 4),
-            queries, "none", letters=28, mappings=words(shown), links=[TO_COMPONENTS])),
-    ]
+            is down; see Component Health.""", (max(8, 4 * count) if is_small(exporters) else 24, 4),
+            queries, "no exporter reports", letters=28, mappings=words(shown), links=[TO_COMPONENTS])))
 
 
 def sites() -> list[Json]:
     state = works(SITES, "scope")
     receives = f"""max by (scope) (label_replace({active('service="site"')}, "scope", "$1", "holder", "(.+)"))"""
-    return [
+    return needing(
+        SITE_PROBE,
         table("Site status", """Whether each site serves the public name, and whether DNS sends users to it. If the active site is DOWN,
               open the runbook of SiteDown.""", (9, 5),
               [Query(state), Query(f"{receives} or ({state}) * 0 - 1"),
                Query(f"max by (scope) ({down_for(SITES)}) or ({state}) * 0")],
               [Column("scope", "Site"), Column("Value #A", "Status", 95, mappings=STATE),
                Column("Value #B", "Traffic", 95, mappings=words({"0": ("standby", CALM), "1": ("active", CALM), "-1": ("UNKNOWN", UNKNOWN)})),
-               Column("Value #C", "Down for", 90, unit="s", decimals=0, mappings=words({"0": ("-", CALM)}))],
-              "no sites", sort="Status, Site", links=[TO_FAILOVER]),
-    ]
+               duration("Value #C", "Down for", NOT_DOWN)],
+              "no sites", sort="Status, Site", links=[TO_FAILOVER]))
 
 
 def prospects() -> list[Json]:
@@ -168,9 +172,11 @@ def prospects() -> list[Json]:
     state = works(DATABASES, SERVICE)
     ports = f'label_replace({works(WRITE_PORTS, SERVICE)}, "service", "$1", "service", "(.+)_rw")'
     failures = leader_failures('service=~"postgres|redis|site", scope=~"$scope|all"')
-    forecasts = {"Outcome": [*(scenarios(outcome(one)) for one in failures), *(Query(what(without_forecast(one))) for one in (DATABASES, USERS))],
+    forecasts = {"Outcome": [*(scenarios(outcome(one)) for one in failures), *(Query(what(without_forecast(one))) for one in (DATABASES, USERS)),
+                             Query(what(f"{awaiting_promotion()} * 0.5 or {without_standby()} * 4"))],
                  "Loss": [scenarios(lost_in(one)) for one in failures]}
-    return [
+    return needing(
+        OF_DATABASES,
         table("Active database primary", """The server that accepts writes. Two rows for one service mean a split brain:
               see its runbook. NONE: writes fail; see the runbook under Active alerts.""", (15, 5),
               [Query(what(leaders(DATABASES), "what, leader")), Query(what(leaderless(DATABASES), "what, leader")),
@@ -180,35 +186,38 @@ def prospects() -> list[Json]:
                Column("Value #C", "Status", 115, mappings=STATE + words({"-2": ("SPLIT BRAIN", BROKEN)})),
                Column("leader", "Leader", mappings=words({"NONE": ("NONE", BROKEN), "UNKNOWN": ("UNKNOWN", UNKNOWN)})),
                Column("Value #D", "Write port", 100, mappings=STATE),
-               Column("Value #E", "Down for", 100, unit="s", decimals=0, mappings=words({"0": ("-", CALM)}))],
+               duration("Value #E", "Down for", NOT_DOWN)],
               "no databases", sort="-Down for, Status, Service", links=[TO_FAILOVER]),
+    ) + needing(
+        OF_DATABASES | SITE_PROBE,
         table("Failover readiness", """What would follow if the leader or its whole site failed now, as `sentinelctl whatif`
-              reports it. NO: no standby could be promoted; repair one today. MANUAL: an operator would have to promote one.
+              reports it. NO: no standby could be promoted; repair one today. MANUAL: an operator would have to promote one;
+              if it is red, the leader has failed, so open the runbook of PostgresPromoteByHand now.
               Data loss: the seconds of writes that the successor lacks.""", (12, 7),
               all_of(forecasts),
               [Column("what", "Scenario", mappings=SERVICE_NAMES),
                Column("Outcome", "Failover", 115, mappings=words({
-                   "0": ("DOWN", BROKEN), "1": ("NO", BROKEN), "2": ("MANUAL", CALM), "3": ("AUTOMATIC", CALM), "-1": ("UNKNOWN", UNKNOWN)})),
-               Column("Loss", "Data loss", 95, unit="s", decimals=1, mappings=words({"-2": ("UNKNOWN", UNKNOWN)}))],
-              "no service with a standby", sort="Failover, Scenario", links=[TO_COMPONENTS], computed=highest_of(forecasts)),
-    ]
+                   "0": ("DOWN", BROKEN), "0.5": ("MANUAL", BROKEN), "1": ("NO", BROKEN), "2": ("MANUAL", CALM), "3": ("AUTOMATIC", CALM),
+                   "4": ("no standby", CALM), "-1": ("UNKNOWN", UNKNOWN)})),
+               duration("Loss", "Data loss", {"-2": ("UNKNOWN", UNKNOWN)})],
+              "needs a standby or a second site", sort="Failover, Scenario", links=[TO_COMPONENTS], computed=highest_of(forecasts)))
 
 
 def events() -> list[Json]:
-    return [
-        timeline("Availability history", """Red: at least one service of this kind was down. Orange: an outage was too
-                 short for this resolution. A gap: the service was not monitored. Open Failover for the details.""", (12, 7),
-                 [Query(worst_history(USERS), "Users"), Query(worst_history(DNS), "DNS"),
-                  Query(worst_history(SITES, "scope"), "Site {{scope}}"),
-                  Query(overall("max", history(f'service=~"postgres|postgres_clients", {SCOPE}')), "PostgreSQL"),
-                  Query(worst_history(REDIS), "Redis")], HISTORY, links=[TO_FAILOVER]),
-    ]
+    return needing(OF_SERVICES, with_steps(GRAPH_STEPS, timeline(
+        "Availability history", """Red: at least one service of this kind was down. Orange: an outage was too short for this
+        resolution. A gap: one of them was not monitored. Open Failover for the details.""", (12, 7),
+        [Query(worst_history(USERS), "Users"), Query(worst_history(DNS), "DNS"),
+         Query(worst_history(SITES, "ANY_ENVIRONMENT, scope"), "Site {{scope}}"),
+         Query(worst_history(f'service=~"postgres|postgres_clients", {SCOPE}'), "PostgreSQL"),
+         Query(worst_history(REDIS), "Redis")], HISTORY, "nothing was monitored in this time range", links=[TO_FAILOVER])))
 
 
 def parts() -> list[Json]:
     deadline = newest("backup_deadline_timestamp_seconds", "backup")
     success = newest("backup_last_success_timestamp_seconds", "backup")
-    return [
+    return needing(
+        PIHOLE_EXPORTER,
         table("DNS health", """The state of each Pi-hole, and how long it has lasted. Red: its clients cannot resolve names,
               or see ads. Open its runbook under Active alerts.""", (12, 5),
               [Query(pihole_states()),
@@ -216,13 +225,10 @@ def parts() -> list[Json]:
                Query(f"""min by (pihole) ({ago(fresh('pihole_state_since_timestamp_seconds'))})
                      or time() - {last_seen('pihole_state{state="ok"}', "pihole")}""")],
               [Column("pihole", "Pi-hole"), Column("state", "State", mappings=PIHOLE),
-               Column("Value #B", "Duration", 90, unit="s", decimals=0)],
+               duration("Value #B", "Duration")],
               "no Pi-holes", sort="Pi-hole", links=[TO_COMPONENTS]),
-        graph("Replication lag", """How far each standby is behind. Above the dashed line, check the standby, its disk and
-              the link. The lag of a standby that is down keeps growing.""", (12, 9),
-              [Query(f"max by (pg_cluster, member) ({fresh(f'postgres_ha_replication_lag_seconds{{{CLUSTER}}}')})", "{{pg_cluster}} {{member}}"),
-               Query(f"max(postgres_ha_replication_lag_objective_seconds{{{CLUSTER}}})", "objective", RED)],
-              "suffix:s", logarithmic=True, links=[TO_COMPONENTS]),
+    ) + needing(
+        BACKUP_STATUS,
         table("Backup status", """Red: the last run failed, or the next backup is overdue. Run it manually today. The age is
               that of the newest restorable backup.""", (12, 4),
               [Query(f"{last_backup_run()} or {unseen_backups(-1)}"),
@@ -230,15 +236,28 @@ def parts() -> list[Json]:
               [Column("backup", "Backup"),
                Column("Value #A", "Last run", 85, mappings=words(
                    {"0": ("FAILED", BROKEN), "1": ("OK", CALM), "-1": ("UNKNOWN", UNKNOWN)})),
-               Column("Value #B", "Age", 85, unit="s", decimals=1),
-               Column("Value #C", "Due in", 85, unit="s", decimals=1, thresholds=TIME_LEFT, solid=False)],
-              "no backups", sort="Last run, Due in", links=[TO_COMPONENTS]),
-    ]
+               measured("Value #B", "Age"), time_left("Value #C", "Due in", "overdue")],
+              "no backups", sort="Last run, Due in", links=[TO_COMPONENTS]))
 
 
-def overview() -> Json:
+def replication() -> list[Json]:
+    lag = f"postgres_ha_replication_lag_seconds{{{CLUSTER}}}"
+    return needing(POSTGRES_HA, graph(
+        "Replication lag", """How far each standby is behind. Above the dashed line, check the standby, its disk and
+        the link. The lag of a standby that is down keeps growing.""", (12, 7),
+        [Query(f"max by (pg_cluster, member) ({fresh(lag)})", "{{pg_cluster}} {{member}}"),
+         Query(f"max(postgres_ha_replication_lag_objective_seconds{{{CLUSTER}}} and on (pg_cluster) {lag})", "objective", RED)],
+        "suffix:s", "needs a standby", logarithmic=True, links=[TO_COMPONENTS]))
+
+
+def overview(exporters: Exporters) -> Json:
+    state = [*overall_status(), *active_alerts(), *services(exporters)]
+    leading, down, load = [*sites(), *prospects()], down_in_month(exporters), load_of_services()
+    if is_small(exporters):
+        details = [*down, *events(), *load, *leading, *parts(), *left_of_month(), *replication()]
+    else:
+        details = [*leading, *events(), *parts(), *replication(), *down, *left_of_month(), *load]
     return dashboard(
         "sentinel-ha-overview", "Sentinel / HA Overview",
         "The state of all services, their leaders, and whether they would survive the next failure. Start here.", "now-3h",
-        [*overall_status(), *active_alerts(), *services(), *sites(), *prospects(), *events(), *parts(), *left_of_month()],
-        variables=VARIABLES, annotations=ANNOTATIONS, links=LINKS)
+        state + details, exporters, variables=VARIABLES, annotations=ANNOTATIONS, links=LINKS)

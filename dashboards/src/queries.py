@@ -71,7 +71,7 @@ def pace(counter: str) -> str:
 
 def rate_in_graph(counter: str) -> str:
     """Returns the rate per second since the previous point. Five minutes apply where that period has too few scrapes."""
-    return f"((rate({counter}[$__rate_interval]) or rate({counter}[5m])) and {_reported(counter)})"
+    return f"((rate({counter}[$__rate_interval]) or rate({counter}[5m])) and {fresh(counter)})"
 
 
 def once(series: str, by: str) -> str:
@@ -163,9 +163,12 @@ def notable(series: str, match: str) -> str:
     return f"({series}) unless on ({by}) ({monitored} unless on ({by}) {chosen})"
 
 
-def worst_history(match: str, by: str = "service") -> str:
-    """Returns the worst state of all services of a kind, in all environments."""
-    return f"max by (ANY_ENVIRONMENT, {by}) ({history(match)})"
+def worst_history(match: str, by: str = "ANY_ENVIRONMENT") -> str:
+    """Returns the worst state of all services of a kind, in all environments. They are not up while the state of one is unknown,
+    including one whose exporter has stopped since the start of the range."""
+    monitored = f"ha_look_interval_seconds{{{match}}}"
+    unknown = f"{once(f'{monitored} or {monitored} @ start()', SERVICE)} * 0 + 0.5"
+    return f"max by ({by}) ({history(match)} or {unknown}) != 0.5"
 
 
 def pihole_states() -> str:
@@ -211,9 +214,23 @@ def without_forecast(match: str) -> str:
     return f"{up(match, SERVICE)} == 0 or {known} unless on ({SERVICE}) {fresh(f'ha_without{{{match}}}')}"
 
 
-def what(series: str, by: str = "what") -> str:
+def awaiting_promotion() -> str:
+    """Has a result for each database that stays down until an operator promotes a standby, as in PostgresPromoteByHand."""
+    def having(causes: str) -> str:
+        return once(fresh(f'ha_cause_level_info{{{DATABASES}, cause=~"{causes}"}}'), SERVICE)
+
+    return f"({having('only_by_hand')} and {up(DATABASES, SERVICE)} == 0 unless {having('about_to_take_over|not_taken_over')})"
+
+
+def without_standby() -> str:
+    """Has a result for each database that is up on its only server."""
+    servers = once(fresh(f"ha_active{{{DATABASES}}}"), f"{SERVICE}, holder")
+    return f"(count by ({SERVICE}) ({servers}) == 1 and {up(DATABASES, SERVICE)} == 1)"
+
+
+def what(series: str, by: str = "what", operator: str = "max") -> str:
     """Adds the label `what`, by which the rows of a table merge. shared.SERVICE_NAMES gives it a display name."""
-    return once(f'label_join({series}, "what", " ", "service", "scope")', by)
+    return f'{operator} by ({by}) (label_join({series}, "what", " ", "service", "scope"))'
 
 
 def of_ours(alerts: str) -> str:

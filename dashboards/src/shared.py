@@ -1,6 +1,6 @@
 """Definitions that the three dashboards share: value mappings for states, links, variables and annotations."""
-from grafana import (BROKEN, CALM, EVENT, ORANGE, RED, UNKNOWN, WORKS, YELLOW, Json, annotation, limits, link, renamed, setting,
-                     words)
+from grafana import BROKEN, CALM, EVENT, ORANGE, RED, UNKNOWN, WORKS, YELLOW, Json, annotation, link, renamed, setting, words
+from layout import OF_SERVICES, needing
 from past import change_times
 
 # alerts/links.yml defines where the runbooks are published.
@@ -12,18 +12,18 @@ TO_COMPONENTS = link("Component Health", f"/d/sentinel-component-health?{HERE}")
 UP_DOWN = words({"0": ("DOWN", BROKEN), "1": ("UP", WORKS), "-1": ("UNKNOWN", UNKNOWN)})
 STATE = words({"0": ("DOWN", BROKEN), "1": ("UP", CALM), "-1": ("UNKNOWN", UNKNOWN)})
 HISTORY = words({"0": ("UP", WORKS), "1": ("brief outage", EVENT), "2": ("DOWN", BROKEN)})
-# A time that is left turns red below 0. The first colour is that of an empty cell.
-TIME_LEFT = limits("text", (-1e12, RED), (0, "text"))
+NOT_DOWN = {"0": ("-", CALM)}
 PRIORITY = words({"DOWN": ("DOWN", BROKEN), "P0": ("P0", RED), "P1": ("P1", ORANGE), "P2": ("P2", YELLOW),
-                  "UNKNOWN": ("UNKNOWN", UNKNOWN)})
+                  "P0 soon": ("P0 soon", ORANGE), "P1 soon": ("P1 soon", ORANGE), "UNKNOWN": ("UNKNOWN", UNKNOWN)})
 PIHOLE = words({
     "ok": ("up", CALM), "api_dead_dns_alive": ("up, API down", YELLOW),
     "api_denied": ("up, API denied", YELLOW), "blocking_off": ("blocking off", ORANGE),
     "filtering_broken": ("blocking broken", RED), "upstream_dead": ("upstream down", RED),
     "dns_dead_api_alive": ("DNS down", RED), "dns_dead": ("DNS down", RED), "hung": ("hung", RED),
-    "stopped": ("stopped", RED), "host_down": ("host down", RED), "unknown": ("UNKNOWN", UNKNOWN)})
+    "stopped": ("stopped", RED), "host_down": ("host down", RED), "rate_limited": ("router rate-limited", RED),
+    "unknown": ("UNKNOWN", UNKNOWN)})
 # The display names of the label `what`, which has the service and its scope.
-NAMES = {"postgres (.+)": "PostgreSQL $1", "postgres_clients (.+)": "Application of PostgreSQL $1", "redis (.+)": "Redis $1",
+NAMES = {"postgres (.+)": "PostgreSQL $1", "postgres_clients (.+)": "Blocked clients of $1", "redis (.+)": "Redis $1",
          "site all(.*)": "Users$1", "dns all": "DNS", "dns_route (.+)": "DNS route $1"}
 SERVICE_NAMES = renamed(NAMES)
 
@@ -38,7 +38,7 @@ def _named(series: str) -> str:
 
 # boards.py adds the variables that depend on the settings.
 VARIABLES = [setting("runbooks", "label_values(sentinel:links, runbooks)")]
-ANNOTATIONS = [annotation("Failovers", ORANGE, _named(change_times()), "{{what}}", "{{kind}} from {{from}} to {{to}}")]
+ANNOTATIONS = needing(OF_SERVICES, annotation("Failovers", ORANGE, _named(change_times()), "{{what}}", "{{kind}} from {{from}} to {{to}}"))
 LINKS: list[Json] = [
     {"title": "Sentinel", "type": "dashboards", "tags": ["sentinel-exporters"], "asDropdown": False,
      "includeVars": True, "keepTime": True, "targetBlank": False, "icon": "external link", "tooltip": "", "url": ""},

@@ -24,7 +24,8 @@ class Claim:
         return {"span": self.span, "chosen": self.chosen, "ahead": self.ahead, "is_absolute": self.is_absolute}
 
     def holds(self, rows):
-        patterns = [re.escape(row).replace(r"\.\.\.", ".*").replace(r"\*", "[^,|]*") for row in self.rows]
+        any_text = r"(?:[^,|]|, (?=\d))*"  # A comma separates bars, unless it is part of "1 minute, 20 seconds".
+        patterns = [re.escape(row).replace(r"\.\.\.", ".*").replace(r"\*", any_text) for row in self.rows]
         if self.only:
             return len(rows) == len(patterns) and all(map(re.fullmatch, patterns, rows))
         return all(any(re.fullmatch(pattern, row) for row in rows) for pattern in patterns)
@@ -55,9 +56,11 @@ def outages_appear_once(postgres, redis):
         *(has(quote, moment, f"{postgres} | {UP}, brief outage<orange> 15s, {UP}", f"{redis} | {UP}, DOWN<red> {red}s, {UP}", span=900)
           for moment, red in (("brief outages", 45), ("brief outages, a scrape a minute", 60), ("brief outages, two exporters", 45))),
         has("", "broken link", f"{postgres} | {UP}", span=900),
-        # Over two weeks, a step is longer than the outage of 80 s.
-        has("", NO_BACKUP, f"{postgres} | {UP}, brief outage<orange> *, {UP}", span=14 * 86400)]
+        # Over a week, a step is longer than the outage of 80 s.
+        has("", NO_BACKUP, f"{postgres} | {UP}, brief outage<orange> *, {UP}", span=7 * 86400)]
 
+
+DNS_LOAD = [has("The queries per second that each Pi-hole reports", WELL, "ns1 | 2.40 req/s")]
 
 OVERVIEW = {
     "Overall status": [
@@ -76,18 +79,18 @@ OVERVIEW = {
     "Active alerts": [
         only("Alerts by urgency", LOST_SITE, "P0<red> | PostgresNoLeader | billing | *", "P0<red> | SiteDown | north | *",
              "P1<orange> | BackupFailed | ledger | *"),
-        only("DOWN: the outage has not raised", DEAD_LEADER, "DOWN<red> | PostgresNoLeader | billing | 1 min"),
-        only("Soon: the alert is pending", FAILED_OVER, "P1 soon | PostgresNoFailoverCandidate | billing north | *"),
-        has("", "dead routes", "DOWN<red> | RedisWriteRouteDown | sessions | 2 min", "DOWN<red> | PiholesDown | vip | 2 min"),
+        only("DOWN: the outage has not raised", DEAD_LEADER, "DOWN<red> | PostgresNoLeader | billing | 1 minute"),
+        only("Soon: the alert is pending", FAILED_OVER, "P1 soon<orange> | PostgresNoFailoverCandidate | billing north | *"),
+        has("", "dead routes", "DOWN<red> | RedisWriteRouteDown | sessions | 2 minutes", "DOWN<red> | PiholesDown | vip | 2 minutes"),
         only("", "route without blocking"),
-        has("", "early outages", *(f"DOWN<red> | {alert} | {about} | 1 min" for alert, about in (
+        has("", "early outages", *(f"DOWN<red> | {alert} | {about} | 1 minute" for alert, about in (
             ("PostgresWriteRouteDown", "billing"), ("RedisNoMaster", "sessions"), ("SiteDown", "users"), ("PiholesDown", "dns")))),
         only("", "no data", "UNKNOWN<purple> | The rules are not loaded..."),
         only("", FAULTS, "UNKNOWN<purple> | ...the time range ends in the future. | -", span=7200, ahead=3600, is_absolute=True),
-        only("", "expiring certificate", "P2<yellow> | ServerCertificateExpiring | ada:5432 | 5 min"),
-        only("", "failing often", "P2<yellow> | ServiceFailsOften | dns | 5 min"),
+        only("", "expiring certificate", "P2<yellow> | ServerCertificateExpiring | ada:5432 | 5 minutes"),
+        only("", "failing often", "P2<yellow> | ServiceFailsOften | dns | 5 minutes"),
         has("", BLIND, "P1<orange> | PiholeNoExporter | dns | *"),
-        only("", FAULTS, "P2<yellow> | RedisRtoMissed | sessions | -", "P2<yellow> | BackupCopiesLate | photos | 5 min")],
+        only("", FAULTS, "P2<yellow> | RedisRtoMissed | sessions | -", "P2<yellow> | BackupCopiesLate | photos | 5 minutes")],
     "Service status": [
         has("The worst service of each kind", "environments", "PostgreSQL | UNKNOWN<purple>", "Redis | DOWN<red>", "Backups | DEGRADED<orange>"),
         has("", "environments", "Redis | DOWN<red>", "Backups | DEGRADED<orange>", chosen={"namespace": ["production"]}),
@@ -107,7 +110,7 @@ OVERVIEW = {
         has("", "failing often", *(f"{name} | ATTENTION<yellow>" for name in ("Users", "DNS", "PostgreSQL", "Redis"))),
         has("UNKNOWN: its exporter is down", BLIND, "DNS | UNKNOWN<purple>"),
         only("", LAG, "Users | *", "Sites | *", "DNS | *", "Redis | UP<green>", "Backups | *", chosen={"scope": ["sessions"]})],
-    "Site status": [only("Whether each site serves", LOST_SITE, "north | DOWN<red> | active | 2 min", "south | UP | standby | -")],
+    "Site status": [only("Whether each site serves", LOST_SITE, "north | DOWN<red> | active | 2 minutes", "south | UP | standby | -")],
     "Active database primary": [
         only("The server that accepts writes", WELL, "PostgreSQL billing | UP | ada (north) | UP | -", f"Redis sessions | UP | {R1} (north) | - | -"),
         only("Two rows for one service", "split brain", *(f"{service} | SPLIT BRAIN<red> | {leader} (north) | ..." for service, leader in (
@@ -116,61 +119,81 @@ OVERVIEW = {
         has("", "environments", "PostgreSQL billing | UNKNOWN<purple> | UNKNOWN<purple> | UNKNOWN<purple> | - | production",
             "PostgreSQL billing | UP | ada (north) | UP | - | staging qa", "PostgreSQL billing | UP | bob (north) | UP | - | -"),
         has("", "dead routes", f"Redis sessions | UP | {R1} (north) | DOWN<red> | -"),
-        only("NONE: writes fail", DEAD_LEADER, "PostgreSQL billing | DOWN<red> | NONE<red> | DOWN<red> | 1 min", "Redis ...")],
+        only("NONE: writes fail", DEAD_LEADER, "PostgreSQL billing | DOWN<red> | NONE<red> | DOWN<red> | 1 minute", "Redis ...")],
     "Failover readiness": [
-        has("What would follow / MANUAL / Data loss", WELL, "PostgreSQL billing without ada | AUTOMATIC | 20.0 ms",
-            "PostgreSQL billing without north | MANUAL | 600.0 ms"),
-        has("NO: no standby", "same names", "Redis billing without north | NO<red> | -", "PostgreSQL billing without north | MANUAL | *")],
+        has("What would follow / MANUAL / Data loss", WELL, "PostgreSQL billing without ada | AUTOMATIC | 20 milliseconds",
+            "PostgreSQL billing without north | MANUAL | 600 milliseconds"),
+        has("NO: no standby", "same names", "Redis billing without north | NO<red> | -", "PostgreSQL billing without north | MANUAL | *"),
+        has("if it is red, the leader has failed", LOST_SITE, "PostgreSQL billing | MANUAL<red> | -"),
+        has("", DEAD_LEADER, "PostgreSQL billing | DOWN<red> | -"),
+        only("", "one PostgreSQL", "PostgreSQL billing | no standby | -"), only("", "one Redis", "Redis sessions | no standby | -")],
     "Availability history": [
         has("Red: at least one service", FAILED_OVER, f"PostgreSQL | {UP}, DOWN<red> 120s, {UP}", f"Redis | {UP}"),
         has("", "environments", "Redis | DOWN<red> *"),
+        has("one of them was not monitored", "unseen parts", f"PostgreSQL | {UP}, gap *", f"Redis | {UP}", span=900),
         has("A gap", LOST_SITE, f"DNS | {UP}, gap *, {UP}"), *outages_appear_once("PostgreSQL", "Redis")],
     "DNS health": [
-        has("The state of each Pi-hole / Red:", NO_FILTER, "ns1 | up | *", "ns2 | blocking broken<red> | 5 min"),
+        has("The state of each Pi-hole / Red:", NO_FILTER, "ns1 | up | *", "ns2 | blocking broken<red> | 5 minutes"),
+        has("", "rate-limited", "ns1 | router rate-limited<red> | *"),
         has("", "environments", "ns1 | stopped<red> | * | production", "ns1 | up | * | staging qa")],
     "Replication lag": [
         has("How far each standby / Above the dashed line", LAG, "billing bob | 240*", "objective | 10* dashed"),
-        has("keeps growing", LOST_SITE, "billing ada | 120*"),
+        has("keeps growing", LOST_SITE, "billing ada | 120*"), only("", "one PostgreSQL"),
         has("", "environments", "billing bob (production) | *", "billing bob (staging qa) | *", "billing bob | *")],
     "Backup status": [
-        only("Red: the last run failed / The age", NO_BACKUP, "ledger | FAILED<red> | 12.1 hour | *", "photos | OK | 11.1 hour | *"),
-        has("overdue", FAULTS, "photos | OK | * | -1.0 hour<red>"),
+        only("Red: the last run failed / The age", NO_BACKUP, "ledger | FAILED<red> | 12 hours, 7 minutes | *", "photos | OK | 11 hours, 7 minutes | *"),
+        has("overdue", FAULTS, "photos | OK | * | overdue<red>"),
         has("", "environments", "ledger | FAILED<red> | * | * | production", "ledger | OK | * | * | staging qa"),
         only("", "environments", "ledger | OK ...", "photos | OK ...", chosen={"namespace": ["staging"]})],
     "Downtime budget left this month": [
         has("The remaining share", FAILED_OVER, "PostgreSQL | 97%", "Redis | 100%"),
         has("Switchovers do not count", "after the failback", "PostgreSQL | 88%"),
-        has("Red: the target was missed", FAULTS, "PostgreSQL | -2%<red>")],
+        has("Red: the target was missed", FAULTS, "PostgreSQL | -2%<red>"),
+        only("Only monitored time counts", "lost site in a store", "Users | *", "PostgreSQL | *", "Redis | -2%<red>")],
+    "Downtime this month": [
+        has("The downtime of the worst service", FAILED_OVER, "PostgreSQL | 1 minute, 20 seconds", "Redis | 0 seconds"),
+        only("while it was monitored", "lost site in a store", "Users | 0 seconds", "PostgreSQL | 0 seconds", "Redis | 45 minutes, 38 seconds")],
+    "PostgreSQL load": [
+        only("The client sessions", WELL, "billing sessions | 34"), only("", "one PostgreSQL", "billing sessions | 30"),
+        only("", "dead servers", span=15)],
+    "Redis load": [
+        only("The commands per second", WELL, "sessions | 400 ops/s"), only("", "one Redis", "sessions | 400 ops/s"),
+        only("", "dead servers", span=15)],
+    "DNS load": DNS_LOAD,
 }
 
 FAILOVER = {
     "RTO and RPO": [
-        has("The longest outage / Red:", MOVED, "PostgreSQL billing | UP | 4 min | 200%<red> | 2.10 s | 1% | * | *"),
+        has("The longest outage / Red:", MOVED, "PostgreSQL billing | UP | 4 minutes, 0 seconds | 200%<red> | 2 seconds | 1% | * | *"),
         has("Monitored", MOVED, "PostgreSQL billing | ... | 92%", span=3900),
-        has("", MOVED, "Users | UP | 2.83 min | 57% | ...", chosen={"scope": ["billing"]}),
-        has("", "broken link", "PostgreSQL billing | UP | - | - | - | - | 100.000% | *", "Redis sessions | UP | 8 s | 80% | - | - | 99.* | *"),
-        has("", "lost after its link", "PostgreSQL billing | UP | 45 s | * | 5 min | * | 9*% | *",
+        has("", MOVED, "Users | UP | 2 minutes, 50 seconds | 57% | ...", chosen={"scope": ["billing"]}),
+        has("", "broken link", "PostgreSQL billing | UP | - | - | - | - | 100.000% | *", "Redis sessions | UP | 8 seconds | 80% | - | - | 99.* | *"),
+        has("", "lost after its link", "PostgreSQL billing | UP | 45 seconds | * | 5 minutes, 0 seconds | * | 9*% | *",
             "Redis sessions | UP | - | - | - | - | 100.000% | *"),
-        has("", "absent witness", "PostgreSQL billing | UP | 5.83 min | * | - | - | 7*% | *", "Redis sessions | UP | 10 min | ..."),
-        has("", "brief outages, two exporters", "PostgreSQL billing | UP | 2 s | ...", "Redis sessions | UP | 45 s | ..."),
-        has("", "brief outages", "PostgreSQL billing | UP | - | ...", "Redis sessions | UP | 45 s | ...", span=540),
-        has("", "rebooted witness", "PostgreSQL billing | UP | 1 min | 50% | ..."),
-        has("", "two outages in a step", "PostgreSQL billing | UP | 40 s | 33% | ..."),
-        has("", "early outages", "Redis sessions | DOWN<red> | 1 min | 600%<red> | ...", "Users | DOWN<red> | 1 min | 20% | ..."),
-        has("", "early outages", "Redis sessions | - | 1 min | 600%<red> | ...", **TODAY),
-        has("", "brief outages", "Redis sessions | - | 45 s | 450%<red> | - | - | 9*% | 100%", span=4200, ahead=3600),
-        *(has("", "late in the evening", "PostgreSQL billing | - | 4 min | 200%<red> | 2.10 s | ...", "Users | - | 2.83 min | ...", **view)
+        has("", "absent witness", "PostgreSQL billing | UP | 5 minutes, 50 seconds | * | - | - | 7*% | *", "Redis sessions | UP | 10 minutes, 0 seconds | ..."),
+        has("", "brief outages, two exporters", "PostgreSQL billing | UP | 2 seconds | ...", "Redis sessions | UP | 45 seconds | ..."),
+        has("", "brief outages", "PostgreSQL billing | UP | - | ...", "Redis sessions | UP | 45 seconds | ...", span=540),
+        only("", "one Redis restarted", "Redis sessions | UP | 27 seconds | no objective | - | - | 9*% | *"),
+        only("", "one Redis restarted", "Redis sessions | - | 27 seconds | no objective | ...", **TODAY),
+        only("", "one Redis", "Redis sessions | UP | - | - | - | - | 100.000% | *"),
+        only("", "one PostgreSQL restarted", "PostgreSQL billing | UP | 1 minute, 40 seconds | 83% | ..."),
+        has("", "rebooted witness", "PostgreSQL billing | UP | 1 minute | 50% | ..."),
+        has("", "two outages in a step", "PostgreSQL billing | UP | 40 seconds | 33% | ..."),
+        has("", "early outages", "Redis sessions | DOWN<red> | 1 minute | 600%<red> | ...", "Users | DOWN<red> | 1 minute | 20% | ..."),
+        has("", "early outages", "Redis sessions | - | 1 minute | 600%<red> | ...", **TODAY),
+        has("", "brief outages", "Redis sessions | - | 45 seconds | 450%<red> | - | - | 9*% | 100%", span=4200, ahead=3600),
+        *(has("", "late in the evening", "PostgreSQL billing | - | 4 minutes, 0 seconds | 200%<red> | 2 seconds | ...", "Users | - | 2 minutes, 50 seconds | ...", **view)
           for view in LONG_RANGES),
-        has("in the time range", "old failovers", "PostgreSQL billing | UP | - | - | 2 s | ..."),
+        has("in the time range", "old failovers", "PostgreSQL billing | UP | - | - | 2 seconds | ..."),
         has("", "old failovers", "PostgreSQL billing | UP | - | - | - | - | ...", span=3600)],
     "Failover events": [
-        only("within the time range / Switchover", "old failovers", "* 10:10:00 | PostgreSQL | billing | bob | ada | switchover<blue> | 20 s | 2 s"),
+        only("within the time range / Switchover", "old failovers", "* 10:10:00 | PostgreSQL | billing | bob | ada | switchover<blue> | 20 seconds | 2 seconds"),
         only("", "old failovers", span=3600),
-        *(only("", "late in the evening", "* 21:00:00 | Redis | ... | - | 6.67 min", *["..."] * 6, "* 12:21:20 | ... | 1.33 min | 400 ms", **view)
+        *(only("", "late in the evening", "* 21:00:00 | Redis | ... | - | 6 minutes, 40 seconds", *["..."] * 6, "* 12:21:20 | ... | 1 minute, 20 seconds | 400 milliseconds", **view)
           for view in LONG_RANGES),
-        only("", "change without outage", "* 12:00:00 | * | * | ada | bob | unobserved<purple> | - | -", "* 11:10:00 | ... | 9 s | 900 ms"),
-        only("Failover: the old leader failed", "fresh failover", "* 12:09:40 | PostgreSQL | billing | ada | bob | failover<orange> | 2 s | *",
-             "* 11:10:00 | PostgreSQL | billing | cleo | ada | failover<orange> | 9 s | *"),
+        only("", "change without outage", "* 12:00:00 | * | * | ada | bob | unobserved<purple> | - | -", "* 11:10:00 | ... | 9 seconds | 900 milliseconds"),
+        only("Failover: the old leader failed", "fresh failover", "* 12:09:40 | PostgreSQL | billing | ada | bob | failover<orange> | 2 seconds | *",
+             "* 11:10:00 | PostgreSQL | billing | cleo | ada | failover<orange> | 9 seconds | *"),
         has("", "dead routes", "* 11:10:00 | DNS route | vip | ns1 | ns2 | failover<orange> | ..."),
         has("Unobserved", "late in the evening", f"* | Redis | sessions | {R3} | {R1} | unobserved<purple> | - | *")],
     "Failovers": [
@@ -180,12 +203,12 @@ FAILOVER = {
         has("", "dead routes", "11:10:00 | DNS route vip | failover from ns1 to ns2"),
         only("", "old failovers", "10:10:00 | * | switchover from bob to ada")],
     "PostgreSQL: phases of the last failover": [
-        only("Detect: / Elect: / Promote: / Route:", FAILED_OVER, "billing: detect | 1.22 min*", "billing: elect | 500 ms*",
-             "billing: promote | 2.90 s*", "billing: route | 3.20 s*"),
-        only("", "phases of two failovers", "billing: detect | 5 s*", "billing: elect | 5 s*", "billing: promote | 5 s*")],
+        only("Detect: / Elect: / Promote: / Route:", FAILED_OVER, "billing: detect | 73.0 s*", "billing: elect | 0.5 s*",
+             "billing: promote | 2.9 s*", "billing: route | 3.2 s*"),
+        only("", "phases of two failovers", "billing: detect | 5.0 s*", "billing: elect | 5.0 s*", "billing: promote | 5.0 s*")],
     "Redis: phases of the last failover": [
-        only("Detect: / Agree: / Elect: / Promote: / Announce:", REDIS_FAILED_OVER, "sessions: detect | 3 s*", "sessions: agree | 100 ms*",
-             "sessions: elect | 300 ms*", "sessions: promote | 600 ms*", "sessions: announce | 200 ms*")],
+        only("Detect: / Agree: / Elect: / Promote: / Announce:", REDIS_FAILED_OVER, "sessions: detect | 3.0 s*", "sessions: agree | 0.1 s*",
+             "sessions: elect | 0.3 s*", "sessions: promote | 0.6 s*", "sessions: announce | 0.2 s*")],
     "Leader history": [
         has("The leader of each service / A gap", FAILED_OVER, "billing ada | leader<blue> *, gap 200s", "billing bob | leader<blue> 80s"),
         has("Two bars", "split brain", "billing ada | leader<blue> 900s", "billing bob | leader<blue> 900s", span=900),
@@ -196,20 +219,27 @@ FAILOVER = {
         has("", MOVED, f"Site north | {UP}, DOWN<red> *", f"Clients of phones | {UP}, DOWN<red> 240s, {UP}"),
         has("the four of each kind", "many clusters", "PostgreSQL c1 | ...", "PostgreSQL c6 | ...", f"PostgreSQL c7 | {UP}, gap *"),
         has("", "dead routes", f"Redis write port sessions | {UP}, DOWN<red> *", f"DNS route vip | {UP}, DOWN<red> *", f"Pi-hole ns1 | {UP}"),
+        only("Blocked clients have a bar only", "one PostgreSQL restarted", f"PostgreSQL billing | {UP}, DOWN<red> *, {UP}", span=1200),
+        has("", "clients were blocked", "Blocked clients of billing | DOWN<red> 150s, gap *", span=1200),
         has("A gap", BLIND, f"DNS | {UP}, gap *"),
         has("", "environments", "Redis sessions (production) | DOWN<red> *", f"Redis sessions (staging qa) | {UP}"),
         *outages_appear_once("PostgreSQL billing", "Redis sessions")],
     "Availability this month": [
         has("Since the first day / excludes switchovers", "after the failback",
-            "PostgreSQL billing | 99.483% | 5.3 min | 39.3 min | 1.4 s | 1.0 hour", span=300),
-        has("budget is red", FAULTS, "PostgreSQL billing | * | * | -1.0 min<red> | ..."),
+            "PostgreSQL billing | 99.483% | 5 minutes, 20 seconds | 39 minutes | 1 second | 1 hour", span=300),
+        only("Blocked clients", "one PostgreSQL restarted", "PostgreSQL billing | 99.* | 1 minute, 40 seconds | ..."),
+        has("", "clients were blocked", "Blocked clients of billing | - | 2 minutes, 30 seconds | 42 minutes | ..."),
+        has("", "lost site in a store", "Redis sessions | 9* | 45 minutes, 38 seconds | used up<red> | ...", "DNS | - | - | - | - | *"),
+        has("budget is red", FAULTS, "PostgreSQL billing | * | * | used up<red> | ..."),
         has("", WELL, "Users | ...", "Redis sessions | ...", chosen={"scope": ["sessions"]})],
     "Health check history": [
         has("Each check of each site / If only one check", FAULTS, "north api | DOWN<red> *", f"north public | {UP}")],
-    "DNS propagation": [only("How long each resolver / A late resolver", MOVED, "office | 20 s", "phones | 2 min")],
+    "DNS propagation": [only("How long each resolver / A late resolver", MOVED, "office | 20 s", "phones | 95 s"),
+                        only("the last change", "unseen parts", "office | 30 s")],
     "Drills": [
         only("Tests of failover / FAILED / Overdue", WELL, "database-failover | FAILED<red> | 10* | no", "ledger-restore | passed | 10* | no",
              "site-failover | never | - | yes<orange>"),
+        has("", "unseen parts", "ledger-restore | UNKNOWN<purple> | ..."),
         has("", "environments", "ledger-restore | FAILED<red> | * | no | production", "ledger-restore | passed | * | no | staging qa")],
 }
 
@@ -218,16 +248,17 @@ COMPONENT_HEALTH = {
         only("Writable: the number / 2 a split brain", "split brain", "billing | 2<red> | quorum | 0"),
         only("0 is an outage", DEAD_LEADER, "billing | 0<red> | quorum | 0"),
         only("etcd quorum / Elections", FAULTS, "billing | 1 | NO QUORUM<red> | 4")],
-    "PostgreSQL sessions": [has("Client sessions as a share / At 100 %", FAULTS, "billing ada | 100%", "objective | 90% dashed")],
+    "PostgreSQL sessions": [has("Client sessions as a share / At 100 %", FAULTS, "billing ada | 100%", "objective | 90% dashed"),
+                            only("", "dead servers", "objective | ...", span=15)],
     "PostgreSQL members": [
         only("The state of each member / Red:", DEAD_LEADER, "billing ada | north | refused<red> | - | - | - | -",
-             "billing bob | north | standby | 20 ms | 0% | no | no", "billing cleo | south | standby | ..."),
+             "billing bob | north | standby | 20 milliseconds | 0% | no | no", "billing cleo | south | standby | ..."),
         has("", FAULTS, "billing cleo | south | no free session<red> | ..."),
         has("Diverged", "split brain", "billing bob | north | primary | * | * | DIVERGED<red> | no")],
     "PostgreSQL waiting clients": [
         only("behind a lock, with the blocker's / wait in PgBouncer, with the pool's", HIDDEN,
-             "billing | lock on ada | psql, idle in transaction | 1234567 | 30 | 40 s",
-             "billing | PgBouncer ada:6432 | ledger, shop | - | 12 | 17 s"),
+             "billing | lock on ada | psql, idle in transaction | 1234567 | 30 | 40 seconds",
+             "billing | PgBouncer ada:6432 | ledger, shop | - | 12 | 17 seconds"),
         only("", HIDDEN, chosen={"scope": ["sessions"]}), only("", WELL)],
     "PostgreSQL blocked time": [has("For how much of the last three minutes", HIDDEN, "billing | 40 s"), has("", WELL, "billing | 0 s")],
     "Differences from the active server": [
@@ -240,6 +271,7 @@ COMPONENT_HEALTH = {
         only("an exporter that is down", HIDDEN, chosen={"namespace": ["dead"]})],
     "Redis Sentinel": [
         only("Sentinels that respond / Without a replica", FAULTS, "sessions | 3 | 0<red> | 1"),
+        only("", "one Redis", "sessions | no Sentinel | - | -"),
         only("With two masters", "split brain", "sessions | 3 | 2 | 2<red>")],
     "Redis replication lag": [has("How much of the replication stream / would lose", FAULTS, f"sessions {R3} | 2 KiB")],
     "Redis nodes": [
@@ -252,12 +284,14 @@ COMPONENT_HEALTH = {
     "PostgreSQL transactions": [has("Commits and rollbacks", WELL, "billing/ada | 51 ops/s")],
     "PostgreSQL cache hit ratio": [has("The share of blocks / It drops", WELL, "billing/ada | 99%")],
     "PostgreSQL database size": [has("The size of all databases", WELL, "billing/ada | 8.38 GiB")],
-    "Redis commands": [has("Commands per second", WELL, f"{R1} | 400 ops/s")],
+    "Redis commands": [has("Commands per second", WELL, f"{R1} | 400 ops/s"), only("", "one Redis", f"sessions {R1} | 400 ops/s"),
+                       only("", "dead servers", span=15)],
     "Redis cache hit ratio": [only("a node without lookups has no line", FAULTS, f"{R1} | 90*%", f"{R2} | 90*%")],
-    "Redis clients": [has("Connected clients", WELL, f"{R1} | 30")],
+    "Redis clients": [has("Connected clients", WELL, f"{R1} | 30"), only("", "one Redis", f"sessions {R1} | 30")],
     "Pi-holes": [
         has("The state of each Pi-hole / Red:", NO_FILTER, "ns2 | blocking broken<red> | 2.0 ms | ..."),
         has("too old", FAULTS, "ns3 | up | * | * | 125%<red>")],
+    "DNS load": DNS_LOAD,
     "Blocked queries": [has("The blocked share / If it falls to 0", NO_BACKUP, "ns1 | 14.3%", "ns2 | 0%")],
     "Response time by phase": [
         has("The slowest check / Resolve: / Connect and tls: / Wait:", FAULTS, "north wait | 2 s", "south wait | 30 ms",
@@ -267,20 +301,23 @@ COMPONENT_HEALTH = {
         has("How long the certificate / Orange", FAULTS, "north api | 2* | now<orange>", "north public | 39* | no"),
         has("", "environments", "north api | 2* | now<orange> | production")],
     "Backup success rate": [
-        only("The runs that were due / Size and duration / Red:", NO_BACKUP, "ledger | 93% | 14 | 1<red> | 0 | 381 MiB | 14 min",
-             "photos | 100% | 14 | 0 | 0 | 8 GiB | 14 min")],
+        only("The runs that were due / Size and duration / Red:", NO_BACKUP, "ledger | 93% | 14 | 1<red> | 0 | 381 MiB | 14 minutes",
+             "photos | 100% | 14 | 0 | 0 | 8 GiB | 14 minutes"),
+        has("", "unseen parts", "photos | - | 0 | ...")],
     "Recovery points": [
-        only("The age of the data / A dash", FAULTS, "ledger | 11 hour | 1 min | 11 hour | 1<red>", "photos | - | - | - | 0")],
+        only("The age of the data / A dash", FAULTS, "ledger | 11 hours | 1 minute | 11 hours | 1<red>", "photos | - | - | - | -"),
+        has("", "unseen parts", "ledger | * | * | * | 0", "photos | * | * | * | -")],
     "Backup history": [only("The result of the latest run / Red:", NO_BACKUP, "ledger | OK<green> *, FAILED<red> 120s", "photos | OK<green> *")],
     "Exporters": [
         has("Whether Prometheus can scrape / DOWN", BLIND, "pihole south-mon:10063 | DOWN<red> | - | - | -"),
         has("Config: / State dir:", FAULTS, "pihole * | UP | FAILED<red> | OK | 9 MiB", "site-probe * | UP | OK | FAILED<red> | *")],
     "Prometheus federation": [
-        only("The age of the newest sample / Red:", LOST_SITE, "north-mon:9090 | 3 min<red>", "south-mon:9090 | 10 s")],
+        only("The age of the newest sample / Red:", LOST_SITE, "north-mon:9090 | 3 minutes<red>", "south-mon:9090 | 10 seconds")],
     "Machines": [only("The fullest disk / Orange", FAULTS, "north-db:9100 | 90%<orange> | 63%", "south-db:9100 | 60% | 63%")],
     "Unreachable targets": [
-        has("Targets that did not respond", LOST_SITE, "pihole | look | b | 2 min"),
-        only("", FAULTS, "pihole | api | never | since the start")],
+        has("Targets that did not respond", LOST_SITE, "pihole | server | north-1 | 2 minutes"),
+        has("", FAULTS, "pihole | api | never | since the start", "postgres-ha | - | all respond | -"),
+        only("An exporter that is down", BLIND, *(f"{job} | - | all respond | -" for job in ("backup-status", "redis-sentinel", "site-probe")))],
 }
 
 CLAIMS = {"sentinel-ha-overview": OVERVIEW, "sentinel-failover": FAILOVER, "sentinel-component-health": COMPONENT_HEALTH}

@@ -193,6 +193,7 @@ def causes():
 
     for service, scope, cause, level, alert, applies in (
             ("postgres", "billing", "no_leader", "outage", "PostgresNoLeader", down("postgres", "billing")),
+            ("postgres", "billing", "only_by_hand", "outage", "PostgresPromoteByHand", during(SITE_FAILS, LEADER_MOVES - SITE_FAILS)),
             ("postgres", "billing", "no_candidate", "danger", "PostgresNoFailoverCandidate", has_no_candidate),
             ("postgres", "billing", "data_old", "danger", "PostgresReplicationLag", during(STANDBY_FREEZES + 10, 590)),
             ("postgres", "billing", "former_leader_site", "defect", "PostgresStandbyMissing", lambda t: LEADER_MOVES <= t < SITE_RETURNS),
@@ -298,6 +299,9 @@ def redis():
         yield "redis_sentinel_node_memory_used_bytes", {"node": node}, alive(2e8)
         yield "redis_sentinel_node_ops_per_second", {"node": node}, alive(400)
         yield "redis_sentinel_node_evicted_keys_total", {"node": node}, lambda t, node=node: t if redis_up(node, t) else None
+        yield "redis_sentinel_node_commands_total", {"node": node}, lambda t, node=node: 400 * t if redis_up(node, t) else None
+        yield "redis_sentinel_node_connected_clients", {"node": node}, alive(30)
+    yield "redis_sentinel_has_rto", name, 1
     yield "redis_sentinel_known_replicas", name, 2
     yield "redis_sentinel_failover_possible", name, lambda t: int(sum(redis_up(node, t) for node in NODES) > 1)
     yield "redis_sentinel_reachable_sentinels", name, lambda t: 2 if site_down(t, NORTH) else 3
@@ -322,6 +326,7 @@ def dns():
             [0] + [at for start, seconds in OUTAGES["dns", p] for at in (start, start + seconds) if at <= t]))
         yield "pihole_probe_duration_seconds", {**labels, "probe": "resolve", "transport": "udp"}, 0.002
         yield "pihole_gravity_last_update_timestamp_seconds", labels, stamp(-2 * DAY)
+        yield "pihole_query_frequency", labels, lambda t, p=pihole: None if state(p, t) == "stopped" else 2.4
         yield "pihole_probes_counted_total", labels, lambda t: 0.3 * t
         yield "pihole_probes_blocked_total", labels, lambda t: 0.1 * t
         yield "pihole_queries_observed_total", {**labels, "result": "forwarded"}, lambda t: 2 * t
@@ -380,9 +385,9 @@ def sites():
 
 def exporters():
     """Yields the metrics that each exporter reports about itself."""
-    yield "sentinel_exporter_collector_success", {"collector": "look", "target": "a"}, 1
-    yield "sentinel_exporter_collector_success", {"collector": "look", "target": "b"}, lambda t: int(not site_down(t, NORTH))
-    yield "sentinel_exporter_collector_last_success_timestamp_seconds", {"collector": "look", "target": "b"}, stamp(SITE_FAILS)
+    yield "sentinel_exporter_collector_success", {"collector": "server", "target": "south-1"}, 1
+    yield "sentinel_exporter_collector_success", {"collector": "server", "target": "north-1"}, lambda t: int(not site_down(t, NORTH))
+    yield "sentinel_exporter_collector_last_success_timestamp_seconds", {"collector": "server", "target": "north-1"}, stamp(SITE_FAILS)
     yield "sentinel_exporter_config_last_reload_successful", {}, 1
     yield "sentinel_exporter_state_directory_writable", {}, 1
     yield "process_resident_memory_bytes", {}, 9e6

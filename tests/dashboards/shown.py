@@ -123,7 +123,7 @@ def without_data(grafana, prometheus, boards):
             if any(claim.moment == "no data" for claim in claims.CLAIMS[board["uid"]].get(title, [])):
                 continue
             for where, view in views(grafana, prometheus, board, title, "no data"):
-                is_explained = "gridPos" not in part or re.search("[a-zA-Z]", view.get("nothing", ""))
+                is_explained = "gridPos" not in part or view.get("nothing") == part["fieldConfig"]["defaults"]["noValue"]
                 if view["rows"] or "error" in view or not is_explained:
                     yield f"{where}: it shows {view}"
 

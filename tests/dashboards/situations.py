@@ -2,6 +2,8 @@
 
 Times and timestamps are in seconds relative to the moment at which the dashboards are opened, which is 12:10:00.
 """
+import re
+
 import scenario
 from scenario import DAY, HOUR, NORTH, R1, R2, R3, SOUTH
 
@@ -81,6 +83,9 @@ class Situation:
     def stop(self, job, time):
         self.series = [(name, labels, (lambda t, value=value: at(value, t) if t < time else None) if labels.get("job") == job else value)
                        for name, labels, value in self.series]
+
+    def keep(self, condition):
+        self.series = [(name, labels, value) for name, labels, value in self.series if condition(name, labels)]
 
     def samples(self, wanted, now):
         for name, labels, value in self.series:
@@ -393,6 +398,86 @@ def hidden_faults():
     return exporters
 
 
+def alone(job, service):
+    """The quick start: one exporter with its rules, and one server without a standby. All Pi-holes remain."""
+    def remains(name, labels):
+        needs_more = re.search("etcd|patroni|replication|eligible|reachable|addresses|phase|failover|diverged", name)
+        needs_more = needs_more and "objective" not in name
+        is_first = all(labels.get(label, first) in (first, R1) for label, first in (("member", "ada"), ("holder", "ada"), ("node", R1)))
+        return labels.get("job", job) == job and labels.get("service", service) == service and is_first and not needs_more
+
+    one = Situation(scraped=lambda t: True)
+    one.keep(remains)
+    if service == "redis":
+        one.set("redis_sentinel_has_rto", 0)
+    return one
+
+
+def with_clients(one, blocked_seconds=0):
+    """The exporter reports the clients as served while their database is down."""
+    clients = {"service": "postgres_clients", "scope": "billing"}
+    one.add("ha_look_interval_seconds", 1, job="postgres-ha", **clients)
+    one.add("ha_service_up", lambda t: int(not -900 <= t < -900 + blocked_seconds), job="postgres-ha", **clients)
+    for kind, seconds in (("down", blocked_seconds), ("planned", 0), ("watched", 1200)):
+        one.series.append(("month:seconds", clients | {"is": kind}, seconds))
+    one.series.append(("month:budget_seconds", clients, 2678 - blocked_seconds))
+    return one
+
+
+def postgres_restarted(blocked_seconds):
+    one = with_clients(alone("postgres-ha", "postgres"), blocked_seconds)
+    one.outage(-600, 100, **BILLING)
+    one.set("month:seconds", 100, **BILLING, **{"is": "down"})
+    return [one]
+
+
+def redis_restarted():
+    one = alone("redis-sentinel", "redis")
+    one.outage(-600, 27.314, **SESSIONS)
+    return [one]
+
+
+def dead_servers():
+    """Both servers stopped two minutes ago. The exporter of PostgreSQL still has its last count of the sessions."""
+    postgres, redis = alone("postgres-ha", "postgres"), alone("redis-sentinel", "redis")
+    postgres.set("postgres_ha_member_up", lambda t: int(t < -120))
+    for name in ("commands_total", "connected_clients", "ops_per_second"):
+        redis.set(f"redis_sentinel_node_{name}", lambda t: 9000 + t if t < -120 else None)
+    return [postgres, redis]
+
+
+def lost_site_in_a_store():
+    """The north site's sums ended two minutes ago, and lack a long outage of Redis. DNS has sums, although its state was never known."""
+    south, north = Situation(), Situation(NORTH, lambda t: t % 60 == 0 and t <= -120, origin=NORTH)
+    north.keep(lambda name, labels: name.startswith("month:"))
+    south.set("month:seconds", 2738, **SESSIONS, **{"is": "down"})
+    south.set("month:budget_seconds", -60, **SESSIONS)
+    for one in (south, north):
+        one.set("month:seconds", 0, **ALL_DNS)
+    return [south, north]
+
+
+def unseen_parts():
+    """Each of these has nothing to report, which is no good news."""
+    one = Situation()
+    for name in ("ha_look_interval_seconds", "ha_service_up"):
+        one.add(name, lambda t: 1 if t < -600 else None, service="postgres", scope="orders")
+    for name in ("backup_drill_success", "backup_drill_age_objective_seconds"):
+        one.set(name, lambda t: 1 if t < -120 else None, drill="ledger-restore")
+    one.set("backup_runs_expected", 0, backup="photos")
+    one.set("backup_copies", None, backup="photos")
+    one.set("site_failover_propagation_seconds", lambda t: 30 if t >= -60 else 20, resolver="office")
+    one.set("site_failover_propagation_seconds", lambda t: 5 if t < -600 else None, resolver="phones")
+    return [one]
+
+
+def rate_limited():
+    one = Situation()
+    one.set("pihole_state", 0, pihole="ns1")
+    one.add("pihole_state", 1, pihole="ns1", state="rate_limited")
+    return [one]
+
+
 SITUATIONS = {
     "no data": list, "split brain": split_brain, "old failovers": old_failovers, "fresh failover": fresh_failover,
     "phases of two failovers": phases_of_two_failovers, "broken link": broken_link, "environments": environments,
@@ -411,6 +496,10 @@ SITUATIONS = {
     "routes often down": lambda: between_outages("outage", RedisOftenDown=[REDIS_ROUTE], PiholesOftenDown=[DNS_ROUTE]),
     "early outages": early_outages, "sent to the standby": sent_to_standby, "blind peer": blind_peer, "rebooted witness": rebooted_witness,
     "two outages in a step": two_outages_in_a_step, "change without outage": change_without_outage, "no rules": no_rules,
+    "one PostgreSQL": lambda: [with_clients(alone("postgres-ha", "postgres"))], "one Redis": lambda: [alone("redis-sentinel", "redis")],
+    "only Pi-holes": lambda: [alone("pihole", "dns")], "one PostgreSQL restarted": lambda: postgres_restarted(0),
+    "clients were blocked": lambda: postgres_restarted(150), "one Redis restarted": redis_restarted, "dead servers": dead_servers,
+    "lost site in a store": lost_site_in_a_store, "unseen parts": unseen_parts, "rate-limited": rate_limited,
 }
 # The queries look back one day, so the situations lie two days apart.
 TIMES = {name: scenario.BASE + (4 + 2 * index) * DAY + 12 * HOUR + 600 for index, name in enumerate(SITUATIONS)}

@@ -36,6 +36,7 @@ LONGEST_QUERY_BYTES, LONGEST_REQUEST_BYTES = 2200, 8192
 # How often one load may evaluate an operator, function or selector, whatever the time range. Prometheus' time follows this
 # number, whereas its count of samples leaves out most of those in subqueries.
 MOST_EVALUATIONS = 750_000
+BELOW_A_MINUTE = ("Pi-holes", "Response time by phase")  # Their durations are those of single requests.
 LONG_ENOUGH = ("5m", "10m", "1h")
 VARIABLE = re.compile(r"\$\{?([a-zA-Z_]\w*)")
 BUILT_IN = re.compile(r"__\w+")
@@ -159,6 +160,8 @@ def panel_faults(panel, metrics, variables):
         yield "it has no unit"
     elif panel["type"] == "table" and defaults["unit"] != "string":
         yield "it takes names for numbers"
+    if "'s'" in re.findall(r"(?:'unit':|'unit', 'value':) ('\w+')", str(panel["fieldConfig"])) and panel["title"] not in BELOW_A_MINUTE:
+        yield 'the unit s writes "1 mins" and "1.33 mins"'
     for text, color in re.findall(r"'text': '(\w+)', 'color': '([\w-]+)'", str(panel["fieldConfig"])):
         if color != "transparent" and COLOURS.get(text, color) != color:
             yield f"{text} is {color}"

@@ -18,9 +18,9 @@ def prospects(rows):
     return {row: {"Failover": takes_over, "Data loss": lost} for row, (takes_over, lost) in rows.items()}
 
 
-USERS = {"Users without north": ("AUTOMATIC", "0 s")}
-REDIS = {f"Redis sessions without {R1}": ("AUTOMATIC", "10.0 ms"), "Redis sessions without north": ("MANUAL", "10.0 ms")}
-WELL_LED = {"PostgreSQL billing without ada": ("AUTOMATIC", "20.0 ms"), "PostgreSQL billing without north": ("MANUAL", "600.0 ms")}
+USERS = {"Users without north": ("AUTOMATIC", "0 seconds")}
+REDIS = {f"Redis sessions without {R1}": ("AUTOMATIC", "10 milliseconds"), "Redis sessions without north": ("MANUAL", "10 milliseconds")}
+WELL_LED = {"PostgreSQL billing without ada": ("AUTOMATIC", "20 milliseconds"), "PostgreSQL billing without north": ("MANUAL", "600 milliseconds")}
 
 # For each moment, this maps a panel to its tiles by name, or to the cells of its rows.
 TILES = {
@@ -40,12 +40,12 @@ TILES = {
         "Overall status": {"worst alert": "DEGRADED"},  # The service is up, but has no further automatic failover.
         "Service status": {**WELL, "PostgreSQL": "DEGRADED"}, "Active database primary": leaders("bob (north)", f"{R1} (north)"),
         "Downtime budget left this month": {"Users": "100%", "DNS": "100%", "PostgreSQL": "97%", "Redis": "100%"},
-        "Availability this month": {"PostgreSQL billing": {"Planned": "0 s", "Downtime": "1.3 min", "Budget left": "43.3 min"},
-                       "Redis sessions": {"Downtime": "0 s", "Budget left": "44.6 min"}, "Users": {}, "DNS": {}},
-        "RTO and RPO": {"PostgreSQL billing": {"Longest outage": "1.33 min", "Data loss": "400 ms"}, "Redis sessions": {}, "Users": {},
+        "Availability this month": {"PostgreSQL billing": {"Planned": "0 seconds", "Downtime": "1 minute, 20 seconds", "Budget left": "43 minutes"},
+                       "Redis sessions": {"Downtime": "0 seconds", "Budget left": "44 minutes"}, "Users": {}, "DNS": {}},
+        "RTO and RPO": {"PostgreSQL billing": {"Longest outage": "1 minute, 20 seconds", "Data loss": "400 milliseconds"}, "Redis sessions": {}, "Users": {},
                          "DNS": {}},
         "Failover readiness": prospects({
-            **USERS, **REDIS, "PostgreSQL billing without bob": ("MANUAL", "600.0 ms"), "PostgreSQL billing without north": ("MANUAL", "600.0 ms")})}),
+            **USERS, **REDIS, "PostgreSQL billing without bob": ("MANUAL", "600 milliseconds"), "PostgreSQL billing without north": ("MANUAL", "600 milliseconds")})}),
     "two minutes after a failover of Redis": (REDIS_FAILS + 130, {
         "Service status": WELL, "Active database primary": leaders("bob (north)", f"{R2} (north)")}),
     "a Pi-hole does not filter": (FILTER_BREAKS + 5 * MINUTE, {
@@ -57,13 +57,13 @@ TILES = {
         "Active database primary": leaders("UNKNOWN", f"{R2} (north)", "UNKNOWN"),
         "PostgreSQL cluster": {"billing": {"Writable members": "UNKNOWN", "etcd": "UNKNOWN"}},
         "Failover readiness": prospects({
-            **USERS, f"Redis sessions without {R2}": ("AUTOMATIC", "10.0 ms"), "Redis sessions without north": ("MANUAL", "10.0 ms"), "PostgreSQL billing": ("UNKNOWN", "-")})}),
+            **USERS, f"Redis sessions without {R2}": ("AUTOMATIC", "10 milliseconds"), "Redis sessions without north": ("MANUAL", "10 milliseconds"), "PostgreSQL billing": ("UNKNOWN", "-")})}),
     "a site is lost": (SITE_FAILS + 130, {
         "Overall status": {"worst alert": "P0"},
         "Service status": {**WELL, "Users": "DOWN", "Sites": "DEGRADED", "PostgreSQL": "DOWN", "Redis": "DEGRADED", "Backups": "DEGRADED"},
         "Active database primary": leaders("NONE", f"{R3} (south)", "DOWN"),
         "Failover readiness": prospects({
-            "Users": ("DOWN", "-"), "PostgreSQL billing": ("DOWN", "-"), f"Redis sessions without {R3}": ("NO", "-"), "Redis sessions without south": ("NO", "-")})}),
+            "Users": ("DOWN", "-"), "PostgreSQL billing": ("MANUAL", "-"), f"Redis sessions without {R3}": ("NO", "-"), "Redis sessions without south": ("NO", "-")})}),
     "two minutes after the other site took over": (LEADER_MOVES + 140, {
         "Overall status": {"worst alert": "P0"},
         "Site status": {"north": {"Status": "DOWN", "Traffic": "standby"}, "south": {"Status": "UP", "Traffic": "active"}},

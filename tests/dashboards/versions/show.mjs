@@ -37,8 +37,7 @@ function colored(text, color) {
   return COLORS.has(color) ? `${text}<${COLORS.get(color)}>` : text;
 }
 
-// Grafana 10 writes units of time in the singular.
-const plain = (text) => text.trim().replace(/ +/g, ' ').replace(/\b(min|hour|day|week)s$/, '$1');
+const plain = (text) => text.trim().replace(/ +/g, ' ');
 const textOf = (display) => plain(data.formattedValueToString(display));
 
 function tiles(frames, { fieldConfig, options }) {
@@ -72,11 +71,13 @@ function series(frames, panel, describe) {
 const graph = (frames, panel) => series(frames, panel, ({ fields: [, { values, display, config }] }) => (
   `${textOf(display(values.at(-1)))}${config.custom.lineStyle?.fill === 'dash' ? ' dashed' : ''}`));
 
-const timeline = (frames, panel, range) => series(frames, panel, (frame) => (
+// A state timeline shows its own text only if there is no frame at all.
+const timeline = (frames, panel, range) => (frames.length && !frames.some((frame) => frame.length)
+  ? { nothing: 'Data does not have a time field' } : series(frames, panel, (frame) => (
   barsOf(frame, panel.options, range, theme).flatMap(({ start, end, text, color }, index, bars) => {
     const gap = (bars[index + 1]?.start ?? range.to.valueOf()) - end;
     return [`${colored(text, color)} ${(end - start) / 1000}s`, ...(gap ? [`gap ${gap / 1000}s`] : [])];
-  }).join(', ')));
+  }).join(', '))));
 
 const PANELS = { stat: tiles, bargauge: tiles, table, timeseries: graph, 'state-timeline': timeline };
 
