@@ -3,6 +3,7 @@
 #include "absl/strings/str_format.h"
 #include "common/forecast/next_failure.h"
 #include "common/system/internal_error.h"
+#include "common/text/quantity.h"
 #include "common/verdict/words.h"
 #include "exporters/site-probe/causes.h"
 #include "exporters/site-probe/forecast/forecast.h"
@@ -128,6 +129,9 @@ void AddFaultRows(const std::vector<Found>& faults, ReportCard& card) {
     const std::pair<std::string, std::string> advice(kAdviceHeading, found.cause->do_now);
     if (!advice.second.empty() && std::ranges::count(card.rows, advice) == 0) card.rows.push_back(advice);
   }
+  if (faults.size() > kMaxRows)
+    card.rows.emplace_back("Also",
+                           Quantity(faults.size() - kMaxRows, "more fault is", "more faults are") + " not shown.");
 }
 
 // Gives the card the grade of the worst fault, and names the faults that its headline leaves out.
@@ -186,7 +190,11 @@ void AddCheckOutages(const SitesSnapshot& snapshot, Report& report) {
       strips.push_back(check.Day(ScopeInWords(kCheckService, check.options().scope), snapshot.now));
   std::ranges::stable_sort(strips, std::greater(),
                            [](const ReportStrip& strip) { return LastOf(strip.outages).second; });
-  strips.resize(std::min(strips.size(), kMaxCheckStrips));
+  if (strips.size() > kMaxCheckStrips) {
+    const std::string rest = Quantity(strips.size() - kMaxCheckStrips, "more check", "more checks");
+    strips.resize(kMaxCheckStrips);
+    strips.push_back({rest, snapshot.now.unix_seconds, {}, "outages that are not drawn"});
+  }
   std::ranges::move(strips, std::back_inserter(report.strips));
 }
 

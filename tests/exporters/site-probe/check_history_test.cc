@@ -158,4 +158,18 @@ TEST(CheckHistory, OfAFlappingCheckDoesNotDisplaceThatOfAnother) {
   EXPECT_THAT(report.events.back().text, HasSubstr("Check web"));
 }
 
+TEST(CheckHistory, PageSaysHowManyChecksAndFaultsItLeavesOut) {
+  constexpr int kChecks = 53;
+  std::string config = "checks:\n";
+  for (int i = 0; i < kChecks; ++i) config += "- {name: web" + std::to_string(i) + ", url: 'https://shop.example/'}\n";
+  Sites sites(OptionsOf(config));
+  // Each check fails for one minute in four, and the last polls succeed.
+  for (int at = 0; at < 1680; at += 15)
+    for (int i = 0; i < kChecks; ++i)
+      Poll(sites, at, at + 1, at % 240 / 60 == 2 ? 502 : 200, "web" + std::to_string(i));
+  const Report report = ReportAt(sites, 1680);
+  EXPECT_EQ(report.strips.back().name, "3 more checks");
+  EXPECT_THAT(report.now.rows, testing::Contains(testing::Pair("Also", "48 more faults are not shown.")));
+}
+
 }  // namespace check_history_test
