@@ -207,7 +207,8 @@ bool Fields::Has(std::string_view key) const {
   auto entry = node_->entries.find(key);
   if (entry == node_->entries.end()) return false;
   const ConfigNode& node = *entry->second.value;
-  const bool may_be_empty = NamesSecret(key);  // A login with an empty password is still a login.
+  // A login with an empty password is still a login.
+  const bool may_be_empty = NamesSecret(key.substr(0, key.rfind("_file")));
   return node.kind != ConfigNode::kNull && (may_be_empty || !node.is_empty_variable);
 }
 
@@ -372,8 +373,11 @@ Secret Fields::Secret(std::string_view key) {
   std::string value = Confidential(key), file(BareValue(String(file_key)));
   // A password that is also a key, such as "password", would be revealed by its mask in "did you mean".
   if (value.size() >= kShortestSecretBytes && !node_->asked.contains(value)) document_->secrets.insert(value);
-  if (!Has(file_key) || IsLeftEmpty(file_key)) return {value, ""};
-  if (Has(key) && !node_->entries.find(key)->second.value->is_empty_variable) {
+  const auto has_value = [&](std::string_view name) {
+    return Has(name) && !node_->entries.find(name)->second.value->is_empty_variable;
+  };
+  if (!has_value(file_key)) return {value, ""};
+  if (has_value(key)) {
     Error(file_key, absl::StrFormat("give %s or %s, not both", key, file_key));
     return {};
   }
