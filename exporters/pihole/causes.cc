@@ -16,11 +16,11 @@ constexpr char kFromCache[] = "get only the names that are in its cache.";
 constexpr char kMaybeUnaffected[] = "may not be affected.";
 constexpr char kUnaffectedYet[] = "are not affected yet.";
 constexpr char kCompareOutages[] =
-    "Read FTL.log at the times of the outages on the status page. If FTL starts anew each time, look for a crash "
-    "report or a lack of memory. Otherwise check the load of its machine and its network.";
+    "Read its log (FTL.log on a Pi-hole) at the times of the outages on the status page. If it starts anew each time, "
+    "look for a crash report or a lack of memory. Otherwise check the load of its machine and its network.";
 constexpr char kKillIfHung[] =
-    "Check that its machine is up, and run dig pi.hole @127.0.0.1 there. If that fails too, kill pihole-FTL, and start "
-    "it again. Otherwise check dns.listeningMode and the firewall.";
+    "Check that its machine is up, and check the firewall. On a Pi-hole, run dig pi.hole @127.0.0.1 there. If that "
+    "fails too, kill pihole-FTL, and start it again. Otherwise check dns.listeningMode.";
 
 enum Row {
   kInconclusive,
@@ -183,7 +183,7 @@ const PiholeCause kCauses[] = {
       FaultLevel::kDefect},
      "wait seconds for each name that is not cached."},
     {{"queries_fail", "some queries fail while others succeed",
-      "Check each upstream, the internet connection for packet loss, and pihole.log for DNSSEC errors.",
+      "Check each upstream, the internet connection for packet loss, and its query log for DNSSEC errors.",
       "PiholeDegraded", FaultLevel::kDefect},
      "get sporadic errors."},
     {{"too_many_queries", "it keeps refusing queries because too many wait for an upstream",
@@ -191,8 +191,8 @@ const PiholeCause kCauses[] = {
       FaultLevel::kDefect},
      "get sporadic errors."},
     {{"queries_refused", "it keeps refusing the queries of the exporter or a router, and serves them in between",
-      "Raise dns.rateLimit.count. All clients behind one router or container NAT share that limit.", "PiholeDegraded",
-      FaultLevel::kDefect},
+      "Raise its rate limit (dns.rateLimit.count on a Pi-hole), which all clients behind one router or NAT share.",
+      "PiholeDegraded", FaultLevel::kDefect},
      "get errors if they share that address."},
     {{"lists_empty", "its lists are empty", "Run pihole -g on that Pi-hole.", "PiholeFilteringBroken",
       FaultLevel::kDefect},
@@ -206,20 +206,21 @@ const PiholeCause kCauses[] = {
       "Find out why that group was disabled, then enable it again.", "PiholeFilteringBroken", FaultLevel::kDefect},
      kAds},
     {{"not_blocking", "it resolves names, but does not block ads",
-      "If its gravity.db is missing, copy the newest backup there. Then run pihole -g and pihole reloadlists on that "
-      "Pi-hole.",
+      "Check its lists. On a Pi-hole, restore gravity.db from the newest backup if it is missing. Then run pihole -g "
+      "and pihole reloadlists.",
       "PiholeFilteringBroken", FaultLevel::kDefect},
      kAds},
     {{"blocking_off", "blocking is disabled", "Find out why it was disabled, then run pihole enable on that Pi-hole.",
       "PiholeBlockingOff", FaultLevel::kDefect},
      kAds},
     {{"upstream_refuses", "it refuses new names",
-      "Check that it has an upstream (dns.upstreams) and a route there, and that the upstream allows its address.",
+      "Check that it has an upstream (dns.upstreams on a Pi-hole) and a route there, and that the upstream allows its "
+      "address.",
       "PiholeUpstreamDead", FaultLevel::kDefect},
      kFromCache},
     {{"upstream_fails", "new names fail with SERVFAIL",
       "Either its upstream fails, or its own DNSSEC validation does, often because its clock is wrong. Check its clock "
-      "and pihole.log, then the upstream.",
+      "and its query log, then the upstream.",
       "PiholeUpstreamDead", FaultLevel::kDefect},
      kFromCache},
     {{"same_address", "names get an unexpected response, such as the same address for all",
@@ -261,8 +262,8 @@ const PiholeCause kCauses[] = {
      kWaits},
     {{"hung", "it accepts connections, but never responds", kKillIfHung, "PiholeDown", FaultLevel::kDefect}, kWaits},
     {{"stopped", "its DNS port is closed",
-      "Start pihole-FTL on that Pi-hole. If it is running, read FTL.log, and check the firewall.", "PiholeDown",
-      FaultLevel::kDefect},
+      "Start its DNS server (pihole-FTL on a Pi-hole). If it is running, read its log, and check the firewall.",
+      "PiholeDown", FaultLevel::kDefect},
      kWaits},
     {{"not_found", "it is unreachable: its name does not resolve, or there is no route to it",
       "Check its address in the exporter's configuration (dns or SENTINEL_DNS), then its network.", "PiholeDown",

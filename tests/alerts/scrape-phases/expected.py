@@ -26,7 +26,7 @@ SAFE_ADVICE = (
     r"Check its data files as the runbook describes before you start it",
     r"Request \S+ from another network\. If that fails too, repair \S+\. Point DNS to \S+ only if \S+ accepts writes\.",
     r"Flush the cache of each resolver that still points to",
-    r"Start pihole-FTL on that Pi-hole\. If it is running, read FTL\.log, and check the firewall\.$",
+    r"Start its DNS server \(pihole-FTL on a Pi-hole\)\. If it is running, read its log, and check the firewall\.$",
     r"Check that its machine is up, and run dig pi\.hole @127\.0\.0\.1 there\. If that fails too, kill",
 )
 # The causes of each pair exclude each other.

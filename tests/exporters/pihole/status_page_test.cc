@@ -34,7 +34,7 @@ TEST(PiholesReport, ReportsThatAllAreHealthy) {
   EXPECT_EQ(well.now.title, "DNS is up");
   EXPECT_EQ(well.now.lead, "a, b and c resolve and block.");
   EXPECT_EQ(RowOf(well.next, "If a fails"), "b and c still resolve and block.");
-  EXPECT_EQ(well.strips[0].words, "no outage");
+  EXPECT_EQ(well.strips[0].words, "no outage while monitored");
 }
 
 TEST(PiholesReport, OnePiholeIsCompleteAndNoTextSpeaksOfOthers) {
@@ -111,6 +111,15 @@ TEST(PiholesReport, StatesNoGuessWhereSeveralFaultsLookAlike) {
 TEST(PiholesReport, AdvisesToRebuildListsThatDoNotBlock) {
   const Scene scene({{"blocked", kNotBlocked}, {"blocked_aaaa", kNotBlocked}}, ApiState::kOk);
   EXPECT_THAT(RowOf(scene.Seen().now, "Do now"), testing::HasSubstr("pihole -g"));
+}
+
+// Without an API, the server may be AdGuard Home, Blocky or a router.
+TEST(PiholesReport, AdviceOnWhatDnsShowsSuitsAnyResolver) {
+  for (const Outcomes& dns : {Outcomes{{"blocked", kNotBlocked}, {"blocked_aaaa", kNotBlocked}},
+                              Outcomes{{"uncached", kRefused}}, Each(kConnectionRefused), Each(kTimeout)}) {
+    const std::string advice = RowOf(Scene(dns, ApiState::kUnreachable).Seen().now, "Do now");
+    EXPECT_THAT(advice, testing::ContainsRegex("[Oo]n a Pi-hole"));
+  }
 }
 
 // It may be the last one that does, and a restart may fail.
