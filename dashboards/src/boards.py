@@ -1,6 +1,7 @@
 """Builds the dashboard files, adapted to the settings of sentinel-rules."""
 import itertools
 import json
+import re
 from typing import Any
 
 from component_health import component_health
@@ -78,7 +79,7 @@ def _finished(board: Json, settings: Settings) -> Json:
     parameters = "".join(f"&${{{label}:queryparam}}" for label in settings.keep_labels)
     text = json.dumps(_adapted(board, rewriter)).replace("&${scope:queryparam}", "&${scope:queryparam}" + parameters)
     if not has_databases:
-        text = text.replace("&${scope:queryparam}", "").replace("$scope", ".+")
+        text = re.sub(r"\$scope\b", ".+", text.replace("&${scope:queryparam}", ""))
     finished: Json = json.loads(text)
     return finished
 

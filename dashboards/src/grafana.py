@@ -48,10 +48,11 @@ def _between(low: float, high: float, text: str) -> Json:
 
 
 def whole_seconds() -> list[Json]:
-    """With one decimal, DURATION writes "1 minute, 20 seconds", but also "27 seconds, 314 milliseconds". These mappings round
-    the latter."""
+    """With one decimal, DURATION writes "1 minute, 20 seconds", but also "27 seconds, 314 milliseconds" and
+    "2 minutes, 0 seconds". These mappings round the seconds, and shorten the first whole minutes."""
     return [_between(1, 1.5, "1 second"), *(_between(seconds - 0.5, seconds + 0.5, f"{seconds} seconds") for seconds in range(2, 60)),
-            _between(59.5, 60.999, "1 minute"), *TINY]
+            _between(59.5, 60.999, "1 minute"), *(_between(60 * minutes, 60 * minutes + 0.999, f"{minutes} minutes") for minutes in range(2, 11)),
+            *TINY]
 
 
 def when_negative(text: str) -> list[Json]:

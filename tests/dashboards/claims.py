@@ -164,13 +164,13 @@ OVERVIEW = {
 
 FAILOVER = {
     "RTO and RPO": [
-        has("The longest outage / Red:", MOVED, "PostgreSQL billing | UP | 4 minutes, 0 seconds | 200%<red> | 2 seconds | 1% | * | *"),
+        has("The longest outage / Red:", MOVED, "PostgreSQL billing | UP | 4 minutes | 200%<red> | 2 seconds | 1% | * | *"),
         has("Monitored", MOVED, "PostgreSQL billing | ... | 92%", span=3900),
         has("", MOVED, "Users | UP | 2 minutes, 50 seconds | 57% | ...", chosen={"scope": ["billing"]}),
         has("", "broken link", "PostgreSQL billing | UP | - | - | - | - | 100.000% | *", "Redis sessions | UP | 8 seconds | 80% | - | - | 99.* | *"),
-        has("", "lost after its link", "PostgreSQL billing | UP | 45 seconds | * | 5 minutes, 0 seconds | * | 9*% | *",
+        has("", "lost after its link", "PostgreSQL billing | UP | 45 seconds | * | 5 minutes | * | 9*% | *",
             "Redis sessions | UP | - | - | - | - | 100.000% | *"),
-        has("", "absent witness", "PostgreSQL billing | UP | 5 minutes, 50 seconds | * | - | - | 7*% | *", "Redis sessions | UP | 10 minutes, 0 seconds | ..."),
+        has("", "absent witness", "PostgreSQL billing | UP | 5 minutes, 50 seconds | * | - | - | 7*% | *", "Redis sessions | UP | 10 minutes | ..."),
         has("", "brief outages, two exporters", "PostgreSQL billing | UP | 2 seconds | ...", "Redis sessions | UP | 45 seconds | ..."),
         has("", "brief outages", "PostgreSQL billing | UP | - | ...", "Redis sessions | UP | 45 seconds | ...", span=540),
         only("", "one Redis restarted", "Redis sessions | UP | 27 seconds | no objective | - | - | 9*% | *"),
@@ -182,7 +182,7 @@ FAILOVER = {
         has("", "early outages", "Redis sessions | DOWN<red> | 1 minute | 600%<red> | ...", "Users | DOWN<red> | 1 minute | 20% | ..."),
         has("", "early outages", "Redis sessions | - | 1 minute | 600%<red> | ...", **TODAY),
         has("", "brief outages", "Redis sessions | - | 45 seconds | 450%<red> | - | - | 9*% | 100%", span=4200, ahead=3600),
-        *(has("", "late in the evening", "PostgreSQL billing | - | 4 minutes, 0 seconds | 200%<red> | 2 seconds | ...", "Users | - | 2 minutes, 50 seconds | ...", **view)
+        *(has("", "late in the evening", "PostgreSQL billing | - | 4 minutes | 200%<red> | 2 seconds | ...", "Users | - | 2 minutes, 50 seconds | ...", **view)
           for view in LONG_RANGES),
         has("in the time range", "old failovers", "PostgreSQL billing | UP | - | - | 2 seconds | ..."),
         has("", "old failovers", "PostgreSQL billing | UP | - | - | - | - | ...", span=3600)],
