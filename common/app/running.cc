@@ -216,7 +216,7 @@ std::string Running::ReadAndApply() {
   Log(Level::kInfo, first ? "configuration read" : "configuration reloaded",
       {{"file", ConfigurationName(exporter_, options_.config_file, options_.drop_in.yaml)},
        {"targets", std::to_string(targets_)},
-       {"state", state.empty() ? "not saved, so outages are lost at a restart" : state}});
+       {"state", state.empty() ? "not saved, so a restart forgets outages and may hide lost data" : state}});
   return "";
 }
 

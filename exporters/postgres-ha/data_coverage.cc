@@ -66,7 +66,8 @@ void AddMissingDeclaration(const Leader& leader, std::vector<CoverageGap>& gaps)
   if (declared.contains(likely)) return;
   const bool is_plain = likely.find_first_not_of("abcdefghijklmnopqrstuvwxyz_0123456789") == likely.npos;
   std::string why = "Name the application's database, so that it pages when it is emptied or dropped.";
-  if (leader.site.probe.direct) why += " Without a file, name it in the connection string.";
+  why += leader.site.probe.direct ? " Without a file, name it in the connection string."
+                                  : " Without a file, set SENTINEL_POSTGRES_DATABASE.";
   gaps.push_back({.why = why,
                   .lines = {"database: " + (is_plain || likely == "APP_DATABASE" ? likely : Quoted(likely))},
                   .entry = {"clusters", options.name, options.sites.size() > 1 ? leader.site.name : ""}});

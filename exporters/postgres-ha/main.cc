@@ -11,7 +11,7 @@ std::string FromVariables() {
                 MapOf("defaults", {Given("user", "PGUSER"), GivenSecret("password", "PGPASSWORD")}),
                 "clusters: [" + MapOf({Given("name", "PATRONI_SCOPE", "postgres"),
                                        GivenKey("accept_data_loss"), GivenKey("expected_members"), GivenKey("query_timeout"),
-                                       GivenKey("transient"),
+                                       GivenKey("transient"), Given("database", "SENTINEL_POSTGRES_DATABASE"),
                                        GivenList("patroni", "PATRONI_URL", "http://"),
                                        MapOf("routes", {Given("rw", "ROUTE_RW"), Given("ro", "ROUTE_RO")}),
                                        IsSet("ETCD_URL") ? MapOf("etcd", {GivenList("endpoints", "ETCD_URL", "http://"), "watch: true"})
@@ -30,6 +30,7 @@ int main(int argc, char** argv) {
                              {"PATRONI_SCOPE", "the name of the cluster [postgres]"},
                              {"PGUSER", "the exporter's role"},
                              {"PGPASSWORD", "its password; or PGPASSWORD_FILE"},
+                             {"SENTINEL_POSTGRES_DATABASE", "the application's database, whose loss pages"},
                              {"ROUTE_RW", "HOST:PORT to which applications write"},
                              {"ROUTE_RO", "HOST:PORT from which they read"},
                              {"ETCD_URL", "the URLs of the etcd members, separated by commas; requires PATRONI_SCOPE"}},
