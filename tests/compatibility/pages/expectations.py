@@ -7,7 +7,7 @@ import runpy
 import sys
 from typing import Callable, Iterator
 
-from statements import Expectation, asserted_pages, awaited_alerts
+from statements import Expectation, asserted_pages, awaited_alerts, expected_pages
 
 ANY_PAGE = "any"  # The suite demands a page, but does not name its alert.
 
@@ -77,6 +77,10 @@ def reference_design(_: pathlib.Path) -> Faults:
         yield phase.__name__, expectations(phase, asserted_pages(phase))
     for scenario in importlib.import_module("ordinary_month").SCENARIOS:
         yield f"ordinary_month/{scenario.name}", expectations(scenario.act, re.findall(r"([A-Z]\w+): ", scenario.page))
+    days = importlib.import_module("days_after")
+    for name, step in vars(days.DaysAfter).items():
+        if name in days.days_after.__code__.co_names:
+            yield f"days_after/{name}", [Expectation(alert, days.USUAL_SECONDS[alert]) for alert in expected_pages(step)]
 
 
 # Each suite has its folder below tests/, and its reader.

@@ -59,6 +59,12 @@ def awaited_alerts(case: Callable, store: type, wait_seconds: float) -> Iterator
             yield from awaited_alerts(callee, store, wait_seconds)
 
 
+def expected_pages(step: Callable) -> list[str]:
+    """Finds `self.expect_page("NAME")` in a step of the days after a takeover."""
+    return [ast.literal_eval(node.args[0]) for node in unconditional_nodes(step)
+            if isinstance(node, ast.Call) and ast.unparse(node.func) == "self.expect_page"]
+
+
 def asserted_pages(phase: Callable) -> list[str]:
     """Finds `assert pages(world) == [...]` in a phase of the reference design, or the same with sets."""
     for node in unconditional_nodes(phase):
