@@ -23,8 +23,9 @@ groups:
           and (ha_service_up{service=~"postgres.*",exported_service=""} and present_over_time(ha_service_up[89s]))
 
       # The time that an automatic failover needs: the configured failover_time, or the time for Patroni's lock to expire and
-      # its loop to notice. Without either, only the margin remains. A shorter objective takes precedence. Thresholds:
-      # postgres:promotion_margin_seconds = 15.
+      # its loop to notice. It is 0 without either, and never longer than the RTO. The threshold
+      # postgres:promotion_margin_seconds (15 s) is added, so raise that if a single server may be down for longer.
+      # Thresholds: postgres:promotion_margin_seconds = 15.
       - record: postgres:promotion_patience_seconds
         expr: >-
           min by (namespace, env, environment, team, scope) (

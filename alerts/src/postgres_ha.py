@@ -146,7 +146,8 @@ RULES: list[Rule] = [
         "postgres:promotion_patience_seconds",
         why="""
             The time that an automatic failover needs: the configured failover_time, or the time for Patroni's lock to
-            expire and its loop to notice. Without either, only the margin remains. A shorter objective takes precedence.""",
+            expire and its loop to notice. It is 0 without either, and never longer than the RTO. The threshold
+            postgres:promotion_margin_seconds (15 s) is added, so raise that if a single server may be down for longer.""",
         expr="""
             min by (scope) (
               max by (scope) (label_join(
