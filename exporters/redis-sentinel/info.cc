@@ -101,6 +101,7 @@ const std::unordered_map<std::string_view, Destination>& Destinations() {
       {"maxmemory", &Info::memory_max_bytes},
       {"maxmemory_policy", Word{&Info::memory_policy}},
       {"mem_not_counted_for_evict", &Info::memory_uncounted_bytes},
+      {"mem_clients_normal", &Info::client_memory_bytes},
       {"lazyfree_pending_objects", &Info::objects_to_free},
       {"loading", YesNo{&Info::loading}},
       {"async_loading", YesNo{&Info::async_loading}},

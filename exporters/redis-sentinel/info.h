@@ -61,6 +61,7 @@ struct Info {
   // Memory
   Number memory_used_bytes, memory_max_bytes;  // max: 0 is no limit
   Number memory_uncounted_bytes;  // of used, what does not count for the limit
+  Number client_memory_bytes;     // The part of the used memory that belongs to the clients' connections.
   Number objects_to_free;         // lazyfree_pending_objects
   std::string memory_policy;      // maxmemory_policy: "noeviction", "volatile-lru", ...
   // Persistence. *_ok: the server said "ok"; other words than "ok" and "err" are garbled.

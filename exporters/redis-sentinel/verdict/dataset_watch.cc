@@ -167,7 +167,8 @@ bool HasStartedSince(const Dataset& before, const Info& info, double now_unix_se
          Seconds(*info.uptime) <= now_unix_seconds - *before.polled_unix_seconds + 1;
 }
 
-double MemoryBytes(const Info& info) { return static_cast<double>(CountedMemoryBytes(info)); }
+// An application that stops frees the buffers of all its connections at once.
+double MemoryBytes(const Info& info) { return AsDouble(CountedMemoryBytes(info)) - AsDouble(info.client_memory_bytes); }
 
 double RestoredKeys(const Dataset& before, const Info& info) {
   if (info.run_id != before.run_id || !before.restored_keys_total) return 0;

@@ -21,6 +21,7 @@ bool IsInUse(const Database& database);
 struct KeyCount {
   double all = 0;
   double permanent = 0;  // Those without an expiry.
+  double expiring() const { return all - permanent; }
 };
 // Without `numbers`, all databases count.
 KeyCount CountKeys(const std::vector<Database>& databases, const DatabaseNumbers& numbers = {});

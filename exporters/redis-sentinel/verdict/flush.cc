@@ -8,6 +8,8 @@
 
 namespace {
 
+constexpr int kDefaultDatabases = 16;
+
 // The keys of one database at both polls.
 struct KeyChange {
   int number = 0;
@@ -77,6 +79,8 @@ bool IsFreeingDatabase(const Info& info, double emptied_keys) {
 Flush AttributeCalls(long long calls, const KeyChanges& lasting, const KeyChanges& caches, const Dataset& before,
                      const Info& info) {
   constexpr double kMaxDrainedPerFlushedKey = 10;
+  constexpr double kMemoryNoiseBytes = 100'000;
+  constexpr double kIntactCacheShare = 0.9;
   const std::optional<double> spare = SpareChanges(before, info);
   const auto may_be_flushed = [&](const KeyChange& change) {
     return IsHalved(change) || !spare || *spare >= 2 * std::min(change.before, change.after);
@@ -86,8 +90,10 @@ Flush AttributeCalls(long long calls, const KeyChanges& lasting, const KeyChange
   const KeyChange cached = SumOf(caches);
   const double kept_share = cached.after < cached.before ? cached.after / cached.before : 1;
   const bool is_previous_poll = before.run_id == info.run_id && !before.is_from_state_file;
-  const auto has_shrunk_from = [&](double bytes) { return is_previous_poll && HasShrunk(bytes, MemoryBytes(info)); };
-  const bool has_lost_memory = emptied_caches.empty() && has_shrunk_from(before.memory_bytes * kept_share);
+  const double expected_bytes = before.memory_bytes * kept_share;
+  const bool has_shrunk = HasShrunk(expected_bytes, MemoryBytes(info));
+  const bool has_freed = is_previous_poll ? MemoryBytes(info) < expected_bytes - kMemoryNoiseBytes : has_shrunk;
+  const bool has_lost_memory = emptied_caches.empty() && has_freed;
 
   if (const KeyChanges emptied = Those(lasting, IsHalved); !emptied.empty()) {
     // Workers may have drained a queue while a cache was flushed.
@@ -97,12 +103,15 @@ Flush AttributeCalls(long long calls, const KeyChanges& lasting, const KeyChange
     return is_drained ? Flush() : Flush{.databases = NumbersIn(emptied)};
   }
   const KeyChanges refilled = Those(lasting, may_be_flushed);
-  if (has_lost_memory || std::ranges::none_of(caches, may_be_flushed))
+  // Workers can free a little memory in a moment, and a cache may have lost only its large keys.
+  const bool proves_loss = has_lost_memory && is_previous_poll && has_shrunk && kept_share > kIntactCacheShare;
+  if (proves_loss || std::ranges::none_of(caches, may_be_flushed))
     return {.databases = NumbersIn(refilled), .is_hidden = true, .is_doubtful = std::ssize(refilled) > calls};
   // A further call has either hit the cache again, or the queue beside it.
-  if (!emptied_caches.empty() && calls > std::ssize(emptied_caches) && has_shrunk_from(before.memory_bytes))
-    return {.databases = NumbersIn(refilled), .is_hidden = true, .is_doubtful = true};
-  return {};
+  const bool has_further_call = !emptied_caches.empty() && calls > std::ssize(emptied_caches) && is_previous_poll &&
+                                HasShrunk(before.memory_bytes, MemoryBytes(info));
+  if (!has_lost_memory && !has_further_call) return {};
+  return {.databases = NumbersIn(refilled), .is_hidden = true, .is_doubtful = true};
 }
 
 }  // namespace
@@ -113,6 +122,7 @@ Flush FindFlush(const Dataset& before, const Info& info, const std::vector<std::
   for (const Database& database : WithoutTransient(before.databases, transient))
     if (IsInUse(database)) lasting.push_back(ChangeOf(database.number, before, info));
   DatabaseNumbers known = before.used;
+  for (int number = 0; number < kDefaultDatabases; ++number) known.insert(number);  // A cache may never have had a key.
   known.merge(NumbersOf(before.databases));
   known.merge(NumbersOf(info.databases.value()));
   for (const int number : known)

@@ -142,9 +142,15 @@ void IncidentWatch::CompareWithServed(const NodeLook& look, const DatasetWatch& 
   if (evicted > std::max(transient_keys, former_transient_keys)) RecordLoss(loss, now);
   const long long missing_keys = watch.missing_keys();
   const double decline = before.baseline.all - (watch.started_empty() ? 0 : CountKeys(databases).all);
-  before.removed_keys = std::min(decline, before.removed_keys + static_cast<double>(missing_keys) + evicted);
+  // These policies evict only keys with an expiry, so they have not taken the jobs that workers drain meanwhile.
+  const double lost_expiring_keys =
+      std::max(0.0, CountKeys(former_databases).expiring() - CountKeys(databases).expiring());
+  const double lasting_evicted =
+      info.memory_policy.starts_with("volatile-") ? std::min(evicted, lost_expiring_keys) : evicted;
+  before.removed_keys = std::min(decline, before.removed_keys + static_cast<double>(missing_keys) + lasting_evicted);
   if (missing_keys > 0 && before.removed_keys > before.baseline.all / 2) reset = Removal::kReset;
-  if (evicted > 0 && before.removed_keys > before.baseline.all * kMassEvictionShare) reset = Removal::kMassEviction;
+  if (lasting_evicted > 0 && before.removed_keys > before.baseline.all * kMassEvictionShare)
+    reset = Removal::kMassEviction;
 
   if (reset) {
     loss.removal = *reset;

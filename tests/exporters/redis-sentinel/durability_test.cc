@@ -575,6 +575,78 @@ TEST(Durability, AnyFlushCountsExceptThatOfATransientDatabase) {
   }
 }
 
+// The queue's one key is there at both polls, and clients have written enough to fill any of the databases again.
+TEST(Durability, FreedMemoryShowsAFlushThatATransientCacheCouldExplain) {
+  struct Case {
+    std::string what;
+    long long cached_before = 0, cached_after = 0;
+    long long freed_bytes = 0, freed_client_bytes = 0;
+    bool is_exporter_stopped = false;
+    std::string faults = "";
+  };
+  const std::vector<Case> cases = {
+      {.what = "a long queue", .cached_before = 9, .cached_after = 9, .freed_bytes = 4'000'000, .faults = kFlushPage},
+      {.what = "a short queue", .cached_before = 9, .cached_after = 9, .freed_bytes = 200'000, .faults = kFlushTicket},
+      {.what = "a short queue beside an empty cache", .freed_bytes = 200'000, .faults = kFlushTicket},
+      {.what = "a long queue while the exporter is stopped",
+       .cached_before = 9,
+       .cached_after = 9,
+       .freed_bytes = 4'000'000,
+       .is_exporter_stopped = true,
+       .faults = kFlushTicket},
+      {.what = "a cache whose small keys are back",
+       .cached_before = 25,
+       .cached_after = 20,
+       .freed_bytes = 7'000'000,
+       .faults = kFlushTicket},
+      {.what = "a cache that has never had a key"},
+      {.what = "an empty cache while the application stops", .freed_bytes = 3'000'000, .freed_client_bytes = 3'000'000},
+      {.what = "a cache that is full again while the exporter is stopped",
+       .cached_before = 9,
+       .cached_after = 9,
+       .freed_bytes = 200'000,
+       .is_exporter_stopped = true}};
+  const auto databases_with = [](long long cached) {
+    std::vector<Database> databases = {{0, 1, 0}};
+    if (cached > 0) databases.push_back({1, cached, cached});
+    return databases;
+  };
+  for (const Case& c : cases) {
+    SingleServer server("aof");
+    server.Transient({"1"});
+    server.info.databases = databases_with(c.cached_before);
+    server.info.memory_used_bytes = 10'000'000;
+    server.info.client_memory_bytes = c.freed_client_bytes;
+    server.info.unsaved_changes = 0;
+    server.Run(5);
+    if (c.is_exporter_stopped) server.RestartExporter();
+    server.info.databases = databases_with(c.cached_after);
+    *server.info.memory_used_bytes -= c.freed_bytes;
+    server.info.client_memory_bytes = 0;
+    server.info.unsaved_changes = 100;
+    server.info.flushes_total = 1;
+    server.Run(50);
+    EXPECT_EQ(server.Faults(), c.faults) << c.what;
+  }
+}
+
+TEST(Durability, EvictionsCountOnlyForTheKeysThatThePolicyMayEvict) {
+  for (const bool jobs_expire : {false, true}) {
+    SingleServer server("aof");
+    server.Transient({"1"});
+    server.info.memory_policy = "volatile-lru";
+    long long jobs = 2000;
+    const auto shrink = [&] {
+      jobs = std::max(0LL, jobs - 100);
+      server.info.databases = {{0, jobs + 10, (jobs_expire ? jobs : 0) + 3}, {1, 5000, 5000}};
+      *server.info.evicted_keys_total += 100;
+    };
+    shrink();
+    server.Run(70, shrink);
+    EXPECT_EQ(server.Faults(), jobs_expire ? kPage : "");
+  }
+}
+
 TEST(Durability, AnIdleQueueMakesAFlushATicketUntilItIsFlushedItself) {
   SingleServer server("aof");
   const Database queue{0, 5, 0}, cache{1, 2000, 2000};
