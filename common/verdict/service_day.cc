@@ -14,6 +14,12 @@ constexpr double kTallySeconds = 3600;
 constexpr std::size_t kMaxTallies = 26;  // A day needs no more, unless the wall clock is set back.
 constexpr std::size_t kMaxGaps = 32;
 
+// The estimate of an outage includes half of any gap in the polls at its ends, which was not monitored.
+OutageFact WithoutGaps(OutageFact outage, double patience_seconds) {
+  if (outage.high_seconds > outage.low_seconds + patience_seconds) outage.mid_seconds.reset();
+  return outage;
+}
+
 // Returns the part of an outage that follows `from`.
 OutageTally PartSince(double from, const OutageFact& outage) {
   OutageTally part = OutageTally::Of(outage);
@@ -54,10 +60,11 @@ void Service::Forget(const OutageFact& outage) {
                 [&](auto& tally) { return tally.end_unix_seconds < outage.end_unix_seconds - kStripSeconds; });
   const bool begins_tally =
       forgotten_.empty() || outage.start_unix_seconds - forgotten_.back().start_unix_seconds >= kTallySeconds;
+  const OutageTally tally = OutageTally::Of(WithoutGaps(outage, options_.patience_seconds));
   if (begins_tally && forgotten_.size() < kMaxTallies)
-    forgotten_.push_back(OutageTally::Of(outage));
+    forgotten_.push_back(tally);
   else
-    forgotten_.back().Add(OutageTally::Of(outage));
+    forgotten_.back().Add(tally);
 }
 
 void Service::NoteGapBefore(const Attempt& attempt) {
@@ -89,7 +96,7 @@ ReportStrip Service::Day(const std::string& name, const Now& now) const {
   for (const OutageFact& outage : outages_) {
     if (outage.end_unix_seconds < from) continue;
     strip.outages.emplace_back(outage.start_unix_seconds, outage.end_unix_seconds);
-    total.Add(PartSince(from, outage));
+    total.Add(PartSince(from, WithoutGaps(outage, options_.patience_seconds)));
   }
 
   if (watch_.open()) {

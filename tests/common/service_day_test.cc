@@ -52,6 +52,14 @@ TEST(ServiceDay, CountsTheOutagesThatTheListHasDropped) {
   EXPECT_THAT(strip.unknown, ElementsAre(Pair(kOrigin + 95, kOrigin + 505)));
 }
 
+TEST(ServiceDay, TimeWithoutPollsAtTheEndOfAnOutageIsNotCounted) {
+  Service service = NewService();
+  Poll(service, 0, 100, Result::kOk);
+  Poll(service, 100, 130, Result::kFail);
+  Poll(service, 400, 500, Result::kOk);
+  EXPECT_THAT(service.Day("", NowAt(500)).words, testing::MatchesRegex("at least 1 outage, 20(.0)? s while monitored"));
+}
+
 TEST(ServiceDay, DroppedOutagesAreALowerBoundWhileTheyLeaveTheDay) {
   Service service = After25Outages();
   Poll(service, 2600, kDay + 200, Result::kOk);
