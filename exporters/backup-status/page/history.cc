@@ -31,11 +31,12 @@ ReportStrip LastDayOf(const BackupHistory& history, const Now& now) {
   const double from = now.unix_seconds - BackupHistory::kDaySeconds;
   ReportStrip strip{history.name, history.since.value_or(now.unix_seconds), {}, ""};
   std::size_t runs = 0;
-  bool any_unverified = false;
+  bool any_unverified = false, any_damaged = false;
   for (auto record = history.files.rbegin(); record != history.files.rend(); ++record) {
     if (record->file.modified < from) continue;
     ++runs;
     any_unverified |= IsUnknown(record->state);
+    any_damaged |= !record->damage.empty();
     if (IsBroken(record->state)) strip.outages.emplace_back(record->file.start, record->file.modified);
   }
   if (auto& run = history.finished_report; run && run->failed() && run->ended() > from) {
@@ -51,6 +52,8 @@ ReportStrip LastDayOf(const BackupHistory& history, const Now& now) {
     strip.words = "at least " + Quantity(runs, "run", "runs") + ", " + std::to_string(strip.outages.size()) + " failed";
   else if (runs == 0)
     strip.words = "no backup seen";
+  else if (any_damaged)
+    strip.words = Quantity(runs, "backup", "backups") + ", with a damaged file";
   else
     strip.words = Quantity(runs, "backup", "backups") + (any_unverified ? ", not verified" : ", all good");
   return strip;

@@ -19,6 +19,15 @@ Watched Good() {
   return w;
 }
 
+TEST(BackupPage, ABackupWithADamagedMemberIsNotCalledGood) {
+  Watched watched = Good();
+  Finding finding{FileState::kValid, 5 * FileOf(6).bytes};
+  finding.damage = "its member uploads.tar is truncated";
+  watched.Post(6.5, ContentsLook{FileOf(6), finding});
+  EXPECT_EQ(BackupsPage({BoardOf(watched)}, nullptr).Describe(HourNow(6.5)).strips[0].words,
+            "2 backups, with a damaged file");
+}
+
 TEST(BackupPage, AGoodBackupShowsItsRecoveryPoint) {
   Watched good = Good();
   const Report report = BackupsPage({BoardOf(good)}, nullptr).Describe(HourNow(6.5));
