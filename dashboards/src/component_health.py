@@ -2,7 +2,7 @@
 from collections.abc import Callable
 
 from grafana import (BROKEN, CALM, DURATION, EVENT, GRAPH_STEPS, LEADS, ORANGE, RED, TINY, UNKNOWN, WORKS, YELLOW, Column, Json, Query,
-                     dashboard, duration, graph, limits, row, table, timeline, with_steps, words)
+                     dashboard, days, duration, graph, limits, row, table, timeline, with_steps, words)
 from layout import BACKUP_STATUS, OF_DATABASES, PIHOLE_EXPORTER, POSTGRES_HA, REDIS_SENTINEL, SITE_PROBE, Exporters, needing
 from queries import (CLUSTER, MASTER, SCOPE, ago, firing, fresh, last_backup_run, last_seen, now_or_unknown, once, pace,
                      pihole_states, rate_in_graph, watched, what)
@@ -189,6 +189,8 @@ def dns() -> list[Json]:
 
     blocked = f"""(max by (pihole) {rate_in_graph('pihole_queries_observed_total{result="blocked"}')}
                   - max by (pihole) {rate_in_graph('pihole_probes_blocked_total')})"""
+    # The Pi-hole counts a probe later than the exporter does, so up to 15 queries within $__rate_interval may all be probes.
+    fewest = "15 / ($__interval_ms / 1000 + 45)"
     latency = " or ".join(fresh(f'pihole_probe_duration_seconds{{{label}="resolve", transport="udp"}}')
                           for label in ("probe", "exported_probe"))
     age = f"(time() - max by (pihole) ({fresh('pihole_gravity_last_update_timestamp_seconds')}))"
@@ -208,8 +210,8 @@ def dns() -> list[Json]:
         *dns_load(),
         graph("Blocked queries", """The blocked share of the clients' queries. If it falls to 0 on only one Pi-hole, that
               one does not filter: check its state.""", (8, 7),
-              [Query(f"clamp({blocked} / ({asked(rate_in_graph)} > 0.01), 0, 1)", "{{pihole}}")], "percentunit",
-              "no queries from clients", largest=1, steps=180),
+              [Query(f"clamp({blocked} / ({asked(rate_in_graph)} > {fewest}), 0, 1)", "{{pihole}}")], "percentunit",
+              "too few queries from clients", largest=1, steps=180),
     ]
 
 
@@ -238,7 +240,7 @@ def certificates() -> list[Json]:
         table("Certificates", """How long the certificate of each check, and of each server that an exporter connects to, is
               still valid. Orange: find out why it was not renewed, and renew it this week.""", (12, 6),
               [Query(f"{by_name(checks, servers)} / 86400"), Query(by_name(check_is_due, server_is_due))],
-              [Column("id", "Check"), Column("Value #A", "Valid for", 120, unit="suffix:d", decimals=0),
+              [Column("id", "Check"), days("Value #A", "Valid for", "expired"),
                Column("Value #B", "Renew", 90, mappings=words({"0": ("no", CALM), "1": ("now", ORANGE)}))],
               "needs a connection with TLS", sort="Valid for, Check"),
     ]

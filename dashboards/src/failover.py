@@ -1,5 +1,5 @@
 """The Failover dashboard shows outages and leader changes, with their duration and data loss."""
-from grafana import (BLUE, BROKEN, CALM, EVENT, LEADS, ORANGE, UNKNOWN, Column, Json, Query, all_of, bars, dashboard, highest_of,
+from grafana import (BLUE, BROKEN, CALM, EVENT, LEADS, ORANGE, UNKNOWN, Column, Json, Query, all_of, bars, dashboard, days, highest_of,
                      limits, measured, only_with, quotient, reduced, table, timeline, with_steps, words)
 from budget import this_month
 from layout import BACKUP_STATUS, OF_DATABASES, OF_SERVICES, POSTGRES_HA, REDIS_SENTINEL, SITE_PROBE, Exporters, is_small, needing
@@ -185,7 +185,7 @@ def details() -> list[Json]:
               [Column("drill", "Drill"),
                Column("Value #A", "Last result", 100, mappings=words(
                    {"0": ("FAILED", BROKEN), "1": ("passed", CALM), "-1": ("never", CALM), "-2": ("UNKNOWN", UNKNOWN)})),
-               Column("Value #B", "Last success", 110, unit="suffix:d", decimals=0),
+               days("Value #B", "Last success"),
                Column("Value #C", "Overdue", 85, mappings=words({"0": ("no", "text"), "1": ("yes", EVENT)}), solid=False)],
               "needs the key drills", sort="Drill"))
 

@@ -170,10 +170,11 @@ def only_with(field: str) -> Json:
 
 
 def bars(title: str, about: str, size: tuple[int, int], queries: list[Query], unit: str, nothing: str) -> Json:
-    """One horizontal bar for each series, with its current value. All bars have the same scale."""
+    """One horizontal bar for each series, with its current value. All bars have the same scale. Grafana chooses the size of the
+    names, because it would cut off those of a fixed size."""
     return _panel("bargauge", title, about, size, _targets(queries, over_time=False), {
         "orientation": "horizontal", "displayMode": "basic", "showUnfilled": True, "valueMode": "text", "namePlacement": "left",
-        "sizing": "auto", "minVizWidth": 8, "minVizHeight": 16, "maxVizHeight": 40, "text": {"titleSize": 14, "valueSize": 14},
+        "sizing": "auto", "minVizWidth": 8, "minVizHeight": 16, "maxVizHeight": 40, "text": {"valueSize": 14},
         "reduceOptions": _LATEST},
         {"unit": unit, "decimals": 1, "noValue": nothing, "min": 0, "color": {"mode": "thresholds"}, "thresholds": limits(BLUE),
          "links": []}, [])
@@ -241,6 +242,12 @@ def duration(field: str, heading: str, special: dict[str, tuple[str, str]] | Non
 def measured(field: str, heading: str, special: dict[str, tuple[str, str]] | None = None) -> Column:
     """Returns a column for a downtime or a loss, which must not be rounded down to whole minutes."""
     return Column(field, heading, 190, DURATION, 1, (words(special) if special else []) + whole_seconds())
+
+
+def days(field: str, heading: str, when_over: str = "") -> Column:
+    """Returns a column for a number of days. DURATION would write "1 week" for 13 of them."""
+    over = [_between(-1e12, 0, when_over)] if when_over else []
+    return Column(field, heading, 125, "suffix: days", 0, [*over, _between(-1e12, 1, "less than a day"), _between(1, 1.5, "1 day")])
 
 
 def time_left(field: str, heading: str, when_over: str) -> Column:

@@ -239,7 +239,7 @@ FAILOVER = {
     "Drills": [
         only("Tests of failover / FAILED / Overdue", WELL, "database-failover | FAILED<red> | 10* | no", "ledger-restore | passed | 10* | no",
              "site-failover | never | - | yes<orange>"),
-        has("", "unseen parts", "ledger-restore | UNKNOWN<purple> | ..."),
+        has("", "unseen parts", "ledger-restore | UNKNOWN<purple> | less than a day | *"),
         has("", "environments", "ledger-restore | FAILED<red> | * | no | production", "ledger-restore | passed | * | no | staging qa")],
 }
 
@@ -292,12 +292,14 @@ COMPONENT_HEALTH = {
         has("The state of each Pi-hole / Red:", NO_FILTER, "ns2 | blocking broken<red> | 2.0 ms | ..."),
         has("too old", FAULTS, "ns3 | up | * | * | 125%<red>")],
     "DNS load": DNS_LOAD,
-    "Blocked queries": [has("The blocked share / If it falls to 0", NO_BACKUP, "ns1 | 14.3%", "ns2 | 0%")],
+    "Blocked queries": [has("The blocked share / If it falls to 0", NO_BACKUP, "ns1 | 14.3%", "ns2 | 0%"),
+                        only("The blocked share of the clients' queries", "late probes", span=900)],
     "Response time by phase": [
         has("The slowest check / Resolve: / Connect and tls: / Wait:", FAULTS, "north wait | 2 s", "south wait | 30 ms",
             "north resolve | 1 ms", "north connect | 4 ms", "north tls | 11 ms")],
     "Certificates": [
-        has("each server", "expiring certificate", "ada:5432 | 3* | now<orange>", "bob:5432 | 80* | no"),
+        has("each server", "expiring certificate", "ada:5432 | 3 days | now<orange>", "bob:5432 | 80 days | no",
+            "cleo:5432 | 1 day | *", "dan:5432 | expired | now<orange>"),
         has("How long the certificate / Orange", FAULTS, "north api | 2* | now<orange>", "north public | 39* | no"),
         has("", "environments", "north api | 2* | now<orange> | production")],
     "Backup success rate": [

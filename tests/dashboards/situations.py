@@ -249,7 +249,7 @@ def no_rules():
 
 def expiring_certificate():
     one = Situation()
-    for server, days in (("ada:5432", 3), ("bob:5432", 80)):
+    for server, days in (("ada:5432", 3), ("bob:5432", 80), ("cleo:5432", 1.2), ("dan:5432", -2)):
         one.add("sentinel_exporter_certificate_remaining_seconds", days * DAY, job="postgres-ha", tls_server=server)
     one.alert("ServerCertificateExpiring", "P2", "postgres", -300, tls_server="ada:5432")
     return [one]
@@ -464,10 +464,21 @@ def unseen_parts():
         one.add(name, lambda t: 1 if t < -600 else None, service="postgres", scope="orders")
     for name in ("backup_drill_success", "backup_drill_age_objective_seconds"):
         one.set(name, lambda t: 1 if t < -120 else None, drill="ledger-restore")
+    one.set("backup_drill_last_success_timestamp_seconds", -HOUR, drill="ledger-restore")
     one.set("backup_runs_expected", 0, backup="photos")
     one.set("backup_copies", None, backup="photos")
     one.set("site_failover_propagation_seconds", lambda t: 30 if t >= -60 else 20, resolver="office")
     one.set("site_failover_propagation_seconds", lambda t: 5 if t < -600 else None, resolver="phones")
+    return [one]
+
+
+def late_probes():
+    """No client sends a query. The Pi-holes count eight probes one scrape later than their exporter."""
+    one = alone("pihole", "dns")
+    one.set("pihole_probes_counted_total", lambda t: 8 * (t >= -120))
+    one.set("pihole_probes_blocked_total", lambda t: 2 * (t >= -120))
+    one.set("pihole_queries_observed_total", lambda t: 6 * (t >= -105), result="forwarded")
+    one.set("pihole_queries_observed_total", lambda t: 2 * (t >= -105), result="blocked")
     return [one]
 
 
@@ -499,7 +510,7 @@ SITUATIONS = {
     "one PostgreSQL": lambda: [with_clients(alone("postgres-ha", "postgres"))], "one Redis": lambda: [alone("redis-sentinel", "redis")],
     "only Pi-holes": lambda: [alone("pihole", "dns")], "one PostgreSQL restarted": lambda: postgres_restarted(0),
     "clients were blocked": lambda: postgres_restarted(150), "one Redis restarted": redis_restarted, "dead servers": dead_servers,
-    "lost site in a store": lost_site_in_a_store, "unseen parts": unseen_parts, "rate-limited": rate_limited,
+    "lost site in a store": lost_site_in_a_store, "unseen parts": unseen_parts, "rate-limited": rate_limited, "late probes": late_probes,
 }
 # The queries look back one day, so the situations lie two days apart.
 TIMES = {name: scenario.BASE + (4 + 2 * index) * DAY + 12 * HOUR + 600 for index, name in enumerate(SITUATIONS)}

@@ -47,9 +47,9 @@ function stat(item, width, height) {
 }
 
 function bargauge(item, width, height) {
-  const { displayMode, showUnfilled, valueMode, namePlacement, minVizWidth, minVizHeight, maxVizHeight } = item.panel.options;
+  const { displayMode, showUnfilled, valueMode, namePlacement, minVizWidth, minVizHeight, maxVizHeight, text } = item.panel.options;
   return repeated(item, width, height, ({ value, width: w, height: h, orientation, alignmentFactors }) => (
-    <BarGauge {...{ theme, width: w, height: h, orientation, alignmentFactors, displayMode, showUnfilled, namePlacement }}
+    <BarGauge {...{ theme, width: w, height: h, orientation, alignmentFactors, displayMode, showUnfilled, namePlacement, text }}
       value={value.display} field={value.field} display={value.view?.getFieldDisplayProcessor(value.colIndex)}
       valueDisplayMode={valueMode} itemSpacing={8} lcdCellWidth={12} />
   ), { minVizWidth, minVizHeight, maxVizHeight });
@@ -166,7 +166,7 @@ const Page = () => (
     <div style={{ background: theme.colors.background.canvas, padding: 16, height: model.height + 60, position: 'relative' }}>
       <div style={{ display: 'flex', justifyContent: 'space-between', height: 36 }}>
         <b>{model.title}</b>
-        <span>{`Scope: ${model.scope}`}</span>
+        <span>{model.choice}</span>
         <span>{[from, to].map((t) => dateTimeFormat(t, { timeZone, format: 'YYYY-MM-DD HH:mm:ss' })).join(' to ')}</span>
       </div>
       <div style={{ position: 'relative' }}>{model.panels.map((item) => <Panel key={item.panel.id} item={item} />)}</div>
