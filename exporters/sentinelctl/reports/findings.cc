@@ -98,7 +98,10 @@ std::vector<std::string> FindingsOf(const Alert& alert, std::string_view summary
   add(CausesQuery(alert, summary), "{{$labels.is}}");
   for (const Finding& finding : kFindings)
     if (finding.alerts.contains(alert.name)) add(std::string(finding.query), finding.text);
-  findings.resize(std::min(findings.size(), kMaxFindings));
+  if (const std::size_t count = findings.size(); count > kMaxFindings) {
+    findings.resize(kMaxFindings);
+    findings.push_back("and " + std::to_string(count - kMaxFindings) + " more");
+  }
   return findings;
 }
 

@@ -6,6 +6,8 @@
 #include <concepts>
 #include <limits>
 
+#include "absl/strings/str_format.h"
+
 #include "common/text/utc_text.h"
 #include "exporters/sentinelctl/reports/checks.h"
 
@@ -55,11 +57,33 @@ absl::StatusOr<std::vector<Outage>> LastReportedOutages(const Prometheus& promet
   return outages;
 }
 
+// Appends the last outage of each service that its exporter no longer shows, because that was removed or has lost its
+// state. Only the service and the end are set.
+absl::Status AddVanishedOutages(const Prometheus& prometheus, double from, double to, std::vector<Outage>& outages) {
+  const auto last = [](const char* metric) {
+    return absl::StrFormat("last_over_time(%s{%s}[1d])", metric, kWithoutChecks);
+  };
+  constexpr char kStart[] = "ha_open_outage_start_timestamp_seconds";
+  constexpr char kEnd[] = "ha_last_outage_end_timestamp_seconds";
+  const auto ends =
+      prometheus.Between(from, to, kDay,
+                         absl::StrFormat("max by (service, exported_service, scope) ("
+                                         "(%1$s + %2$s unless %3$s unless %4$s > %1$s) or (%4$s unless %5$s))",
+                                         last(kStart), last("ha_open_outage_seconds"), kStart, last(kEnd), kEnd));
+  if (!ends.ok()) return ends.status();
+  for (const Series& series : *ends)
+    outages.push_back({.service = series.Label("service"),
+                       .scope = series.Label("scope"),
+                       .end = std::min(series.last(), series.last_time())});
+  return absl::OkStatus();
+}
+
 // Returns the approximate time of the last major event, or of the last minor one if there is no other.
 absl::StatusOr<double> LastEventTime(const Prometheus& prometheus, double since, double now) {
   const auto [from, to] = IncidentSearchRange(std::nullopt, now);
-  const auto outages = LastReportedOutages(prometheus, from, to, kHour / 4);
+  auto outages = LastReportedOutages(prometheus, from, to, kHour / 4);
   if (!outages.ok()) return outages.status();
+  if (const absl::Status status = AddVanishedOutages(prometheus, from, to, *outages); !status.ok()) return status;
   const auto page = LastPageTime(prometheus, from, to);
   if (!page.ok()) return page.status();
   std::optional<double> major = *page;

@@ -36,14 +36,16 @@ struct Weakness {
 
 // Times are Unix seconds.
 struct Incident {
-  std::vector<Outage> outages = {};            // In the order of their start.
-  std::vector<Alert> alerts = {};              // Those that began to fire during the incident.
-  std::vector<Alert> pages = {};               // The alerts that make up an incident without an outage or loss.
-  std::vector<Outage> earlier = {};            // Outages that had begun before and still lasted.
-  std::vector<std::string> unaffected = {};    // Services that were watched and up throughout.
-  std::vector<std::string> unwatched = {};     // Other services that were not seen down, but not watched throughout.
-  std::set<std::string> unknown_now = {};      // Those of `unwatched` and of the outages that have no current state.
-  std::set<std::string> partly_listed = {};    // Services that had more outages than the scrapes showed.
+  std::vector<Outage> outages = {};          // In the order of their start.
+  std::vector<Alert> alerts = {};            // Those that began to fire during the incident.
+  std::vector<Alert> pages = {};             // The alerts that make up an incident without an outage or loss.
+  std::vector<Outage> earlier = {};          // Outages that had begun before and still lasted.
+  std::vector<std::string> unaffected = {};  // Services that were watched and up throughout.
+  std::vector<std::string> unwatched = {};   // Other services that were not seen down, but not watched throughout.
+  std::vector<std::string> also_down = {};   // Services that an exporter saw fail, without an outage in this incident.
+  std::set<std::string> unknown_now = {};    // Those of the last two lists and of the outages without a current state.
+  std::set<std::string> down_now = {};       // Any service that is down at the time of the report.
+  std::set<std::string> partly_listed = {};  // Services that had more outages than the scrapes showed.
   std::vector<TimelineEntry> dns_events = {};  // When the public name and its resolvers followed.
   std::vector<std::string> backups = {};       // For an incident about backups: whether each one was restorable.
   std::set<std::string> down_again = {};       // Services that had recovered.

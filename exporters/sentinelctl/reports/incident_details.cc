@@ -164,7 +164,7 @@ absl::StatusOr<std::vector<Series>> ServicesAround(const Prometheus& prometheus,
                       until - incident.Begin() + 86'400));
 }
 
-// Sorts the services without a known failure into those that were watched throughout, and the others.
+// Sorts the services without a listed outage into those that failed, those that were watched throughout, and the rest.
 absl::Status AddOtherServices(const Prometheus& prometheus, Incident& incident) {
   auto states =
       ObserveMetric(prometheus, "ha_service_up", ServiceNameOf, incident.Begin(), incident.End(), incident.reported);
@@ -173,12 +173,15 @@ absl::Status AddOtherServices(const Prometheus& prometheus, Incident& incident) 
   if (!services.ok()) return services.status();
   for (const Series& series : *services) states->try_emplace(ServiceNameOf(series), Observed::kPartly);
   // An outage between two scrapes leaves no trace in ha_service_up.
-  for (const std::vector<Outage>* outages : {&incident.outages, &incident.earlier, &incident.behind_link})
-    for (const Outage& outage : *outages) states->erase(outage.Name());
   const auto failing = QueryDuring(
       prometheus, incident, "max_over_time(ha_recent_outages%s) > 1 or increase(ha_unavailable_seconds_total%s) > 0");
   if (!failing.ok()) return failing.status();
-  for (const Series& series : *failing) states->erase(ServiceNameOf(series));
+  for (const Series& series : *failing)
+    if (series.Label("service") != kServiceOfChecks) (*states)[ServiceNameOf(series)] = Observed::kBad;
+  for (const std::vector<Outage>* outages : {&incident.outages, &incident.earlier, &incident.behind_link})
+    for (const Outage& outage : *outages) states->erase(outage.Name());
+  for (auto& [name, observed] : *states)
+    if (observed == Observed::kBad) incident.also_down.push_back(name);
   // An application that was not blocked may still have lacked its leader.
   for (const Series& series : *services) states->erase(ServiceName("postgres_clients", series.Label("scope")));
   for (const Outage& outage : incident.outages)
@@ -191,10 +194,15 @@ absl::Status AddOtherServices(const Prometheus& prometheus, Incident& incident) 
 }
 
 // An exporter shows only its last outage, so of two that end between two scrapes, the first is only in its count.
+// Prometheus may have been off for a while, so the count is compared between the scrapes before and after the incident.
 absl::Status AddPartlyListed(const Prometheus& prometheus, Incident& incident) {
-  const auto counts = QueryDuring(prometheus, incident,
-                                  "min by (service, exported_service, scope) (max_over_time(ha_outages_total%s)"
-                                  " - min_over_time(ha_outages_total%s) unless resets(ha_outages_total%s) > 0)");
+  double until = std::min(incident.reported, incident.End() + 15);
+  for (const Outage& outage : incident.outages) until = std::max(until, outage.reported);
+  const auto counts = prometheus.At(
+      until, absl::StrFormat("min by (service, exported_service, scope) (last_over_time(%1$s[%2$.0fs])"
+                             " - (last_over_time(%1$s[1d] offset %2$.0fs) or min_over_time(%1$s[%2$.0fs]))"
+                             " unless resets(%1$s[%2$.0fs]) > 0)",
+                             "ha_outages_total", std::max(0.0, until - incident.Begin()) + 15));
   if (!counts.ok()) return counts.status();
   for (const Series& series : *counts) {
     const std::string name = ServiceNameOf(series);
@@ -252,11 +260,13 @@ absl::Status AddStateNow(const Prometheus& prometheus, Incident& incident) {
   if (!states.ok()) return states.status();
   const std::set<std::string> recovered = RecoveredServices(incident);
   incident.unknown_now.insert(incident.unwatched.begin(), incident.unwatched.end());
+  incident.unknown_now.insert(incident.also_down.begin(), incident.also_down.end());
   for (const Outage& outage : incident.outages)
     if (!IsOfCheck(outage)) incident.unknown_now.insert(outage.Name());  // A check has no ha_service_up.
   for (const Series& series : *states) {
     const std::string name = ServiceNameOf(series);
     incident.unknown_now.erase(name);
+    if (series.last() == 0) incident.down_now.insert(name);
     if (series.last() == 0 && recovered.contains(name)) incident.down_again.insert(name);
   }
   const auto scraped = prometheus.At(incident.reported, kAnyExporterQuery);

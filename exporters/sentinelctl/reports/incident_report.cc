@@ -18,6 +18,7 @@ namespace {
 constexpr double kShortestPhaseSeconds = 0.05;  // A shorter remainder of a phase is measurement noise.
 // An alert keeps firing for two minutes. One that lasts much longer than its outage has another reason.
 constexpr double kLongestLingeringSeconds = 240;
+constexpr double kPreciseSeconds = 5;  // Bounds this close are always represented by their estimate.
 
 // Each alert on an outage, with the service whose outage it reports.
 const std::set<std::pair<std::string_view, std::string_view>> kOutageAlerts = {
@@ -136,16 +137,23 @@ std::string TitleOf(const Incident& incident, const std::vector<Outage>& main) {
   if (outage.ongoing) return effect + UtcText(outage.start, " since %T UTC") + date;
   int count = 0;
   double total_seconds = 0;
+  double low_seconds = 0;
+  double high_seconds = 0;
   bool is_lower_bound = incident.partly_listed.contains(outage.Name());
   for (const Outage& other : main) {
     if (!other.was_down || other.Name() != outage.Name()) continue;
     ++count;
     total_seconds += other.Seconds();
+    low_seconds += other.low_seconds;
+    high_seconds += other.high_seconds.value_or(other.low_seconds);
     is_lower_bound = is_lower_bound || !other.high_seconds;
   }
+  const bool is_vague = high_seconds - low_seconds > std::max(kPreciseSeconds, low_seconds / 2);
+  std::string duration = InWords(is_vague ? low_seconds : total_seconds);
+  if (is_vague && !is_lower_bound) duration += " to " + InWords(high_seconds);
   const char* bound = is_lower_bound ? "at least " : "";
-  if (count == 1) return effect + " for " + bound + InWords(total_seconds) + date;
-  return absl::StrFormat("%s %s%d times, %s in total%s", effect, bound, count, InWords(total_seconds), date);
+  if (count == 1) return effect + " for " + bound + duration + date;
+  return absl::StrFormat("%s %s%d times, %s in total%s", effect, bound, count, duration, date);
 }
 
 bool OutagesRecur(const Incident& incident) {
@@ -164,8 +172,11 @@ Line StateOf(const Incident& incident) {
     for (const Outage& outage : incident.outages)
       if (!outage.ongoing) recovered = std::max(recovered.value_or(0), outage.end);
     const bool is_rest_known = incident.unwatched.empty() && incident.unknown_now.empty() && !has_unseen_end;
-    const std::string others =
-        recovered && is_rest_known ? UtcText(*recovered, " Everything else has been up since %T UTC.") : "";
+    const bool has_rest_stayed_up =
+        incident.also_down.empty() && incident.down_again.empty() && OngoingText(incident.earlier).empty();
+    const std::string others = recovered && is_rest_known && has_rest_stayed_up
+                                   ? UtcText(*recovered, " Everything else has been up since %T UTC.")
+                                   : "";
     return {{"The incident is ongoing.", "", true}, " Still down: " + down + "." + others};
   }
   for (const Outage& outage : incident.outages)
@@ -185,7 +196,8 @@ Line StateOf(const Incident& incident) {
     return {UtcText(incident.End(), "The incident lasted at least until %T UTC. Its end was not observed.")};
   if (firing.empty()) return {UtcText(incident.End(), "The incident ended at %T UTC.")};
   const char* up = OutagesRecur(incident) ? " All services are up at the moment." : " All services are up again.";
-  const std::string lead = incident.outages.empty() || !incident.unknown_now.empty() ? "" : up;
+  const bool are_all_up = incident.unknown_now.empty() && incident.down_now.empty();
+  const std::string lead = !incident.outages.empty() && are_all_up ? up : "";
   return {{"The incident is not resolved.", "", true}, lead + " Still firing: " + Join(firing, "; ") + "."};
 }
 
@@ -259,10 +271,11 @@ std::vector<Line> WhatHappened(const Incident& incident, const std::vector<Outag
   for (const std::string& backup : incident.backups) lines.push_back({backup + "."});
   for (const Outage& outage : incident.earlier)
     lines.push_back({outage.Name() + " was already down, " + PeriodText(outage) + "."});
+  add_list("Also down meanwhile or just before, according to at least one exporter: ", incident.also_down);
   const bool has_seen_all = hidden_names.empty() && incident.unwatched.empty() && !incident.unaffected.empty();
   if (main.empty() && OutagesRecur(incident))
     lines.push_back({"None of these failures was measured as an outage of its own."});
-  else if (main.empty())
+  else if (main.empty() && incident.also_down.empty())
     lines.push_back({std::string(incident.earlier.empty() ? "No" : "No other") +
                      (has_seen_all ? " service was down" : " service is known to have been down") +
                      ", and no data loss is known."});
@@ -375,6 +388,8 @@ std::vector<Line> NextSteps(const Incident& incident) {
   if (const std::string down = OngoingText(incident.earlier); !down.empty())
     steps.push_back({"Still down from an earlier incident: " + down + "."});
   for (const std::string& name : incident.down_again) steps.push_back({name + " is down again."});
+  for (const std::string& name : incident.also_down)
+    if (incident.down_now.contains(name)) steps.push_back({name + " is down. The status page has the cause."});
   for (const Weakness& weakness : incident.weaknesses) steps.push_back({WeaknessAdvice(weakness)});
   if (const std::string down = OngoingText(incident.outages); steps.empty() && !down.empty())
     steps.push_back({"Still down: " + down + ". The status page has the cause."});

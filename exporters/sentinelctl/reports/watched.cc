@@ -29,7 +29,8 @@ double AllowedGapSeconds(const Series& series) {
 
 }  // namespace
 
-Observed Observe(const std::vector<Series>& samples, double begin, double end, double now) {
+Observed Observe(const std::vector<Series>& samples, double begin, double end, double now,
+                 const std::set<Labels>& stale) {
   std::vector<std::pair<double, double>> spans;
   for (const Series& series : samples) {
     const double allowed = AllowedGapSeconds(series);
@@ -39,7 +40,7 @@ Observed Observe(const std::vector<Series>& samples, double begin, double end, d
       if (i > 0 && time - series.values[i - 1].first <= allowed) spans.emplace_back(series.values[i - 1].first, time);
     }
     const bool is_current = series.last_time() > begin && now - series.last_time() <= allowed + kArrivalSeconds;
-    if (is_current) spans.emplace_back(series.last_time(), std::max(now, end));
+    if (is_current && !stale.contains(series.labels)) spans.emplace_back(series.last_time(), std::max(now, end));
   }
   std::ranges::sort(spans);
   double watched_until = begin;
@@ -63,14 +64,18 @@ absl::StatusOr<std::map<std::string, Observed>> ObserveMetric(const Prometheus& 
     if (!chunk.ok()) return chunk.status();
     for (const Series& series : *chunk) values[series.labels].insert(series.values.begin(), series.values.end());
   }
+  const auto current = prometheus.At(now, metric);
+  if (!current.ok()) return current.status();
+  std::set<Labels> stale;
   std::map<std::string, std::vector<Series>> by_name;
   for (auto& [labels, own] : values) {
+    if (std::ranges::count(*current, labels, &Series::labels) == 0) stale.insert(labels);
     Series series{labels, {own.begin(), own.end()}};
     by_name[name_of(series)].push_back(std::move(series));
   }
   std::map<std::string, Observed> all;
   for (auto& [name, samples] : by_name) {
-    const Observed observed = Observe(samples, read_from, end, now);
+    const Observed observed = Observe(samples, read_from, end, now, stale);
     all[name] = observed == Observed::kGood && read_from > begin ? Observed::kGoodLately : observed;
   }
   return all;

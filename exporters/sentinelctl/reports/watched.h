@@ -1,6 +1,7 @@
 #pragma once
 #include <functional>
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -18,8 +19,9 @@ enum class Observed {
 };
 
 // Judges the samples that all exporters have of one thing, from some minutes before `begin` to some minutes after
-// `end`.
-Observed Observe(const std::vector<Series>& samples, double begin, double end, double now);
+// `end`. `stale` has the series that the last scrape lacked, so that no further sample can be expected.
+Observed Observe(const std::vector<Series>& samples, double begin, double end, double now,
+                 const std::set<Labels>& stale = {});
 
 // Judges a metric whose values are 0 and 1, for each name that its series have.
 absl::StatusOr<std::map<std::string, Observed>> ObserveMetric(const Prometheus& prometheus, const std::string& metric,

@@ -206,6 +206,31 @@ TEST(Incident, NoServiceWasDownOnlyIfAllWereWatched) {
   EXPECT_THAT(MarkdownOf(incident), HasSubstr("- Unknown, because not monitored throughout: Redis main.\n"));
 }
 
+TEST(Incident, ListsAServiceThatWasDownDuringAPage) {
+  Incident incident{.pages = {{"BackupFailed", "P1", "orders", kStart, kStart + 600}},
+                    .unaffected = {"DNS"},
+                    .also_down = {"Redis main"}};
+  EXPECT_THAT(MarkdownOf(incident), HasSubstr("according to at least one exporter: Redis main.\n"));
+  EXPECT_THAT(MarkdownOf(incident), Not(HasSubstr("No service")));
+  incident.down_now = {"Redis main"};
+  EXPECT_THAT(StepsOf(incident), HasSubstr("Redis main is down."));
+}
+
+TEST(Incident, AllServicesAreUpOnlyIfNoneIsDown) {
+  Incident incident{.outages = OutagesIn(Failover("a:1", 27.4)),
+                    .alerts = {{"PostgresNoFailoverCandidate", "P1", "orders", kStart, kStart + 600, true}}};
+  EXPECT_THAT(MarkdownOf(incident), HasSubstr("All services are up again"));
+  incident.down_now = {"Redis main"};
+  EXPECT_THAT(MarkdownOf(incident), Not(HasSubstr("All services are up")));
+}
+
+TEST(Incident, TitleHasTheBoundsIfTheyAreFarApart) {
+  Incident incident{{{"redis", "main", {}, kStart, kStart + 50.5, 4.83, 50.5, 96.8}}};
+  EXPECT_THAT(MarkdownOf(incident), HasSubstr("unavailable for 4.83 s to 96.8 s on"));
+  incident.partly_listed = {"Redis main"};
+  EXPECT_THAT(MarkdownOf(incident), HasSubstr("unavailable for at least 4.83 s on"));
+}
+
 TEST(Incident, OutageDoesNotEndWithItsExporter) {
   const auto open = OutagesIn({Of("ha_service_up", 0), Of("ha_open_outage_start_timestamp_seconds", kStart)});
   Incident incident{MergeWithOngoing(open, {})};

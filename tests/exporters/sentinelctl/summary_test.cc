@@ -147,7 +147,8 @@ TEST(Summary, ListsACauseOnceIfTwoMetricsHaveIt) {
 TEST(Summary, ListsAtMostTwentyFindings) {
   std::vector<Series> causes;
   for (int i = 100; i < 200; ++i) causes.push_back(Cause({{"is", std::to_string(i)}}));
-  EXPECT_THAT(Worded("PostgresNoLeader", {{"scope", "orders"}}, "", {}, causes), testing::EndsWith("; 118; 119"));
+  EXPECT_THAT(Worded("PostgresNoLeader", {{"scope", "orders"}}, "", {}, causes),
+              testing::EndsWith("; 118; 119; and 80 more"));
 }
 
 constexpr std::string_view kOnSite =

@@ -35,6 +35,11 @@ TEST(Observe, OngoingPeriodNeedsARecentSampleFromWithinIt) {
   EXPECT_EQ(Observe({Scraped(15, 400, 2000)}, 400, 410, 410), Observed::kPartly);
 }
 
+TEST(Observe, RecentSampleDoesNotCountAfterAFailedScrape) {
+  const Series series = Scraped(15, 690, 2000);
+  EXPECT_EQ(Observe({series}, 400, 700, 720, {series.labels}), Observed::kPartly);
+}
+
 TEST(Observe, FailureCountsDespiteGaps) {
   EXPECT_EQ(Later({Scraped(15), {{}, {{500, 0}}}}), Observed::kBad);
   EXPECT_EQ(Later({Scraped(15), {{}, {{200, 0}}}}), Observed::kGood);
