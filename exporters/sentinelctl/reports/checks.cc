@@ -129,17 +129,21 @@ absl::StatusOr<std::optional<double>> EndOfLastCheckOutage(const Prometheus& pro
   return ends->empty() ? std::nullopt : std::optional(ends->front().last());
 }
 
+std::string SampledMinutesQuery(const std::string& series, const std::string& by, double seconds) {
+  return absl::StrFormat("count_over_time(group by (%s) (last_over_time(%s[90s]))[%.0fs:1m])", by, series,
+                         std::ceil(seconds));
+}
+
 absl::StatusOr<std::map<std::string, double>> MonitoredSecondsOfChecks(const Prometheus& prometheus, double from,
                                                                        double to) {
   std::map<std::string, double> seconds;
   for (double last = to; last > from; last -= kCheckChunkSeconds) {
     const auto minutes = prometheus.At(
-        last,
-        WithScope(absl::StrFormat(
-            R"(count_over_time(group by (target_site, check) (site_check_up{check!~"public|provider"})[%.0fs:1m]))",
-            std::ceil(std::min(kCheckChunkSeconds, last - from)))));
+        last, WithScope(SampledMinutesQuery(R"(site_check_up{check!~"public|provider"})", "target_site, check",
+                                            std::min(kCheckChunkSeconds, last - from))));
     if (!minutes.ok()) return minutes.status();
-    for (const Series& series : *minutes) seconds[series.Label("scope")] += 60 * series.last();
+    for (const Series& series : *minutes)
+      seconds[series.Label("scope")] += std::min(kCheckChunkSeconds, 60 * series.last());
   }
   return seconds;
 }

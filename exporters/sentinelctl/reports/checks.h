@@ -19,6 +19,9 @@ absl::StatusOr<std::vector<Outage>> CheckOutagesBetween(const Prometheus& promet
 absl::StatusOr<std::vector<Outage>> OngoingCheckOutages(const Prometheus& prometheus, double time);
 // The period must be a number of whole days.
 absl::StatusOr<std::optional<double>> EndOfLastCheckOutage(const Prometheus& prometheus, double from, double to);
+// Returns a query for the minutes of a range in which `series` had a recent sample. As in alerts/month.yml, a sample
+// counts for 90 s, and not for the five minutes in which Prometheus returns it.
+std::string SampledMinutesQuery(const std::string& series, const std::string& by, double seconds);
 // Returns for how long an exporter knew the state of each check, by its scope.
 absl::StatusOr<std::map<std::string, double>> MonitoredSecondsOfChecks(const Prometheus& prometheus, double from,
                                                                        double to);

@@ -4,6 +4,7 @@
 #include <cmath>
 #include <iterator>
 #include <set>
+#include <utility>
 
 #include "absl/strings/str_format.h"
 
@@ -83,11 +84,23 @@ Totals CountedTotals(const Readings& counters, const History& history, const Mon
   return {.down_seconds = listed - planned + std::max(0.0, unlisted), .planned_seconds = planned};
 }
 
-// `states` has a value for each step in which the state was known.
-double KnownSeconds(const std::map<double, double>& states, const Period& part) {
+// Reads how many minutes of each step have a sample. A step has the time of its end, and the last one ends the period.
+absl::Status ReadSampledMinutes(const Prometheus& prometheus, const Period& period, const std::string& series,
+                                const std::string& by, Readings& minutes) {
+  const double first = period.to - kMonthStepSeconds * (std::ceil((period.to - period.from) / kMonthStepSeconds) - 1);
+  return AddReadings(
+      prometheus.Between(first, period.to, kMonthStepSeconds, SampledMinutesQuery(series, by, kMonthStepSeconds)),
+      minutes);
+}
+
+// The missing minutes of a step count fully, even if only some of the step lies within `part`.
+double KnownSeconds(const std::map<double, double>& sampled_minutes, const Period& part) {
   double seconds = 0;
-  for (auto& [time, up] : states)
-    seconds += std::max(0.0, std::min(part.to, time + kMonthStepSeconds) - std::max(part.from, time));
+  for (auto& [end, minutes] : sampled_minutes) {
+    const double overlap = std::min(part.to, end) - std::max(part.from, end - kMonthStepSeconds);
+    const double missing = std::max(0.0, kMonthStepSeconds - 60 * minutes);
+    seconds += std::max(0.0, overlap - missing);
+  }
   return seconds;
 }
 
@@ -118,14 +131,22 @@ absl::StatusOr<History> AddOutages(const Prometheus& prometheus, Month& month) {
 }
 
 // Without a check of its own, the exporter notices some of an application's outages, but cannot vouch for the rest.
-absl::Status MarkUncheckedApplications(const Prometheus& prometheus, Month& month) {
-  Readings checked;
+absl::Status MarkUncheckedApplications(const Prometheus& prometheus, Readings& states, Month& month) {
+  Readings checks;
   const absl::Status status =
-      AddReadings(prometheus.Between(month.period.from + kDaySeconds, month.period.to + kDaySeconds, kDaySeconds,
-                                     "group by (pg_cluster) (last_over_time(postgres_ha_application_up[1d]))"),
-                  checked);
-  for (ServiceMonth& service : month.services)
-    service.is_unchecked = service.service == "postgres_clients" && !checked.contains({{"pg_cluster", service.scope}});
+      ReadSampledMinutes(prometheus, month.period, "postgres_ha_application_up", "pg_cluster", checks);
+  for (ServiceMonth& service : month.services) {
+    if (service.service != "postgres_clients") continue;
+    const auto& checked = checks[{{"pg_cluster", service.scope}}];
+    const auto& known = states[{{"service", service.service}, {"scope", service.scope}}];
+    service.is_unchecked = checked.empty();
+    if (service.is_unchecked) continue;
+    // The sums may reach back beyond the retention. That time counts as checked if the oldest samples have the check.
+    const bool is_checked_from_start = !known.empty() && checked.begin()->first <= known.begin()->first;
+    const double monitored = is_checked_from_start ? KnownSeconds(known, month.period) : service.monitored_seconds;
+    service.unchecked_seconds =
+        std::clamp(monitored - KnownSeconds(checked, month.period), 0.0, service.monitored_seconds);
+  }
   return status;
 }
 
@@ -134,9 +155,8 @@ absl::Status AddServices(const Prometheus& prometheus, Month& month) {
   auto summed = ReadSummedParts(prometheus, period);
   if (!summed.ok()) return summed.status();
   Readings states, counters;
-  constexpr char kStates[] =
-      R"(max by (service, exported_service, scope) (ha_service_up{service!~"postgres_r[wo]|site_path"}))";
-  absl::Status status = AddReadings(prometheus.Between(period.from, period.to - 1, kMonthStepSeconds, kStates), states);
+  absl::Status status = ReadSampledMinutes(prometheus, period, R"(ha_service_up{service!~"postgres_r[wo]|site_path"})",
+                                           "service, exported_service, scope", states);
   status.Update(ReadCounters(prometheus, period, *summed, counters));
   if (!status.ok()) return status;
   auto history = AddOutages(prometheus, month);
@@ -180,7 +200,7 @@ absl::Status AddServices(const Prometheus& prometheus, Month& month) {
     month.listed_from = std::max(month.listed_from, std::optional(first_sample));
   if (const double first = std::min(first_sum, first_sample); first > period.from + 2 * kMonthStepSeconds)
     month.known_from = first;
-  return MarkUncheckedApplications(prometheus, month);
+  return MarkUncheckedApplications(prometheus, states, month);
 }
 
 // It adds nothing if it fails, because a check without its outages would seem to have been up.
@@ -231,14 +251,28 @@ absl::Status ReadDrillResult(const Prometheus& prometheus, double shown_at, Dril
   return absl::OkStatus();
 }
 
+// Reads each sample of the steps in which a new drill appeared, because a step may have several. Prometheus may first
+// see a drill after the period.
 absl::Status AddDrills(const Prometheus& prometheus, Month& month) {
   const Period& period = month.period;
-  const auto times = prometheus.Between(period.from, period.to, kMonthStepSeconds, "backup_drill_timestamp_seconds");
-  if (!times.ok()) return times.status();
+  const std::string samples_of_step = absl::StrFormat("backup_drill_timestamp_seconds[%.0fs]", kMonthStepSeconds);
+  const auto latest = prometheus.Between(period.from, period.to + kDaySeconds, kMonthStepSeconds,
+                                         "max_over_time(" + samples_of_step + ")");
+  if (!latest.ok()) return latest.status();
+  std::set<double> steps;
+  for (const Series& series : *latest) {
+    double last = 0;
+    for (auto& [step, time] : series.values)
+      if (std::exchange(last, time) != time && time >= period.from) steps.insert(step);
+  }
+  Readings times;
+  for (const double step : steps)
+    if (const absl::Status status = AddReadings(prometheus.At(step, samples_of_step), times); !status.ok())
+      return status;
   std::set<std::pair<std::string, double>> known;
-  for (const Series& series : *times)
-    for (auto& [shown_at, time] : series.values) {
-      const std::string name = series.Label("drill");
+  for (auto& [labels, values] : times)
+    for (auto& [shown_at, time] : values) {
+      const std::string name = LabelOf(labels, "drill");
       if (time < period.from || time > period.to || !known.insert({name, time}).second) continue;
       const absl::Status status =
           ReadDrillResult(prometheus, shown_at, month.drills.emplace_back(DrillResult{name, time}));

@@ -24,6 +24,7 @@ struct ServiceMonth {
   double down_seconds = 0;       // Without the planned downtime.
   double planned_seconds = 0;    // From switchovers.
   bool is_unchecked = false;     // For an application: no exporter has tried its login and statement.
+  double unchecked_seconds = 0;  // For any other application: the monitored time in which no exporter tried them.
 };
 
 struct DrillResult {

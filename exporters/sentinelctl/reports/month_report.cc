@@ -11,13 +11,15 @@
 namespace sentinelctl {
 namespace {
 
-constexpr double kNegligibleGapSeconds = 600;       // Two steps of the query that measures the monitored time.
+constexpr double kSampledStepSeconds = 60;
+constexpr double kNegligibleGapSeconds = 300;       // One step of the query that measures the monitored time.
 constexpr double kBestRatioWithDowntime = 0.99999;  // A higher one would be printed as 100 %.
 constexpr std::ptrdiff_t kMaxListedCheckOutages = 500;
 
 struct Availability {
   double unmonitored_seconds;
   double budget_left_seconds;
+  bool is_best_case;  // The downtime is only a lower bound.
   std::optional<double> ratio = {};
 };
 
@@ -26,22 +28,39 @@ bool IsUnobservedApplication(const ServiceMonth& service) {
   return service.is_unchecked && service.down_seconds + service.planned_seconds == 0;
 }
 
-Availability AvailabilityOf(const Month& month, const ServiceMonth& service, double target) {
-  const Period& period = month.period;
-  const double down = service.down_seconds;
-  Availability availability{std::max(0.0, period.to - period.from - service.monitored_seconds),
-                            (1 - target) * (period.budget_end - period.from) - down};
-  if (service.monitored_seconds > 0 && !IsUnobservedApplication(service))
-    availability.ratio = std::clamp(1 - down / service.monitored_seconds, 0.0, down > 0 ? kBestRatioWithDowntime : 1);
-  return availability;
-}
-
 // Returns how much of a service's totals the list leaves out. It is negative if the list has more. Exporters
 // differ a little, so less than a second or one percent counts as 0.
 double SecondsLeftOut(const Month& month, const ServiceMonth& service) {
   const double listed = SecondsOf(month.outages, service, month.period.from, month.period.to);
   const double left_out = service.down_seconds + service.planned_seconds - listed;
   return std::abs(left_out) < std::max(1.0, listed / 100) ? 0 : left_out;
+}
+
+// Whether an observed outage shows that the totals may lack downtime.
+bool MayLackDowntime(const Month& month, const ServiceMonth& service) {
+  const Period& period = month.period;
+  if (SecondsOf(month.outages, service, period.from, period.to) == 0) return false;
+  const bool is_behind_list = service.down_seconds + service.planned_seconds == 0 || SecondsLeftOut(month, service) < 0;
+  const bool has_unseen_end = std::ranges::any_of(month.outages, [&](const Outage& outage) {
+    return outage.is_end_unknown && outage.service == service.service && outage.scope == service.scope;
+  });
+  // A check has no counter, and only the last of its outages in a gap is listed.
+  const bool is_check_with_gap =
+      service.service == kServiceOfChecks && service.monitored_seconds < period.to - period.from - kSampledStepSeconds;
+  return is_behind_list || has_unseen_end || is_check_with_gap;
+}
+
+Availability AvailabilityOf(const Month& month, const ServiceMonth& service, double target) {
+  const Period& period = month.period;
+  const double down = service.down_seconds;
+  Availability availability{.unmonitored_seconds = std::max(0.0, period.to - period.from - service.monitored_seconds) +
+                                                   service.unchecked_seconds,
+                            .budget_left_seconds = (1 - target) * (period.budget_end - period.from) - down,
+                            .is_best_case = MayLackDowntime(month, service)};
+  const bool is_uncounted = availability.is_best_case && down == 0;
+  if (service.monitored_seconds > 0 && !IsUnobservedApplication(service) && !is_uncounted)
+    availability.ratio = std::clamp(1 - down / service.monitored_seconds, 0.0, down > 0 ? kBestRatioWithDowntime : 1);
+  return availability;
 }
 
 std::string Percent(double ratio) { return absl::StrFormat("%.3f %%", 100 * ratio); }
@@ -68,20 +87,25 @@ void AddAvailabilityTable(const std::vector<Month>& months, double target, Docum
   for (const Month& month : months)
     for (const ServiceMonth& service : month.services) {
       if (IsUnobservedApplication(service)) continue;
-      const auto [unmonitored, budget, ratio] = AvailabilityOf(month, service, target);
+      const auto [unmonitored, budget, is_best_case, ratio] = AvailabilityOf(month, service, target);
       const char* counts = service.service == "postgres_clients" ? ", only while the database was up" : "";
       const std::string name = WithEnvironment(ServiceName(service.service, service.scope) + counts, month);
-      if (!ratio && service.down_seconds + service.planned_seconds == 0) {
-        rows.push_back({{name}, {"unknown"}, {"unknown"}, {"unknown"}, {"unknown"}, {RoundedInWords(unmonitored)}});
+      const bool is_gap_negligible = unmonitored < kNegligibleGapSeconds && service.monitored_seconds > 0;
+      const std::string gap = is_gap_negligible ? "-" : RoundedInWords(unmonitored);
+      if (!ratio && service.down_seconds == 0) {
+        const std::string planned = service.planned_seconds > 0 ? InWords(service.planned_seconds) : "unknown";
+        rows.push_back({{name}, {"unknown"}, {"unknown"}, {"unknown"}, {planned}, {gap}});
         continue;
       }
-      rows.push_back(
-          {{name},
-           {ratio ? Span(Percent(*ratio), "", *ratio < target) : Span("unknown")},
-           {TotalText(service.down_seconds)},
-           {budget < 0 ? Span("exceeded by " + RoundedInWords(-budget), "", true) : Span(RoundedInWords(budget))},
-           {TotalText(service.planned_seconds)},
-           {unmonitored < kNegligibleGapSeconds ? "-" : RoundedInWords(unmonitored)}});
+      const std::string at_least = is_best_case ? "at least " : "";
+      const std::string at_most = is_best_case ? "at most " : "";
+      rows.push_back({{name},
+                      {ratio ? Span(at_most + Percent(*ratio), "", *ratio < target) : Span("unknown")},
+                      {at_least + TotalText(service.down_seconds)},
+                      {budget < 0 ? Span("exceeded by " + at_least + RoundedInWords(-budget), "", true)
+                                  : Span(at_most + RoundedInWords(budget))},
+                      {TotalText(service.planned_seconds)},
+                      {gap}});
     }
   document.Table(
       {"service", "availability", "downtime", "budget left for " + Percent(target), "planned", "not monitored"}, rows);
@@ -107,7 +131,8 @@ void AddOutageTable(const Month& month, Document& document) {
       document.Paragraph({name + ": the totals include " + InWords(seconds) + " that the list leaves out."});
     if (seconds < 0)
       document.Paragraph({name + ": the list has " + InWords(-seconds) +
-                          " more than the totals, which are final five minutes after an outage."});
+                          " more than the totals. They lag by up to five minutes, and may lack the last minute before "
+                          "an exporter stopped."});
   }
   for (const auto& [alert, seconds] : month.repetition_seconds)
     document.Paragraph(
@@ -175,13 +200,22 @@ std::string CsvLine(const CsvRow& row, const Month& month) {
          "\n";
 }
 
+const char* CsvState(const Outage& outage) {
+  if (outage.ongoing) return "goes on";
+  return outage.is_end_unknown ? "not known" : "over";
+}
+
 std::vector<CsvRow> CsvRows(const Month& month, double target) {
   std::vector<CsvRow> rows;
   const double from = month.period.from;
   for (const ServiceMonth& service : month.services) {
-    const auto [unmonitored, budget, ratio] = AvailabilityOf(month, service, target);
+    const auto [unmonitored, budget, is_best_case, ratio] = AvailabilityOf(month, service, target);
     const std::string name = service.service + " " + service.scope;
-    rows.push_back({"down", name, from, service.down_seconds});
+    rows.push_back({.kind = "down",
+                    .name = name,
+                    .start = from,
+                    .seconds = service.down_seconds,
+                    .result = is_best_case ? "at least" : ""});
     rows.push_back({"planned", name, from, service.planned_seconds});
     if (const double seconds = SecondsLeftOut(month, service); seconds > 0)
       rows.push_back({"not_listed", name, from, seconds});
@@ -194,7 +228,7 @@ std::vector<CsvRow> CsvRows(const Month& month, double target) {
   }
   for (const Outage& outage : month.outages)
     rows.push_back({"outage", outage.service + " " + outage.scope, outage.start, outage.Seconds(), outage.low_seconds,
-                    outage.high_seconds, outage.change.kind, outage.ongoing ? "goes on" : "over",
+                    outage.high_seconds, outage.change.kind, CsvState(outage),
                     outage.change.lost.value_or(Loss()).seconds, Join(outage.causes, "; ")});
   for (const DrillResult& drill : month.drills)
     rows.push_back({.kind = "drill",

@@ -88,8 +88,9 @@ absl::StatusOr<FirstSumsByService> ReadFirstSums(const Prometheus& prometheus, d
   return all;
 }
 
+// A reading may be an hour older than its time, so only a shorter distance proves that the rules carried their sums.
 bool Continues(const SumsByTime::value_type& before, const SumsByTime::value_type& after) {
-  if (after.first - before.first > kCarriedSeconds + 1) return false;
+  if (after.first - before.first > kCarriedSeconds - kSumStepSeconds + 1) return false;
   return !IsSameMonth(before.first, after.first) || after.second.watched_seconds >= before.second.watched_seconds;
 }
 

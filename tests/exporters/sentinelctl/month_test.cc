@@ -90,6 +90,27 @@ TEST(Month, SaysHowMuchTheListLeavesOut) {
   EXPECT_THAT(ToCsv({month}, 0.999), HasSubstr("\nnot_listed,\"postgres orders\",2025-12-01T00:00:00Z,103.000,"));
 }
 
+TEST(Month, TotalBelowTheListIsUnknownOrALowerBound) {
+  for (const double seconds : {0.5, 27.0}) {
+    Month month = December({Down(kFirst, seconds)});
+    month.services[0].down_seconds = 0;
+    EXPECT_THAT(ReportOf({month}, 0.999).markdown(), HasSubstr("| PostgreSQL orders | unknown | unknown | unknown |"));
+    EXPECT_THAT(ToCsv({month}, 0.999), HasSubstr(",not known,"));
+  }
+  Month month = December({Down(kFirst, 90)});
+  month.services[0].down_seconds = 60;
+  EXPECT_THAT(ReportOf({month}, 0.999).markdown(),
+              HasSubstr("| at most 99.998 % | at least 60.0 s | at most 43 min |"));
+  EXPECT_THAT(ToCsv({month}, 0.999), HasSubstr(",60.000,,,,at least,,\n"));
+}
+
+TEST(Month, OutageWhoseEndWasNotSeenIsNotOver) {
+  Month month = December({Down(kFirst, 60)});
+  month.outages[0].is_end_unknown = true;
+  EXPECT_THAT(ToCsv({month}, 0.999), HasSubstr(",60.100,,not known,,\n"));
+  EXPECT_THAT(ReportOf({month}, 0.999).markdown(), HasSubstr("| at least 60.0 s |"));
+}
+
 TEST(Month, RowOfAnApplicationSaysWhatItCounts) {
   Month month = December({Down(kFirst, 3000)});
   month.services.push_back({"postgres_clients", "orders", 31 * kDay});
