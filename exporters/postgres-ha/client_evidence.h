@@ -72,6 +72,7 @@ struct ServerHealth {
 
 // One poll of a PgBouncer's administration console.
 struct PoolerLook {
+  static constexpr std::size_t kMaxWaitingPools = 20;
   struct Pool {
     std::string database, user;
     int waiting = 0;

@@ -8,7 +8,6 @@
 namespace {
 
 constexpr Duration kPoolerInterval = std::chrono::seconds(2);
-constexpr std::size_t kMaxWaitingPools = 20;
 constexpr std::size_t kMaxComparedDatabases = 100;
 
 std::optional<std::string> FieldOf(const Rows& rows, const Row& row, std::string_view column) {
@@ -32,7 +31,7 @@ absl::StatusOr<std::vector<PoolerLook::Pool>> ReadWaitingPools(const Rows& show_
                      .longest_wait_seconds = *seconds + ToNumber(field("maxwait_us")).value_or(0) / 1e6});
   }
   std::ranges::stable_sort(pools, std::greater(), &PoolerLook::Pool::longest_wait_seconds);
-  pools.resize(std::min(pools.size(), kMaxWaitingPools));
+  pools.resize(std::min(pools.size(), PoolerLook::kMaxWaitingPools));
   return pools;
 }
 

@@ -72,7 +72,8 @@ ReportCell PoolerCell(const PoolerLook& pooler) {
   if (pooler.error) return {*pooler.error, true};
   int waiting = 0;
   for (auto& pool : pooler.waiting_pools) waiting += pool.waiting;
-  return {waiting == 0 ? "No client waits" : "Waiting clients: " + std::to_string(waiting)};
+  const std::string bound = pooler.waiting_pools.size() < PoolerLook::kMaxWaitingPools ? "" : "at least ";
+  return {waiting == 0 ? "No client waits" : "Waiting clients: " + bound + std::to_string(waiting)};
 }
 
 ReportCell ApplicationCell(const std::optional<ApplicationLook>& check) {
