@@ -84,8 +84,8 @@ std::optional<ConnectionOptions> CountingLoginOf(const Leader& leader, const std
                             !(is_skipped("stat_user_tables") && is_skipped("statio_user_tables"));
   ConnectionOptions login = At(leader.site.connection, leader.address);
   login.may_fall_back = false;
-  if (login.database == database) return login;
   if (is_applications) return At(options.application->connection, leader.address_for_clients.value_or(leader.address));
+  if (login.database == database) return login;
   login.database = database;
   return reads_tables ? std::optional(login) : std::nullopt;
 }
@@ -111,19 +111,30 @@ void AddUncountedRows(const Leader& leader, const std::string& database, std::ve
     return;
   }
   const std::string error(status.message());
-  CoverageGap& gap = gaps.emplace_back(CoverageGap{.why = uncounted + ": " + ServerWords(error) + "."});
+  const std::string words = ServerWords(error);
+  CoverageGap& gap =
+      gaps.emplace_back(CoverageGap{.why = uncounted + ": " + words + (words.ends_with('.') ? "" : ".")});
   if (!BarsFromDatabase(error)) return;
-  if (is_own && leader.site.connection.may_fall_back) gap.why += " The exporter connects to postgres instead.";
+  if (is_own && !is_applications && leader.site.connection.may_fall_back)
+    gap.why += " The exporter connects to postgres instead.";
   gap.why += " Allow the role for that database in pg_hba.conf, run this as a superuser, and restart the exporter:";
   gap.commands = {"GRANT CONNECT ON DATABASE " + QuoteIdentifier(database) + " TO " +
                   (login->user.empty() ? "EXPORTER_ROLE" : QuoteIdentifier(login->user)) + ";"};
+}
+
+std::vector<CoverageGap> GapsWithoutLeader(const DataSet& data_set) {
+  const auto is_standby = [](auto& item) { return item.second.sql && item.second.sql->in_recovery; };
+  if (data_set.options().DeclaredDatabases().empty() || std::ranges::none_of(data_set.members().all(), is_standby))
+    return {};
+  return {{.why = "In " + data_set.options().name +
+                  ", only standbys respond. Lost data is noticed only on the primary, so monitor that, too."}};
 }
 
 }  // namespace
 
 std::vector<CoverageGap> DataGapsOf(DataSetBoard& board) {
   const std::optional<Leader> leader = board.With(LeaderOf);
-  if (!leader) return {};
+  if (!leader) return board.With(GapsWithoutLeader);
   std::vector<CoverageGap> gaps;
   AddMissingDeclaration(*leader, gaps);
   for (const std::string& database : leader->options.DeclaredDatabases()) AddUncountedRows(*leader, database, gaps);

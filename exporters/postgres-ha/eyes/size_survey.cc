@@ -22,18 +22,21 @@ constexpr Duration kLongestMeasurement = std::chrono::milliseconds(900);
 constexpr Statement kServerStart = {"server_start", "select extract(epoch from pg_catalog.pg_postmaster_start_time())"};
 
 // An index takes a page even if its table is empty. A crash resets the count of live rows, while reltuples may be old.
-// It also empties the unlogged tables, so those do not count. Nothing here locks a table.
+// It also empties the unlogged tables, so those do not count. Neither do the rows of an extension, such as the 8,500 of
+// PostGIS. Nothing here locks a table.
 constexpr char kSizesQuery[] =
     "select oid, datname, case when has_database_privilege(oid, 'connect') or pg_has_role('pg_read_all_stats', 'usage')"
     " then pg_database_size(oid) - 8192 * coalesce(indexes, 0) end, tables, tuples, 8192 * indexes,"
-    " pg_stat_get_db_tuples_inserted(oid) > pg_stat_get_db_tuples_deleted(oid), datistemplate, oldest, newest"
+    " pg_stat_get_db_tuples_inserted(oid) > pg_stat_get_db_tuples_deleted(oid), datistemplate, median, newest"
     " from (select oid, datname, datistemplate from pg_catalog.pg_database"
     "   where oid > '%d' and (%s) order by oid limit %d) as step"
     " left join lateral (select count(*) filter (where relkind = 'i') as indexes,"
     "   count(*) filter (where relkind = 'r') as tables,"
-    "   min(oid) filter (where relkind in ('r', 'p')) as oldest, max(oid) filter (where relkind in ('r', 'p')) as "
-    "newest,"
-    "   coalesce(sum(greatest(reltuples, pg_stat_get_live_tuples(oid))) filter (where relkind = 'r'), 0) as tuples"
+    "   percentile_disc(0.5) within group (order by oid) filter (where relkind in ('r', 'p')) as median,"
+    "   max(oid) filter (where relkind in ('r', 'p')) as newest,"
+    "   coalesce(sum(greatest(reltuples, pg_stat_get_live_tuples(oid))) filter (where relkind = 'r' and oid not in"
+    "     (select objid from pg_catalog.pg_depend where refclassid = 'pg_catalog.pg_extension'::regclass"
+    "       and classid = 'pg_catalog.pg_class'::regclass)), 0) as tuples"
     "   from pg_catalog.pg_class where datname = current_database() and oid >= 16384 and relpersistence = 'p')"
     " as own on datname = current_database() order by oid";
 
@@ -82,7 +85,7 @@ std::optional<DataSize> SizeSurvey::Record(const absl::StatusOr<Rows>& response,
                                        .bytes = ToNumber(row[2]),
                                        .tables = ToNumber(row[3]),
                                        .rows = ToNumber(row[4]),
-                                       .oldest_table_oid = ToInteger(row[8]).value_or(0),
+                                       .median_table_oid = ToInteger(row[8]).value_or(0),
                                        .newest_table_oid = ToInteger(row[9]).value_or(0),
                                        .index_bytes = ToNumber(row[5]).value_or(0),
                                        .is_used = row[6] == "t",

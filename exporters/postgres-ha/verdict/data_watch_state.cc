@@ -23,7 +23,7 @@ JsonValue SaveSize(const std::optional<DatabaseSize>& size) {
   if (!size) return nullptr;
   JsonObject saved = {{"oid", size->oid}, {"bytes", size->bytes}, {"tables", size->tables}, {"rows", size->rows}};
   // A thousand databases must fit into the file, so the defaults are left out.
-  if (size->oldest_table_oid > 0) saved.emplace_back("oldest_table", size->oldest_table_oid);
+  if (size->median_table_oid > 0) saved.emplace_back("median_table", size->median_table_oid);
   if (size->newest_table_oid > 0) saved.emplace_back("newest_table", size->newest_table_oid);
   if (size->index_bytes > 0) saved.emplace_back("index_bytes", size->index_bytes);
   if (size->is_used) saved.emplace_back("used", true);
@@ -36,7 +36,7 @@ DatabaseSize RestoreSize(JsonView saved) {
           .bytes = saved["bytes"].Number(),
           .tables = saved["tables"].Number(),
           .rows = saved["rows"].Number(),
-          .oldest_table_oid = saved["oldest_table"].Integer().value_or(0),
+          .median_table_oid = saved["median_table"].Integer().value_or(0),
           .newest_table_oid = saved["newest_table"].Integer().value_or(0),
           .index_bytes = saved["index_bytes"].Number().value_or(0),
           .is_used = saved["used"].Bool().value_or(false),

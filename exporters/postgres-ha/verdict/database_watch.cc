@@ -184,7 +184,7 @@ void DatabaseWatch::Record(const std::string& name, History& history, std::optio
   if (!last || last->oid == 0) return;
   if (measured && measured->oid == last->oid) {
     history.present->is_used |= last->is_used;  // A crash or a failover resets the statistics.
-    history.has_new_tables |= last->newest_table_oid > 0 && measured->oldest_table_oid > last->newest_table_oid;
+    history.has_new_tables |= last->newest_table_oid > 0 && measured->median_table_oid > last->newest_table_oid;
   }
   if (is_kept) return;
   history.was_dropped = true;

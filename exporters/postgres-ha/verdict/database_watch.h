@@ -66,7 +66,7 @@ class DatabaseWatch {
     std::optional<double> lost_since = {};
     bool may_be_reload = false;
     bool was_dropped = false, was_last = false;  // As in LostDatabase.
-    bool has_new_tables = false;                 // All were dropped, and created again.
+    bool has_new_tables = false;                 // Most are new, as after a reset.
     bool operator==(const History&) const = default;
   };
 

@@ -216,7 +216,7 @@ TEST_F(LastDatabase, RenamedOwnOneEndsItsPageOnceTheExporterFollows) {
 TEST_F(LastDatabase, DeclaredOneWithOnlyNewTablesIsLostAlthoughClientsWriteAtOnce) {
   Declare("shop");
   const std::tuple<long long, double, bool> cases[] = {{30'100, 100, true}, {30'100, 600, false}, {30'000, 100, false}};
-  for (const auto& [oldest_table_oid, rows, is_lost] : cases) {
+  for (const auto& [median_table_oid, rows, is_lost] : cases) {
     Begin();
     databases().erase("postgres");
     DatabaseSize& shop = databases()["shop"];
@@ -224,7 +224,7 @@ TEST_F(LastDatabase, DeclaredOneWithOnlyNewTablesIsLostAlthoughClientsWriteAtOnc
             .bytes = 1e6,
             .tables = 9,
             .rows = 1000,
-            .oldest_table_oid = 30'000,
+            .median_table_oid = 30'000,
             .newest_table_oid = 30'050};
     EXPECT_THAT(After(1), IsEmpty());
     shop = {.oid = shop.oid,
@@ -232,9 +232,9 @@ TEST_F(LastDatabase, DeclaredOneWithOnlyNewTablesIsLostAlthoughClientsWriteAtOnc
 
             .tables = 9,
             .rows = rows,
-            .oldest_table_oid = oldest_table_oid,
+            .median_table_oid = median_table_oid,
             .newest_table_oid = 30'150};
-    EXPECT_EQ(After(46).contains(kPage), is_lost) << oldest_table_oid << " " << rows;
+    EXPECT_EQ(After(46).contains(kPage), is_lost) << median_table_oid << " " << rows;
   }
 }
 

@@ -109,10 +109,11 @@ class Shop(Store):
 class BusyShop:
     """The manual's role and file, with `keys` in the cluster's entry. Only `shop` has data, and a client keeps writing to it."""
 
-    def __init__(self, trial: Trial, rows: int = 30000, hba: Sequence[str] = SCRAM, **keys: Any) -> None:
+    def __init__(self, trial: Trial, rows: int = 30000, hba: Sequence[str] = SCRAM, first: Sequence[str] = (), **keys: Any) -> None:
         self.trial, self.rows = trial, rows
         self.server = Postgres(trial.machine("db", "postgres"), hba=hba)
         self.server.sql("drop table writes", "alter role exporter connection limit 22", "create database shop owner app")
+        self.server.sql(*first, dbname="shop")
         self.sql(MIGRATIONS)
         self.fill()
         self.server.writer(dbname="shop", interval_seconds=0.5)
@@ -202,6 +203,17 @@ def small_database_reset(trial: Trial) -> None:
     with trial.exporter_stopped():
         shop.reset()
         shop.sql("insert into writes select generate_series(1, 50)")
+    trial.expect_page(PAGE, "database shop: has lost nearly all of its data")
+
+
+@TABLE.add
+def reset_spares_other_tables(trial: Trial) -> None:
+    """The history of the migrations remains, and so does an extension's table with more rows than the application had."""
+    spared = ("create schema kept", "create extension cube schema kept", "create table kept.migrations as select generate_series(1, 100)",
+              "create table kept.coordinate_systems as select generate_series(1, 8500)", "alter extension cube add table kept.coordinate_systems")
+    shop = BusyShop(trial, rows=3000, first=spared, database="shop")
+    shop.await_count()
+    shop.reset()
     trial.expect_page(PAGE, "database shop: has lost nearly all of its data")
 
 
