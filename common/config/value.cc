@@ -111,6 +111,9 @@ absl::StatusOr<std::string> Expand(std::string_view text) {
       error.Update(value.status());
       used = std::min(text.find('}'), text.size() - 1) + 1;
       out += value.value_or("");
+      // In "${URL}/health", the URL may have been typed with a slash at its end.
+      const bool is_url = value.ok() && (value->starts_with("http://") || value->starts_with("https://"));
+      if (is_url && out.ends_with('/') && text.substr(used).starts_with('/')) ++used;
     } else {
       out += text[0];
     }

@@ -8,6 +8,7 @@
 
 #include <gtest/gtest.h>
 
+#include "common/config/document.h"
 #include "tests/support/files.h"
 
 namespace config_test {
@@ -423,6 +424,14 @@ TEST(Config, ASizeHasBounds) {
   EXPECT_EQ(read("size: 2kB").second, "c.yml:1:7: size: '2kB' is not within 1 and 1024 bytes");
   EXPECT_EQ(read("size: big").second,
             "c.yml:1:7: size: not a size: 'big' (like 1073741824, 512MB, 2GiB)");
+}
+
+TEST(Config, AUrlAndThePathAfterItShareOneSlash) {
+  setenv("CONFIG_TEST_URL", "https://shop.example/", 1);
+  setenv("CONFIG_TEST_TEXT", "a/", 1);
+  EXPECT_EQ(config_internal::Expand("${CONFIG_TEST_URL}/health").value_or(""), "https://shop.example/health");
+  EXPECT_EQ(config_internal::Expand("${CONFIG_TEST_URL}health").value_or(""), "https://shop.example/health");
+  EXPECT_EQ(config_internal::Expand("${CONFIG_TEST_TEXT}/b").value_or(""), "a//b");
 }
 
 TEST(Config, AnOptionalVariableWithoutValueDropsItsListItemOrKey) {

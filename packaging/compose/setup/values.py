@@ -27,7 +27,7 @@ FORMS = [
     (["PROMETHEUS_FILE"], "[^/]+", "the name of a file in PROMETHEUS_DIRECTORY, without a folder"),
     (["PAGE_URL", "TICKET_URL"], URL, "the URL of a webhook"),
     (["GRAFANA_URL", "PROMETHEUS_URL"], URL, "a URL that begins with http:// or https://"),
-    (["PUBLIC_URL"], SERVER, "a URL without a path or a final slash, such as https://shop.example.org"),
+    (["PUBLIC_URL"], SERVER + "/?", "a URL without a path, such as https://shop.example.org"),
     (["S3_URL"], SERVER + "/?", "a URL without the bucket, such as http://minio:9000"),
     (["S3_BUCKET"], r"[\w.-]+", "only the bucket's name; a folder within it belongs in S3_PREFIX"),
     (["S3_PREFIX"], "[^/].*/|[^/]/", "a folder that ends with a slash and does not begin with one, such as postgres/"),
