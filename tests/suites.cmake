@@ -1,6 +1,7 @@
 # The tests of ALL_TESTS, which need servers, root, git, npm or micromamba. README.md explains their labels.
 set(tests ${CMAKE_CURRENT_SOURCE_DIR})
-set(idle ${tests}/tools/idle)  # Tests that compute give way to the labs beside them.
+# Tests that compute give way to the labs beside them. Those of the basic set do not, because they would starve on a busy machine.
+set(idle ${tests}/tools/idle)
 file(GLOB golden RELATIVE ${PROJECT_SOURCE_DIR} exporters/*/golden.prom)
 # A lab takes so many of ctest's slots. The usual runs have about four slots for each core, and those of the sanitizers have one.
 set(lab_slots 3)
@@ -77,8 +78,8 @@ checks(site-probe_failover ${lab} exporters/site-probe tests/scenarios/outages
   COMMAND ${tests}/scenarios/outages/run --only sites-once --exporter $<TARGET_FILE:site-probe-exporter>
   PROPERTIES TIMEOUT 400 COST 400 PROCESSORS ${lab_slots})
 
-checks(alerts_behaviour basic COMMAND ${idle} ${tests}/alerts/test_rules PROPERTIES COST 2000)
-checks(dashboards_queries basic COMMAND ${idle} ${tests}/dashboards/run --queries PROPERTIES COST 2000)
+checks(alerts_behaviour basic COMMAND ${tests}/alerts/test_rules PROPERTIES COST 2000)
+checks(dashboards_queries basic COMMAND ${tests}/dashboards/run --queries PROPERTIES COST 2000)
 
 # Recorded incidents run five times as fast, so they have the machine for themselves.
 set(notifications alerts packaging/examples/alertmanager.yml tests/alerts/incidents)
@@ -92,7 +93,7 @@ checks(incidents_returns ${notifications} tests/alerts COMMAND ${idle} ${tests}/
 checks(scrape_phases ${notifications} tests/alerts tests/alerts/scrape-phases COMMAND ${idle} ${tests}/alerts/scrape-phases/run)
 checks(scrape_phases_judge tests/alerts/incidents tests/alerts/scrape-phases COMMAND ${idle} ${tests}/alerts/scrape-phases/run_test)
 checks(alerts alerts packaging/examples tests/alerts ${golden} tests/compatibility/releases COMMAND ${idle} ${tests}/alerts/run)
-checks(alerts_and_metrics basic COMMAND ${idle} ${tests}/alerts/check)
+checks(alerts_and_metrics basic COMMAND ${tests}/alerts/check)
 checks(alerts_and_causes basic COMMAND ${tests}/alerts/causes_test)
 checks(alerts_and_healthy_cases basic COMMAND ${tests}/alerts/healthy_cases_test)
 checks(alerts_size basic COMMAND ${tests}/alerts/size_test)
