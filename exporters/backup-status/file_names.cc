@@ -143,7 +143,8 @@ std::string FileNames::WithoutTime(std::string_view name, std::size_t* after_tim
 
 bool FileNames::SpellsOut(std::string_view text) const {
   auto is_same = [](const Token& token, char c) { return token == Token{Token::kLetter, c}; };
-  return !std::ranges::search(tokens_, text, is_same).empty();
+  return !text.empty() &&
+         std::search(tokens_.begin(), tokens_.end(), text.begin(), text.end(), is_same) != tokens_.end();
 }
 
 std::optional<std::string> FileNames::NameBelow(std::string_view folder) const {
