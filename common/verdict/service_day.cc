@@ -14,9 +14,12 @@ constexpr double kTallySeconds = 3600;
 constexpr std::size_t kMaxTallies = 26;  // A day needs no more, unless the wall clock is set back.
 constexpr std::size_t kMaxGaps = 32;
 
-// The estimate of an outage includes half of any gap in the polls at its ends, which was not monitored.
+// The estimate of an outage includes half of any gap in the polls at its ends, which was not monitored. Without a
+// gap, each end is known to within the patience.
 OutageFact WithoutGaps(OutageFact outage, double patience_seconds) {
-  if (outage.high_seconds > outage.low_seconds + patience_seconds) outage.mid_seconds.reset();
+  constexpr double kNegligibleSeconds = 10;
+  const double usual_seconds = std::max(kNegligibleSeconds, 2 * patience_seconds);
+  if (outage.high_seconds > outage.low_seconds + usual_seconds) outage.mid_seconds.reset();
   return outage;
 }
 

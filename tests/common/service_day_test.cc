@@ -60,6 +60,13 @@ TEST(ServiceDay, TimeWithoutPollsAtTheEndOfAnOutageIsNotCounted) {
   EXPECT_THAT(service.Day("", NowAt(500)).words, testing::MatchesRegex("at least 1 outage, 20(.0)? s while monitored"));
 }
 
+TEST(ServiceDay, SlowPollsAreNoGap) {
+  Service service = NewService();
+  for (int at = 0; at <= 200; at += 25)
+    service.Attempted({at == 100 || at == 125 ? Result::kFail : Result::kOk, At(at), At(at)}, NowAt(at));
+  EXPECT_THAT(service.Day("", NowAt(200)).words, testing::MatchesRegex("1 outage, 50(.0)? s while monitored"));
+}
+
 TEST(ServiceDay, DroppedOutagesAreALowerBoundWhileTheyLeaveTheDay) {
   Service service = After25Outages();
   Poll(service, 2600, kDay + 200, Result::kOk);
