@@ -129,7 +129,7 @@ void AddHowToAccept(const BackupSnapshot& backup, const std::vector<MissingDatab
       "For good", "Or, " + TransientAdvice(backup.options.files.transient, {names.begin(), names.end()}) + ".");
 }
 
-// The job goes on, but writes only files without lasting data.
+// The job still runs, but writes only files without lasting data.
 void AddAbandonedDatabases(const BackupSnapshot& backup, const Now& now, Problem& problem) {
   AddMissingDatabases(backup.abandoned, problem);
   problem.rows.emplace_back(kAdviceHeading, kCheckDataFirst);
@@ -255,7 +255,7 @@ Problem OverdueProblem(const BackupSnapshot& backup, const Now& now) {
     problem.rows.emplace_back(kAdviceHeading,
                               "Check that the run makes progress. If it only needs more time, raise schedule.grace.");
   } else if (!backup.abandoned.empty()) {
-    problem.lead += " The job goes on, but no longer dumps a database with data that must last.";
+    problem.lead += " The job still runs, but no longer dumps a database with data that must last.";
     AddAbandonedDatabases(backup, now, problem);
   } else {
     problem.rows.emplace_back(kAdviceHeading, "Check whether it is still running. If not, start it.");
