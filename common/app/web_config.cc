@@ -26,6 +26,7 @@ std::optional<ServerTlsOptions> ReadServerTls(Fields fields) {
                              {"RequireClientCert", Clients::kAnyCertificate},  // The older name.
                              {"VerifyClientCertIfGiven", Clients::kVerifiedIfGiven},
                              {"RequireAndVerifyClientCert", Clients::kVerified}});
+  fields.AllowEmpty({"client_allowed_sans"});  // An empty name admits no client, whereas no names admit all.
   o.client_names = fields.Strings("client_allowed_sans");
   o.min_version = fields.Choice("min_version", 12, {{"TLS10", 10}, {"TLS11", 11}, {"TLS12", 12}, {"TLS13", 13}});
   o.max_version = fields.Choice("max_version", 13, {{"TLS10", 10}, {"TLS11", 11}, {"TLS12", 12}, {"TLS13", 13}});

@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <filesystem>
 #include <tuple>
+#include <utility>
 
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_replace.h"
@@ -91,6 +92,21 @@ void FindMisplacedCredentials(const ConfigNode& node, const std::string& key, co
   for (const auto& item : node.items) FindMisplacedCredentials(*item, key, reported, document);
   for (const auto& [name, entry] : node.entries)
     if (node.asked.count(name) > 0) FindMisplacedCredentials(*entry.value, name, reported, document);
+}
+
+// A login with an empty password is still a login.
+bool MayBeEmpty(std::string_view key) { return NamesSecret(key.substr(0, key.rfind("_file"))); }
+
+// A default may page for less than the operator meant. With ${NAME:-}, the file says that the variable may be empty.
+void FindEmptyVariables(const ConfigNode& node, const std::set<std::pair<int, int>>& reported, ConfigDocument& document) {
+  for (const auto& item : node.items) FindEmptyVariables(*item, reported, document);
+  for (const auto& [key, entry] : node.entries) {
+    if (!node.asked.contains(key)) continue;
+    const ConfigNode& value = *entry.value;
+    FindEmptyVariables(value, reported, document);
+    if (!value.is_empty_variable || value.is_left_empty || MayBeEmpty(key) || reported.contains({value.line, value.column})) continue;
+    document.warnings.push_back({value.line, value.column, "warning: " + key + ": its variable is empty, so the key is ignored"});
+  }
 }
 
 // Every error and warning passes through here.
@@ -207,9 +223,16 @@ bool Fields::Has(std::string_view key) const {
   auto entry = node_->entries.find(key);
   if (entry == node_->entries.end()) return false;
   const ConfigNode& node = *entry->second.value;
-  // A login with an empty password is still a login.
-  const bool may_be_empty = NamesSecret(key.substr(0, key.rfind("_file")));
-  return node.kind != ConfigNode::kNull && (may_be_empty || !node.is_empty_variable);
+  return node.kind != ConfigNode::kNull && (MayBeEmpty(key) || !node.is_empty_variable);
+}
+
+void Fields::AllowEmpty(std::initializer_list<std::string_view> keys) {
+  for (const std::string_view key : keys) {
+    const auto entry = node_->entries.find(key);
+    if (entry == node_->entries.end()) continue;
+    ConfigNode& node = *entry->second.value;
+    if (std::exchange(node.is_empty_variable, false)) node.value.clear();
+  }
 }
 
 template <class T, class Parse>
@@ -443,6 +466,7 @@ absl::Status Fields::Finish() {
     for (const auto& error : document->errors) reported.emplace(error.line, error.column);
     FindMisplacedCredentials(*document->root, "", reported, *document);
     FindUnknownKeys(*document->root, *document);
+    FindEmptyVariables(*document->root, reported, *document);
   }
   const std::string errors = LinesOfBothFiles(*document_, &ConfigDocument::errors);
   return errors.empty() ? absl::OkStatus() : absl::InvalidArgumentError(errors);

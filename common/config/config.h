@@ -1,4 +1,5 @@
 #pragma once
+#include <initializer_list>
 #include <memory>
 #include <set>
 #include <string>
@@ -41,7 +42,10 @@ class Fields {
   // Warnings() of this file cover it.
   Fields Include(std::string_view key);
 
+  // A key whose variable is empty counts as absent, with a warning, unless AllowEmpty() has named it.
   bool Has(std::string_view key) const;
+  // For these keys, an empty text has a meaning of its own, such as "not the certificate of `defaults`".
+  void AllowEmpty(std::initializer_list<std::string_view> keys);
   std::vector<std::string> Keys() const;  // for a map whose keys are names that people gave
   // Whether `key`, which says what to watch, is not given, so that the servers of this host are
   // watched. That is meant without a file, and a warning in a file that gives other keys; a file

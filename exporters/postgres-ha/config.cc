@@ -21,6 +21,7 @@ constexpr Duration kRemoteDeadline = 2s;
 
 // The keys of a connection, in `defaults` and in each entry of `clusters`.
 void ReadConnection(Fields& fields, ConnectionOptions& c) {
+  fields.AllowEmpty({"user", "sslmode", "sslrootcert", "sslcert", "sslkey"});
   c.user = fields.String("user", c.user);
   const Secret password = fields.Secret("password");
   if (!password.empty()) c.password = password;
@@ -141,6 +142,7 @@ EtcdOptions ReadEtcd(Fields fields, const std::string& name) {
   }
   o.watch = fields.Bool("watch", false);
   if (o.watch && o.endpoints.empty()) fields.Error("watch", "needs 'endpoints'");
+  fields.AllowEmpty({"namespace"});
   std::string space = fields.String("namespace", "/service/");
   if (!space.starts_with('/')) space = '/' + space;
   if (!space.ends_with('/')) space += '/';
@@ -232,6 +234,7 @@ ProbeOptions ReadProbe(Fields fields) {
 void ReadCluster(Fields& fields, const SiteOptions& defaults, std::vector<DataSetOptions>& all) {
   DataSetOptions& set = DataSetOf(all, fields.Has("name") ? fields.Required("name") : "postgres");
   SiteOptions site = defaults;
+  fields.AllowEmpty({"site"});
   site.name = fields.String("site", "local");
   for (auto& other : set.sites)
     if (other.name == site.name)

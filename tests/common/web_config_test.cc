@@ -47,6 +47,15 @@ rate_limit: {interval: 100ms, burst: 20}
   EXPECT_EQ(read->requests_per_second, 10);
 }
 
+TEST(WebConfig, AnEmptyVariableDoesNotLiftTheRestrictionOfClients) {
+  auto read = ReadWebConfig(Fields::FromText("web.yml", R"(
+tls_server_config: {cert_file: a, key_file: b, client_ca_file: c, client_auth_type: RequireAndVerifyClientCert,
+                    client_allowed_sans: "${WEB_CONFIG_TEST_UNSET:-}"}
+)"));
+  ASSERT_TRUE(read.ok()) << read.status();
+  EXPECT_EQ(read->tls->client_names, std::vector<std::string>{""});
+}
+
 TEST(WebConfig, TlsIsOptional) {
   for (auto& text : std::vector<std::string>{"", "tls_server_config: {}", "basic_auth_users: {a: " + kHash + "}"}) {
     auto read = ReadWebConfig(Fields::FromText("web.yml", text));
