@@ -71,7 +71,7 @@ TEST(BackupWalLab, AGapThatPgbackrestMissesIsReportedWithinTwoPolls) {
   lab.Run("pgbackrest", "archive", {"2"});
   const double newest = *exporter.Scrape().Get("backup_wal_newest_timestamp_seconds");
   const Page page = exporter.Await(60 * kSlower, "newer segments", [&](const Page& p) {
-    return p.Get("backup_wal_newest_timestamp_seconds").value_or(0) > newest;
+    return p.Get("backup_wal_newest_timestamp_seconds").value_or(0) > newest && !PgbackrestIs(p, "timeout");
   });
   EXPECT_TRUE(page.Is("backup_wal_missing_segments", kOrders, 1));
   EXPECT_LE(page.Get("backup_recovery_point_timestamp_seconds", {{"from", "wal"}}).value_or(1e10), until);
