@@ -15,6 +15,7 @@ import yaml  # type: ignore[import]
 from promql import Matcher, parse_matchers
 
 EXPORTERS = ("postgres-ha", "redis-sentinel", "pihole", "backup-status", "site-probe")
+DURATION = r"(?=.)(\d{1,4}[dD])?(\d{1,6}[hH])?(\d{1,6}m)?(\d{1,6}[sS])?"  # A capital M could mean months.
 FIRST_PORT = 10061  # The exporters' ports follow in the order above.
 NODE_PORT, ALERTMANAGER_PORT = 9100, 9093
 NODE_JOB = "sentinel-node"  # The job of `node_targets`.
@@ -386,7 +387,7 @@ def read_settings(path: pathlib.Path, known: Known) -> Settings:
             fields[key] = {name: _threshold(one, known.thresholds[name])
                            for name, one in value.entries(known.thresholds, "threshold").items()}
         elif key == "for":
-            fields["for_"] = {name: one.text(r"(?=.)(\d{1,4}d)?(\d{1,6}h)?(\d{1,6}m)?(\d{1,6}s)?", "a duration such as 90s or 5m")
+            fields["for_"] = {name: one.text(DURATION, "a duration such as 90s or 5m").lower()
                               for name, one in value.entries(alerts, "alert").items() if not _is_merged(name, one)}
         elif key == "leave_out":
             fields[key] = tuple(one.text() for one in value.items() if not _is_merged(one.one_of(alerts, "alert"), one))

@@ -53,9 +53,7 @@ TlsOptions ReadTls(Fields fields) {
 }
 
 std::string ReadExactUrl(Fields& fields, std::string_view key, std::string url, const std::string& example) {
-  url = std::string(BareValue(url));
-  if (const std::size_t end = url.find("://"); end <= std::string_view("https").size())
-    url.replace(0, end, AsciiLower(url.substr(0, end)));
+  url = BareUrl(url);
   const std::string problem = UrlProblem(url, example);
   if (problem.empty()) return url;
   fields.Error(key, problem);

@@ -1,12 +1,13 @@
 #include "common/config/transient.h"
 
 #include "common/text/strings.h"
+#include "common/text/typed_value.h"
 
 std::vector<std::string> ReadTransient(Fields& fields) {
   std::vector<std::string> patterns;
   for (const std::string& list : fields.Strings("transient"))
-    for (const std::string_view item : Split(list, ','))
-      if (!Trim(item).empty()) patterns.emplace_back(Trim(item));
+    for (const std::string_view item : Split(BareValue(list), ','))
+      if (!BareValue(item).empty()) patterns.emplace_back(BareValue(item));
   return patterns;
 }
 

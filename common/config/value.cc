@@ -95,6 +95,14 @@ std::size_t Distance(std::string_view a, std::string_view b) {
   return row.back();
 }
 
+// In "${URL}/health", the URL may have been typed with quotes, or with a slash at its end.
+std::string BeforePath(const std::string& value) {
+  std::string url = BareUrl(value);
+  if (!url.starts_with("http://") && !url.starts_with("https://")) return value;
+  if (url.ends_with('/')) url.pop_back();
+  return url;
+}
+
 }  // namespace
 
 absl::StatusOr<std::string> Expand(std::string_view text) {
@@ -110,10 +118,7 @@ absl::StatusOr<std::string> Expand(std::string_view text) {
       if (absl::IsNotFound(value.status())) return value;
       error.Update(value.status());
       used = std::min(text.find('}'), text.size() - 1) + 1;
-      out += value.value_or("");
-      // In "${URL}/health", the URL may have been typed with a slash at its end.
-      const bool is_url = value.ok() && (value->starts_with("http://") || value->starts_with("https://"));
-      if (is_url && out.ends_with('/') && text.substr(used).starts_with('/')) ++used;
+      out += text.substr(used).starts_with('/') ? BeforePath(value.value_or("")) : value.value_or("");
     } else {
       out += text[0];
     }

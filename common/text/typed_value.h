@@ -14,6 +14,14 @@ inline std::string_view BareValue(std::string_view text) {
   return is_quoted ? Trim(text.substr(1, text.size() - 2)) : text;
 }
 
+// Like BareValue(), and with the scheme in small letters, because the programs compare it.
+inline std::string BareUrl(std::string_view text) {
+  std::string url(BareValue(text));
+  if (const std::size_t end = url.find("://"); end <= std::string_view("https").size())
+    url.replace(0, end, AsciiLower(url.substr(0, end)));
+  return url;
+}
+
 inline std::vector<std::string> BareValues(std::vector<std::string> texts) {
   for (std::string& text : texts) text = std::string(BareValue(text));
   return texts;

@@ -84,14 +84,14 @@ S3Options ReadS3(Fields fields, bool compares_etags) {
   S3Options s;
   s.url = fields.Required("url");
   if (!s.url.empty()) s.url = ReadUrl(fields, "url", s.url, "https://minio.example.org:9000");
-  s.bucket = fields.Required("bucket");
+  s.bucket = BareValue(fields.Required("bucket"));
   if (const std::size_t host = s.url.find("://");
       host != s.url.npos && s.url.find_first_of("/?#", host + 3) != s.url.npos)
     fields.Error("url", "has a path: '" + s.url + "' (the bucket belongs in the key bucket)");
   if (s.bucket.find('/') != s.bucket.npos)
     fields.Error("bucket", "not a bucket: '" + s.bucket + "' (folders belong in the key prefix)");
-  s.prefix = fields.String("prefix");
-  s.region = fields.String("region", "us-east-1");
+  s.prefix = BareValue(fields.String("prefix"));
+  s.region = BareValue(fields.String("region", "us-east-1"));
   s.virtual_host = fields.Choice("addressing", false, {{"path", false}, {"virtual", true}});
   if (s.virtual_host && s.bucket.find('/') == s.bucket.npos) ReadHost(fields, "bucket", s.bucket);
   s.access_key = fields.Secret("access_key");

@@ -7,6 +7,7 @@
 #include <optional>
 
 #include "common/text/strings.h"
+#include "common/text/typed_value.h"
 
 namespace {
 
@@ -69,8 +70,9 @@ absl::Status SetField(const std::string& field, const Range& range, std::bitset<
 }  // namespace
 
 absl::StatusOr<Cron> Cron::Parse(const std::string& text) {
-  auto full = kShort.find(text);
-  const std::vector<std::string_view> words = SplitWords(full == kShort.end() ? text : full->second);
+  const std::string_view bare = BareValue(text);
+  auto full = kShort.find(AsciiLower(bare));
+  const std::vector<std::string_view> words = SplitWords(full == kShort.end() ? bare : full->second);
   const std::vector<std::string> fields(words.begin(), words.end());
   if (fields.size() != kRanges.size())
     return absl::InvalidArgumentError("not the five time fields of a crontab: '" + text + "' (like 0 */6 * * *)");

@@ -4,14 +4,18 @@
 #include <cmath>
 #include <cstdio>
 
+#include "common/text/strings.h"
+#include "common/text/typed_value.h"
+
 absl::StatusOr<Zone> Zone::Load(const std::string& name) {
   Zone zone;
-  if (name == "local") {
+  const std::string bare(EqualsIgnoringCase(BareValue(name), "UTC") ? "UTC" : BareValue(name));
+  if (EqualsIgnoringCase(bare, "local")) {
     zone.zone_ = absl::LocalTimeZone();
     return zone;
   }
   // Abseil would treat an empty name as UTC, and would open any path.
-  if (name.empty() || name[0] == '/' || name.find("..") != name.npos || !absl::LoadTimeZone(name, &zone.zone_))
+  if (bare.empty() || bare[0] == '/' || bare.find("..") != bare.npos || !absl::LoadTimeZone(bare, &zone.zone_))
     return absl::InvalidArgumentError("unknown time zone: '" + name + "' (like Europe/Warsaw or UTC)");
   return zone;
 }

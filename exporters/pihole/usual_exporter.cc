@@ -1,7 +1,6 @@
 #include "exporters/pihole/usual_exporter.h"
 
 #include <algorithm>
-#include <cstdlib>
 
 #include "absl/strings/str_cat.h"
 #include "common/app/configuration.h"
@@ -18,7 +17,7 @@ std::string EkoTimeout(std::vector<std::string>& warnings) {
   constexpr Duration kDefault = std::chrono::seconds(5);
   constexpr Duration kShortest = std::chrono::milliseconds(50);
   constexpr Duration kLongest = std::chrono::seconds(30);
-  const absl::StatusOr<Duration> given = IsSet("TIMEOUT") ? ParseDuration(std::getenv("TIMEOUT")) : kDefault;
+  const absl::StatusOr<Duration> given = IsSet("TIMEOUT") ? ParseDuration(VariableText("TIMEOUT")) : kDefault;
   const Duration timeout = std::clamp(given.value_or(kDefault), kShortest, kLongest);
   std::string text = absl::StrCat(std::chrono::round<std::chrono::milliseconds>(timeout).count(), "ms");
   if (!given.ok() || *given != timeout) warnings.push_back("TIMEOUT is not between 50ms and 30s: using " + text);
@@ -32,7 +31,7 @@ bool SkipsVerification() {
 
 std::string PasswordFileEntry(std::vector<std::string>& warnings) {
   if (!IsSet("PIHOLE_PASSWORD_FILE")) return "";
-  const absl::Status readable = ReadSecret(std::getenv("PIHOLE_PASSWORD_FILE")).status();
+  const absl::Status readable = ReadSecret(VariableText("PIHOLE_PASSWORD_FILE")).status();
   if (readable.ok()) return Given("password_file", "PIHOLE_PASSWORD_FILE");
   warnings.push_back("PIHOLE_PASSWORD_FILE is ignored: the file " + std::string(readable.message()));
   return "";

@@ -25,13 +25,13 @@ void ReadConnection(Fields& fields, ConnectionOptions& c) {
   c.user = fields.String("user", c.user);
   const Secret password = fields.Secret("password");
   if (!password.empty()) c.password = password;
-  c.database = fields.String("database", c.database);
+  c.database = BareValue(fields.String("database", c.database));
   if (fields.Has("database")) c.is_default_database = false;
   c.sslmode = fields.String("sslmode", c.sslmode);
   if (!c.sslmode.empty())  // else libpq's default
     c.sslmode = fields.Choice("sslmode", c.sslmode,
                               {"disable", "allow", "prefer", "require", "verify-ca", "verify-full"});
-  const bool system = fields.String("sslrootcert") == "system";  // no file: libpq 16
+  const bool system = BareValue(fields.String("sslrootcert")) == "system";  // no file: libpq 16
   c.sslrootcert = system ? "system" : fields.File("sslrootcert", c.sslrootcert);
   c.sslcert = fields.File("sslcert", c.sslcert);
   c.sslkey = fields.File("sslkey", c.sslkey);
@@ -118,10 +118,10 @@ std::vector<HaproxyOptions> ReadHaproxies(Fields& cluster) {
   std::set<std::string> urls;
   for (Fields& fields : cluster.Maps("haproxy")) {
     HaproxyOptions o;
-    o.url = fields.Required("url");
+    o.url = BareValue(fields.Required("url"));
     bool socket = o.url.starts_with("unix:/");
     if (!o.url.empty() && !socket) o.url = ReadExactUrl(fields, "url", o.url, "http://10.0.0.10:7000");
-    if (!socket && !o.url.empty()) o.unmasked_url = BareValue(fields.Confidential("url"));
+    if (!socket && !o.url.empty()) o.unmasked_url = BareUrl(fields.Confidential("url"));
     fields.Once(urls, "url", o.url, "HAProxy");
     o.rw_proxy = fields.String("rw_proxy", std::string(kUsualWriteProxy));
     o.ro_proxy = fields.String("ro_proxy", std::string(kUsualReadProxy));
@@ -223,7 +223,7 @@ const std::vector<std::string_view> kLabelsOfTables = {"datname", "schemaname", 
 ProbeOptions ReadProbe(Fields fields) {
   ProbeOptions probe{.direct = fields.Bool("direct", false),
                      .skipped_collectors = fields.Strings("skip_collectors"),
-                     .skipped_databases = fields.Strings("skip_databases")};
+                     .skipped_databases = BareValues(fields.Strings("skip_databases"))};
   ReadTargetLabels(fields, kLabelsOfTables, probe.labels);
   for (auto& collector : probe.skipped_collectors)
     if (std::ranges::count(kProbeCollectors, collector) == 0)
@@ -264,7 +264,7 @@ void ReadCluster(Fields& fields, const SiteOptions& defaults, std::vector<DataSe
   if (!set.sites.empty()) site.labels = set.sites.front().labels;
   ReadTargetLabels(fields, {"pg_cluster", "target_site", "member"}, site.labels);
   site.probe = ReadProbe(fields.Map("probe"));
-  for (auto& database : fields.Strings("table_statistics")) set.table_databases.push_back(database);
+  for (auto& database : BareValues(fields.Strings("table_statistics"))) set.table_databases.push_back(database);
   for (auto& pattern : ReadTransient(fields)) set.transient.push_back(pattern);
   set.loss_accepted_unix_seconds = std::max(set.loss_accepted_unix_seconds, ReadMoment(fields, "accept_data_loss"));
   if (fields.Has("application")) {

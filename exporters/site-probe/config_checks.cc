@@ -36,7 +36,7 @@ const std::vector<Preset> kPresets = {
 
 // Null for an unknown name.
 const Preset* FindPreset(std::string_view name) {
-  const auto found = std::ranges::find(kPresets, name, &Preset::name);
+  const auto found = std::ranges::find(kPresets, AsciiLower(BareValue(name)), &Preset::name);
   return found == kPresets.end() ? nullptr : &*found;
 }
 
@@ -205,7 +205,7 @@ void ReadCheckLabels(Fields& fields, CheckOptions& check, bool for_prometheus) {
 
 std::string ReadCheckedUrl(Fields& fields, std::string_view key, const std::string& url, const std::string& example) {
   if (ReadExactUrl(fields, key, url, example).empty()) return "";
-  const std::string unmasked(BareValue(fields.Confidential(key)));
+  const std::string unmasked = BareUrl(fields.Confidential(key));
   if (!IsRequestable(unmasked)) fields.Error(key, "its password or token has a character that needs percent-encoding");
   return unmasked;
 }

@@ -1,5 +1,6 @@
 #include "common/app/app.h"
 #include "common/app/configuration.h"
+#include "common/text/typed_value.h"
 #include "exporters/site-probe/groups.h"
 
 namespace {
@@ -10,7 +11,7 @@ std::string FromVariables() {
   for (auto& site : Listed("SITE_ADDRESSES")) {
     const std::size_t equals = site.find('=');
     const std::string address = equals == site.npos ? site : site.substr(equals + 1);
-    sites.push_back(MapOf({"name: " + Quoted(site.substr(0, equals)), ListOf("addresses", {Quoted(address)})}));
+    sites.push_back(MapOf({"name: " + Quoted(std::string(BareValue(site.substr(0, equals)))), ListOf("addresses", {Quoted(address)})}));
   }
   return MapOf({MapOf("public", {Given("url", "SITE_URL")}), ListOf("sites", sites)});
 }

@@ -212,7 +212,7 @@ TEST_F(ReportTest, BrokenDetailsDoNotBreakTheReport) {
 TEST_F(ReportTest, AWarningStatusCountsAsSuccess) {
   for (const auto& [status, failed] : {std::pair{1, false}, {3, false}, {2, true}, {13, true}}) {
     std::vector<std::string> command = Command("exit " + std::to_string(status));
-    command.insert(command.begin() + 1, {"--warning-status", "1,3"});
+    command.insert(command.begin() + 1, {"--warning-status", status == 3 ? "1, 3" : "1,3"});
     EXPECT_EQ(RunCommand(command, Deadline::In(20s), Reports()).code, status);
     EXPECT_EQ(Look().value().failed(), failed) << status;
     EXPECT_EQ(seen_->successes_in_row == 0, failed) << status;

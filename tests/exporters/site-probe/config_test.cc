@@ -24,6 +24,12 @@ TEST(SiteProbeConfig, GoodAndBadFiles) { ExpectGoodAndBadFiles("site-probe", kRe
 
 TEST(SiteProbeConfig, TheExampleIsReadAndNamesEveryKey) { ExpectExampleNamesEveryKey("site-probe", kReads, 40); }
 
+// Redirects and the default port depend on the scheme.
+TEST(SiteProbeConfig, ASchemeInCapitalsIsTheSameScheme) {
+  Fields fields = Fields::FromText("c.yml", "public: {url: 'HTTPS://shop.example/Up'}\nsites: [{name: a, addresses: 10.0.0.1}]");
+  EXPECT_EQ(std::get<HttpCheck>(ReadSites(fields).value().sites[0].checks[0].what).url, "https://shop.example/Up");
+}
+
 // The filter admits the provider. Headers that are meant for the public URL must not go to another host.
 TEST(SiteProbeConfig, TheProviderCheckPassesAFilterInFrontOfTheSite) {
   Fields fields = Fields::FromText("c.yml", R"(
