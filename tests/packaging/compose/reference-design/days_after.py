@@ -11,8 +11,9 @@ from world import PUBLIC_ADDRESSES, RESOLVER, SECONDS_OF_DOUBT, log, replace_in
 from worst_day import Day
 
 # The waiting times of alerts/PAGES.md, with the example's objectives and Patroni's ttl and loop_wait.
-# That of SiteDown is for a site that still responds.
-USUAL_SECONDS = {"SiteUnreachable": 45, "SitesDown": DOWN_SECONDS, "SiteDown": DOWN_SECONDS + 75,
+# That of SiteDown is for a site that still responds. That of SiteUnreachable begins only when three requests to the silent address
+# have timed out, whereas the others count from the beginning of the outage.
+USUAL_SECONDS = {"SiteUnreachable": 3 * 6 + 45, "SitesDown": DOWN_SECONDS, "SiteDown": DOWN_SECONDS + 75,
                  "PostgresNoLeader": 30 + 10 + 15, "RedisNoMaster": 10 + 15}
 DELIVERY_SECONDS = 30
 # Faults that begin within about five minutes may count as one event, which sends one page.
