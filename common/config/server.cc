@@ -88,6 +88,7 @@ std::optional<HostPort> ReadHostPort(Fields& fields, std::string_view key, const
 }
 
 std::string ReadUserWithPassword(Fields& fields) {
+  fields.AllowEmpty({"user"});
   const std::string user = fields.String("user");
   return fields.IsLeftEmpty("password") ? "" : user;
 }

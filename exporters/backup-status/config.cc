@@ -90,6 +90,7 @@ S3Options ReadS3(Fields fields, bool compares_etags) {
     fields.Error("url", "has a path: '" + s.url + "' (the bucket belongs in the key bucket)");
   if (s.bucket.find('/') != s.bucket.npos)
     fields.Error("bucket", "not a bucket: '" + s.bucket + "' (folders belong in the key prefix)");
+  fields.AllowEmpty({"prefix"});
   s.prefix = BareValue(fields.String("prefix"));
   s.region = BareValue(fields.String("region", "us-east-1"));
   s.virtual_host = fields.Choice("addressing", false, {{"path", false}, {"virtual", true}});
