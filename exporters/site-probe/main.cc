@@ -11,7 +11,8 @@ std::string FromVariables() {
   for (auto& site : Listed("SITE_ADDRESSES")) {
     const std::size_t equals = site.find('=');
     const std::string address = equals == site.npos ? site : site.substr(equals + 1);
-    sites.push_back(MapOf({"name: " + Quoted(std::string(BareValue(site.substr(0, equals)))), ListOf("addresses", {Quoted(address)})}));
+    sites.push_back(MapOf(
+        {"name: " + Quoted(std::string(BareValue(site.substr(0, equals)))), ListOf("addresses", {Quoted(address)})}));
   }
   return MapOf({MapOf("public", {Given("url", "SITE_URL")}), ListOf("sites", sites)});
 }

@@ -26,7 +26,8 @@ TEST(SiteProbeConfig, TheExampleIsReadAndNamesEveryKey) { ExpectExampleNamesEver
 
 // Redirects and the default port depend on the scheme.
 TEST(SiteProbeConfig, ASchemeInCapitalsIsTheSameScheme) {
-  Fields fields = Fields::FromText("c.yml", "public: {url: 'HTTPS://shop.example/Up'}\nsites: [{name: a, addresses: 10.0.0.1}]");
+  Fields fields =
+      Fields::FromText("c.yml", "public: {url: 'HTTPS://shop.example/Up'}\nsites: [{name: a, addresses: 10.0.0.1}]");
   EXPECT_EQ(std::get<HttpCheck>(ReadSites(fields).value().sites[0].checks[0].what).url, "https://shop.example/Up");
 }
 
