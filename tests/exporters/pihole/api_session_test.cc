@@ -7,6 +7,7 @@
 #include "tests/support/peer.h"
 #include "tests/support/times.h"
 #include "tests/support/tls_peer.h"
+#include "tests/support/wait.h"
 
 // A session against the fake Pi-hole: what it takes, and what it leaves alone.
 
@@ -239,17 +240,20 @@ TEST(ApiSession, FollowsNoRedirect) {
 }
 
 TEST(ApiSession, ALoginWithoutAnAnswerIsNotRepeatedAtOnce) {
-  FakePihole fake(R"({"password": "secret", "login_seconds": 2})");
+  // The login succeeds, but its answer never arrives, however late this process looks for it.
+  FakePihole fake(R"({"password": "secret", "faults": {"POST /api/auth": "slow"}, "slow_seconds": 3600})");
   Client c(fake);
-  EXPECT_EQ(c.Get(300ms).code(), absl::StatusCode::kDeadlineExceeded);
+  EXPECT_EQ(c.Get(2s).code(), absl::StatusCode::kDeadlineExceeded);
   EXPECT_EQ(c.client->state(), ApiState::kBadResponse);  // it answered before
   EXPECT_EQ(c.client->TakeTraffic().logins["no_answer"], 1);
   EXPECT_TRUE(c.session->shut_out());
+  ASSERT_TRUE(Eventually([&] { return fake.Count({"requests", "POST /api/auth"}) == 1; }));
+  EXPECT_EQ(Seats(fake), 1);
   auto requests = Requests(fake);
-  EXPECT_FALSE(c.Get(300ms).ok());
+  EXPECT_FALSE(c.Get().ok());
   EXPECT_EQ(c.client->state(), ApiState::kBadResponse);
-  EXPECT_LE(Requests(fake), requests + 1);  // the login itself is counted when it is over
-  fake.Tell(R"({"login_seconds": 0})");
+  EXPECT_EQ(Requests(fake), requests);
+  fake.Tell(R"({"faults": {}})");
   c.now += 60;
   EXPECT_TRUE(c.Get().ok());
   // The seat that nobody was told of was given back.
