@@ -249,7 +249,7 @@ std::vector<const StatisticsQuery*> StatisticsQueries(int version) {
   std::vector<const StatisticsQuery*> queries;
   for (const auto& topic : *kTopics) {
     for (const StatisticsQuery& query : topic) {
-      const bool removed = query.before_version != 0 && version >= query.before_version;
+      const bool removed = query.before_version != 0 && (version == 0 || version >= query.before_version);
       if (version >= query.from_version && !removed) queries.push_back(&query);
     }
   }

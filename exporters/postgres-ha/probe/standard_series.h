@@ -31,7 +31,8 @@ struct StatisticsQuery {
   void (*add_row)(const Row& row, ProbePage& out) = nullptr;
 };
 
-// Returns the queries for a server with this server_version_num. They live as long as the program.
+// Returns the queries for a server with this server_version_num. They live as long as the program. For 0, which is a
+// version that no poll has found yet, it returns those that every server accepts.
 std::vector<const StatisticsQuery*> StatisticsQueries(int version);
 
 // Adds the series of a query's result. `server` is the value of the label `server`. Returns DataLoss, and adds nothing,

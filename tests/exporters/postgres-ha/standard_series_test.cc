@@ -67,6 +67,14 @@ TEST(ProbeStatistics, StatementsHaveDistinctNames) {
   }
 }
 
+// A scrape may come before the first poll, and must leave no error in the server's log.
+TEST(ProbeStatistics, QueriesForAnUnknownVersionSuitEveryServer) {
+  const auto queries = StatisticsQueries(0);
+  EXPECT_THAT(queries, Not(IsEmpty()));
+  for (int version : {120000, 160000, 170000, 180000})
+    EXPECT_THAT(queries, testing::IsSubsetOf(StatisticsQueries(version))) << version;
+}
+
 class ProbeSizes : public testing::Test {
  protected:
   ProbeSizes() { sizes_.SetDatabases(Recorded("1|first\n2|second")); }
