@@ -223,8 +223,8 @@ checks(sites_returning_link servers packaging/compose alerts/src/wiring.py tests
   COMMAND ${tests}/packaging/compose/two-sites/returning-link)
 checks(compose_example programs COMMAND ${tests}/packaging/compose/reference-design/example_test ${PROJECT_BINARY_DIR})
 
-# The release gate leaves these out, because lint_all, alerts_all, incidents_everywhere, incidents_restarts and dashboards_all_versions
-# contain them.
+# The release gate leaves these out, because lint_all, alerts_all, alerts_mistakes, alerts_clauses, incidents_everywhere,
+# incidents_restarts and dashboards_all_versions contain them.
 set_property(TEST lint alerts alerts_behaviour incidents_installed incidents_returns dashboards dashboards_queries APPEND PROPERTY LABELS subset)
 
 add_executable(core_bench bench/core_bench.cc)
