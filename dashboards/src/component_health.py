@@ -255,7 +255,7 @@ def backups() -> list[Json]:
     return [
         row("Backups"),
         table("Backup success rate", """The runs that were due within the retention period, and how many of them were missed
-              or late. Size and duration are those of the newest backup. Red: check the logs of the missed runs.""", (12, 4),
+              or late. Size and duration are those of the newest backup. Red: check the logs of the missed runs.""", (24, 4),
               [Query("max by (backup) (backup_runs_expected)"), Query("max by (backup) (backup_runs_missed)"),
                Query("max by (backup) (backup_runs_late)"), Query("max by (backup) (backup_newest_file_bytes)"),
                Query("max by (backup) (backup_last_run_duration_seconds)"),
@@ -269,7 +269,7 @@ def backups() -> list[Json]:
         table("Recovery points", """The age of the data that a restore would recover: from the backup alone, with the WAL
               archive, and from another site. A dash means that this kind of restore is impossible. If copies are
               late, run the copy again.""",
-              (12, 4),
+              (24, 4),
               [Query(f"time() - {point('backup')}"), Query(f"time() - ({with_wal})"), Query(f"time() - {point('other_site')}"),
                Query("""max by (backup) (sum by (backup, job, instance) (backup_copies{state=~"late|different"}))
                      or max by (backup) (backup_deadline_timestamp_seconds or backup_retention_objective_seconds) * 0 - 1""")],
@@ -328,7 +328,7 @@ def monitoring(exporters: Exporters) -> list[Json]:
               writable; check its owner.""", (24, height),
               [of_exporter("up", seen_today), of_exporter("sentinel_exporter_config_last_reload_successful"),
                of_exporter("sentinel_exporter_state_directory_writable"), of_exporter("process_resident_memory_bytes")],
-              [Column("id", "Exporter"), Column("Value #A", "Status", 75, mappings=STATE),
+              [Column("id", "Exporter", 420, keeps_width=True), Column("Value #A", "Status", 75, mappings=STATE),
                Column("Value #B", "Config", 70, mappings=succeeded), Column("Value #C", "State dir", 85, mappings=succeeded),
                Column("Value #D", "Memory", 75, unit="bytes", decimals=0)],
               "no exporters", sort="Status, Exporter"),

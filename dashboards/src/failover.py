@@ -96,7 +96,7 @@ def events() -> list[Json]:
               The downtime includes any time in which the old leader was behind a broken link. A dash: it was not measured.""", (24, 7),
               [by_change(with_own(f"{changes()} * 1000", "kind"), ", service, scope, from, to, kind"),
                by_change(of_changes("ha_change_outage_seconds")), by_change(of_changes("ha_change_lost_seconds"))],
-              [Column("Value #A", "Time", 170, unit="dateTimeAsIso"), Column("service", "Service", 100, mappings=SERVICE),
+              [Column("Value #A", "Time", 170, unit="dateTimeAsIso", keeps_width=True), Column("service", "Service", 100, mappings=SERVICE),
                Column("scope", "Name", 120), Column("from", "From"), Column("to", "To"),
                Column("kind", "Type", 100, mappings=KIND, solid=False),
                measured("Value #B", "Downtime"), measured("Value #C", "Data loss")],

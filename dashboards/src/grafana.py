@@ -232,6 +232,7 @@ class Column:
     thresholds: Json | None = None
     links: list[Json] | None = None
     solid: bool = True  # The colour fills the cell, not only the text.
+    keeps_width: bool = False  # The columns of a table as wide as the page otherwise get equal shares.
 
 
 def duration(field: str, heading: str, special: dict[str, tuple[str, str]] | None = None) -> Column:
@@ -290,7 +291,7 @@ def table(title: str, about: str, size: tuple[int, int], queries: list[Query], c
     """
     columns = [*columns, Column(ENVIRONMENT, "Environment", 110)]  # Grafana omits it if no series has the label.
     if size[0] == 24:  # With fixed widths, one column would take most of the page.
-        columns = [one if one.unit.startswith("date") else dataclasses.replace(one, width=None) for one in columns]
+        columns = [one if one.keeps_width else dataclasses.replace(one, width=None) for one in columns]
     options: Json = {"showHeader": True, "cellHeight": "sm", "frameIndex": 0}
     if sort:
         options["sortBy"] = [{"displayName": one.removeprefix("-"), "desc": one.startswith("-")} for one in sort.split(", ")]
