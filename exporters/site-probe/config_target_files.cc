@@ -128,7 +128,12 @@ class EntryReader {
     else if (all_.checks.size() >= kMaxChecks)
       group.Error("targets", "more than 2000 checks");
     else if (SetCheckTarget(group, target, check))
-      all_.checks.push_back(std::move(check));
+      AddCheck(std::move(check));
+  }
+
+  void AddCheck(CheckOptions check) {
+    if (!has_warned_of_mysql_) has_warned_of_mysql_ = WarnOfMysqlPort(entry_, "files", check);
+    all_.checks.push_back(std::move(check));
   }
 
   void ReportError(const std::string& path, const std::string& error) {
@@ -147,6 +152,7 @@ class EntryReader {
   std::set<std::string> taken_names_ = {kPublicCheck, kProviderCheck};
   std::set<std::string> targets_, modules_;
   bool has_parameters_ = false;
+  bool has_warned_of_mysql_ = false;
 };
 
 }  // namespace

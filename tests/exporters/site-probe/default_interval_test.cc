@@ -5,6 +5,7 @@
 #include <functional>
 #include <random>
 
+#include "common/config/watched_files.h"
 #include "exporters/site-probe/eyes/check_schedule.h"
 #include "tests/exporters/site-probe/replay.h"
 #include "tests/support/files.h"
@@ -128,6 +129,24 @@ TEST(DefaultInterval, OfAnAnchorSparesSshAndAShortOneIsWarnedOf) {
     EXPECT_EQ(ReadSites(fields).value().checks.at(0).interval, interval == "5s" ? 5s : 10s);
     EXPECT_EQ(fields.Warnings().find("ufw limit ssh") != std::string::npos, interval == "5s");
   }
+}
+
+TEST(TcpCheck, OfMysqlIsWarnedOfWhereverItIsConfigured) {
+  const TemporaryDirectory directory;
+  for (const std::string port : {"3306", "5432"}) {
+    WriteText(directory / "ports.json", R"([{"targets": ["10.0.0.2:22", "10.0.0.2:)" + port + R"("]}])");
+    WriteText(directory / "hosts.json", R"([{"targets": ["10.0.0.2"]}])");
+    const std::string check = "[{name: db, tcp: '10.0.0.2:" + port + "'}]";
+    for (const std::string& config :
+         {"checks: " + check, kHttp + ("anchors: " + check),
+          "target_files: [{files: " + directory / "ports.json" + ", kind: tcp}]",
+          "target_files: [{files: " + directory / "hosts.json" + ", kind: tcp, port: " + port + "}]"}) {
+      Fields fields = Fields::FromText("c.yml", config);
+      ASSERT_TRUE(ReadSites(fields).ok()) << config;
+      EXPECT_EQ(fields.Warnings().find("max_connect_errors") != std::string::npos, port == "3306") << config;
+    }
+  }
+  WatchFiles({});
 }
 
 TEST(DefaultInterval, IsHalvedWhileTheSiteFails) {
