@@ -178,6 +178,22 @@ foreach(table ${tables})
   checks(lost_data_${store} release COMMAND ${tests}/scenarios/lost-data/run --build ${PROJECT_BINARY_DIR} --only ${store}-
     PROPERTIES COST 500 PROCESSORS ${lab_slots})
 endforeach()
+set(side_effects ${tests}/scenarios/side-effects/run --build ${PROJECT_BINARY_DIR})
+set(subject_of_backup exporters/backup-status)
+set(subject_of_pihole exporters/pihole)
+set(subject_of_postgres exporters/postgres-ha)
+set(subject_of_redis exporters/redis-sentinel)
+set(subject_of_site exporters/site-probe)
+set(subject_of_wrapper packaging/sentinel-backup-run)
+file(GLOB tables RELATIVE ${tests}/scenarios/side-effects ${tests}/scenarios/side-effects/*_cases.py)
+foreach(table ${tables})
+  string(REPLACE _cases.py "" group ${table})
+  checks(side_effects_${group} ${lab} ${subject_of_${group}} tests/scenarios/side-effects
+    COMMAND ${side_effects} --only ${group}- --speed quick --at-once 2 PROPERTIES COST 100 PROCESSORS ${lab_slots})
+endforeach()
+checks(side_effects_slow release COMMAND ${side_effects} --speed slow --at-once 4
+  PROPERTIES TIMEOUT 3600 COST 1000 PROCESSORS ${lab_slots})
+checks(side_effects_judge always COMMAND ${tests}/scenarios/side-effects/trial_test.py)
 checks(site-probe_blackbox servers tests/exporters/site-probe/blackbox_setups exporters/site-probe/probe/standard_series.cc
   COMMAND ${tests}/exporters/site-probe/blackbox_setups --build ${PROJECT_BINARY_DIR})
 checks(postgres-ha_trace servers exporters/postgres-ha/eyes exporters/postgres-ha/probe

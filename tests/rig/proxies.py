@@ -1,4 +1,5 @@
 """HAProxy, keepalived for an address that several machines share, and a slow link."""
+import csv
 import os
 import socket
 import subprocess
@@ -6,6 +7,7 @@ from typing import Sequence
 
 from . import ROOT
 from .host import Host
+from .waiting import happens, until
 
 VIRTUAL_ADDRESS = "10.77.2.1"
 TCP_PROXY = ROOT + "/tests/lab/tcp-proxy"
@@ -28,6 +30,31 @@ def tell_haproxy(machine: Host, command: str) -> str:
         admin.connect(machine.path("haproxy.sock"))
         admin.sendall(command.encode() + b"\n")
         return admin.makefile().read()
+
+
+def reload_haproxy(machine: Host, seconds: float) -> bool:
+    """Lets a new process take over from the service "haproxy". Returns whether the old one loses its last session in time."""
+    old = tell_haproxy(machine, "show info").partition("\nPid: ")[2].split()[0]  # Its ID within the machine.
+    machine.add_service("new-haproxy", [*machine.services["haproxy"].command, "-sf", old])
+    return happens(lambda: not machine.pid("haproxy"), seconds)
+
+
+def add_tcp_route(proxy: Host, port: int, server: str) -> str:
+    """Starts HAProxy with the listener "primary", whose server "only" is HOST:PORT. Returns the listener's address."""
+    timeouts = "  timeout connect 4s\n  timeout client 30m\n  timeout server 30m"
+    add_haproxy(proxy, f"listen primary\n  bind {proxy.listen_on(port)}\n{timeouts}\n  server only {server}")
+    until("HAProxy has started", lambda: tell_haproxy(proxy, "show info"), 60, pause=0.1)
+    return proxy.endpoint(port)
+
+
+def drain_tcp_route(proxy: Host, seconds: float) -> bool:
+    """Returns whether the server of `add_tcp_route` loses its last session in time, once it gets no new ones."""
+    def has_sessions() -> bool:
+        rows = csv.DictReader(tell_haproxy(proxy, "show stat").splitlines())
+        return any(row["svname"] == "only" and row["scur"] != "0" for row in rows)
+
+    tell_haproxy(proxy, "set server primary/only state drain")
+    return happens(lambda: not has_sessions(), seconds)
 
 
 def share_address(machines: Sequence[Host], address: str = VIRTUAL_ADDRESS) -> str:

@@ -31,6 +31,13 @@ def wait_for(seconds: float, what: str, condition: Callable[[], Optional[T]]) ->
     return until(what, condition, seconds, pause=0.1, tolerated=())
 
 
+def happens(condition: Callable[[], object], seconds: float) -> bool:
+    """Whether a condition that must not raise becomes true in time."""
+    with suppress(TimeoutError):
+        return bool(wait_for(seconds, "it happens", condition))
+    return False
+
+
 def execute(command: Sequence[str], stdin: str = "", environment: Optional[Mapping[str, str]] = None) -> str:
     done = subprocess.run(command, input=stdin, capture_output=True, text=True, env=environment, timeout=300)
     if done.returncode != 0:
