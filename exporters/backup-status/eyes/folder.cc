@@ -36,6 +36,15 @@ absl::Status Failed(const std::string& path, int error) {
   }
 }
 
+absl::StatusOr<Descriptor> OpenToRead(const std::string& path) {
+  constexpr int kFlags = O_RDONLY | O_NOFOLLOW | O_CLOEXEC | O_NONBLOCK;
+  // The access time stays unchanged where permitted, so that a clean-up job does not consider the file in use.
+  int fd = open(path.c_str(), kFlags | O_NOATIME);
+  if (fd < 0 && errno == EPERM) fd = open(path.c_str(), kFlags);
+  if (fd < 0) return Failed(path, errno);
+  return Descriptor(fd);
+}
+
 double UnixSeconds(const timespec& t) { return static_cast<double>(t.tv_sec) + 1e-9 * static_cast<double>(t.tv_nsec); }
 
 // Identifies the contents. The device is left out, because its number may change at each boot.
@@ -209,25 +218,17 @@ absl::Status Folder::WalkBelow(const std::string& folder, std::size_t top, Reach
   return absl::DeadlineExceededError(path + ": could not be listed in time");
 }
 
-absl::Status Folder::Open(const BackupFile& file) {
-  const std::string path = path_ + "/" + file.name;
-  open_name_.clear();
-  // The access time stays unchanged where permitted, so that a clean-up job does not consider the file in use.
-  open_ = Descriptor(open(path.c_str(), O_RDONLY | O_NOFOLLOW | O_CLOEXEC | O_NONBLOCK | O_NOATIME));
-  if (!open_.open() && errno == EPERM)
-    open_ = Descriptor(open(path.c_str(), O_RDONLY | O_NOFOLLOW | O_CLOEXEC | O_NONBLOCK));
-  if (!open_.open()) return Failed(path, errno);
-  open_name_ = file.name;
-  return absl::OkStatus();
+absl::Status Folder::TryToRead(const BackupFile& file, const Deadline&) {
+  return OpenToRead(path_ + "/" + file.name).status();
 }
 
 absl::StatusOr<std::size_t> Folder::Read(const BackupFile& file, std::int64_t offset, char* to, std::size_t size,
                                          const Deadline&) {
-  if (open_name_ != file.name || offset == 0)
-    if (auto opened = Open(file); !opened.ok()) return opened;
+  const auto opened = OpenToRead(path_ + "/" + file.name);
+  if (!opened.ok()) return opened.status();
   std::size_t got = 0;
   while (got < size) {
-    const ssize_t n = pread(open_.fd(), to + got, size - got, offset + static_cast<std::int64_t>(got));
+    const ssize_t n = pread(opened->fd(), to + got, size - got, offset + static_cast<std::int64_t>(got));
     if (n < 0 && errno == EINTR) continue;
     if (n < 0) return Failed(path_ + "/" + file.name, errno);
     if (n == 0) break;
@@ -235,9 +236,9 @@ absl::StatusOr<std::size_t> Folder::Read(const BackupFile& file, std::int64_t of
   }
   // The file is read only once, and should not displace more useful pages from the cache.
   const std::int64_t end = offset + static_cast<std::int64_t>(got);
-  if (end / kDropAfter != offset / kDropAfter || got < size) posix_fadvise(open_.fd(), 0, end, POSIX_FADV_DONTNEED);
+  if (end / kDropAfter != offset / kDropAfter || got < size) posix_fadvise(opened->fd(), 0, end, POSIX_FADV_DONTNEED);
   struct stat s {};
-  if (fstat(open_.fd(), &s) != 0) return Failed(path_ + "/" + file.name, errno);
+  if (fstat(opened->fd(), &s) != 0) return Failed(path_ + "/" + file.name, errno);
   if (s.st_size != file.bytes || Version(s) != file.version)
     return absl::AbortedError(path_ + "/" + file.name + ": was changed while it was read");
   return got;
@@ -248,9 +249,10 @@ absl::StatusOr<std::string> Folder::ReadStart(const std::string& name, std::size
   struct stat s {};
   if (lstat(path.c_str(), &s) != 0) return Failed(path, errno);
   if (!S_ISREG(s.st_mode)) return absl::InvalidArgumentError(path + ": is not a file");
-  if (absl::Status opened = Open({name, 0, 0, 0, ""}); !opened.ok()) return opened;
+  const auto opened = OpenToRead(path);
+  if (!opened.ok()) return opened.status();
   std::string text(std::min(bytes, static_cast<std::size_t>(s.st_size)), '\0');
-  const ssize_t got = pread(open_.fd(), text.data(), text.size(), 0);
+  const ssize_t got = pread(opened->fd(), text.data(), text.size(), 0);
   if (got < 0) return Failed(path, errno);
   text.resize(static_cast<std::size_t>(got));
   return text;

@@ -8,6 +8,8 @@
 std::optional<Listing::Space> SpaceOfFolder(const std::string& path);
 
 // Backups as files in a folder. Symbolic links below it are not followed, except for those of a base backup.
+// No descriptor outlives a call, even within a long read: it would keep the disk from being unmounted, and the space of
+// a deleted backup from being freed.
 class Folder : public Source {
  public:
   Folder(std::string path, FileNames names) : Source(std::move(names)), path_(std::move(path)) {}
@@ -19,7 +21,7 @@ class Folder : public Source {
   std::vector<UnlistedFolder> unlisted() const override { return unlisted_; }
   absl::StatusOr<std::size_t> Read(const BackupFile& file, std::int64_t offset, char* to, std::size_t size,
                                    const Deadline& deadline) override;
-  absl::Status TryToRead(const BackupFile& file, const Deadline&) override { return Open(file); }
+  absl::Status TryToRead(const BackupFile& file, const Deadline& deadline) override;
   absl::StatusOr<std::string> ReadStart(const std::string& name, std::size_t bytes, const Deadline& deadline) override;
   absl::Status Walk(const std::string& folder, Reach reach, const VisitFile& visit, const Deadline& deadline) override;
 
@@ -29,7 +31,6 @@ class Folder : public Source {
   // `top` is the length of the name of the folder in which Walk() began.
   absl::Status WalkBelow(const std::string& folder, std::size_t top, Reach reach, const VisitFile& visit,
                          const Deadline& deadline);
-  absl::Status Open(const BackupFile& file);
 
   const std::string path_;
   std::optional<Listing::Space> space_;
@@ -38,6 +39,4 @@ class Folder : public Source {
   int others_ = 0;
   int folders_ = 0;                // Folders without a backup that were not searched.
   bool has_named_folder_ = false;  // One of those has the name of a backup.
-  std::string open_name_;          // The file that is being read.
-  Descriptor open_;
 };

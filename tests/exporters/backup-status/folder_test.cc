@@ -14,6 +14,7 @@
 #include "exporters/backup-status/eyes/read_whole.h"
 #include "exporters/backup-status/page/page.h"
 #include "tests/exporters/backup-status/dumps.h"
+#include "tests/exporters/backup-status/open_files.h"
 #include "tests/support/files.h"
 
 namespace folder_test {
@@ -192,6 +193,44 @@ TEST_F(FolderTest, AFileThatChangesIsNotJudged) {
   Write("a.sql", Dump() + Dump());
   const std::atomic<bool> stop = false;
   EXPECT_FALSE(ReadWhole(*source, listing->files[0], {}, stop));
+}
+
+// The rate limit pauses a read between two pieces.
+TEST_F(FolderTest, NoFileStaysOpenBetweenTwoPiecesOrAfterACall) {
+  Write("a.sql", std::string(1 << 20, 'x'));
+  const auto source = Open();
+  const BackupFile file = source->List(Deadline::In(20s)).value().files.at(0);
+  EXPECT_TRUE(source->TryToRead(file, Deadline::In(20s)).ok());
+  EXPECT_THAT(OpenFilesBelow(directory_.path()), testing::IsEmpty());
+  EXPECT_TRUE(source->ReadStart(file.name, 1, Deadline::In(20s)).ok());
+  EXPECT_THAT(OpenFilesBelow(directory_.path()), testing::IsEmpty());
+  int pieces = 0;
+  const auto expect_closed = [&](std::string_view) {
+    EXPECT_THAT(OpenFilesBelow(directory_.path()), testing::IsEmpty());
+    ++pieces;
+    return true;
+  };
+  const ReadOptions options;
+  const std::atomic<bool> stop = false;
+  EXPECT_TRUE(FileReader(*source, options, stop).Read(file, expect_closed).ok());
+  EXPECT_GT(pieces, 1);
+}
+
+TEST_F(FolderTest, AFileThatIsRotatedDuringTheReadIsNotJudged) {
+  for (const bool is_replaced : {false, true}) {
+    std::string dump = Dump();
+    dump.insert(dump.find('\n') + 1, std::string(1 << 20, '\n'));
+    Write("a.sql", dump);
+    const auto source = Open("a.sql");
+    const BackupFile file = source->List(Deadline::In(20s)).value().files.at(0);
+    ReadOptions options;
+    options.on_progress = [&] {
+      std::filesystem::rename(directory_ / "a.sql", directory_ / "old");
+      if (is_replaced) Write("a.sql", dump);
+    };
+    const std::atomic<bool> stop = false;
+    EXPECT_FALSE(ReadWhole(*source, file, options, stop)) << is_replaced;
+  }
 }
 
 // Both --check-config=connect and the page describe what the folder holds instead.

@@ -1,4 +1,6 @@
 #pragma once
+#include <gtest/gtest.h>
+
 #include <memory>
 #include <string>
 #include <vector>
@@ -8,6 +10,7 @@
 #include "exporters/backup-status/eyes/read_whole.h"
 #include "exporters/backup-status/eyes/wal_eye.h"
 #include "exporters/backup-status/page/page.h"
+#include "tests/exporters/backup-status/open_files.h"
 
 // Runs the eyes and the reader of one backup in the calling thread, so that a test need not wait for intervals.
 class Polling {
@@ -22,8 +25,9 @@ class Polling {
     if (options.pgbackrest) eyes_.push_back(std::make_unique<PgbackrestEye>(board_, *options.pgbackrest));
   }
 
-  // Polls each source once, and reads all files that are due.
+  // Polls each source once, and reads all files that are due. The test fails if that leaves a file open.
   BackupSnapshot Poll() {
+    const std::vector<std::string> open_before = OpenFilesBelow("/");
     for (auto& eye : eyes_) eye->Look(Deadline::In(std::chrono::seconds(120)));
     const BackupOptions& options = backup().options();
     const std::atomic<bool> stop = false;
@@ -35,6 +39,7 @@ class Polling {
           ReadWhole(*source, *file, {options.files.contents}, stop).value_or(Finding{FileState::kWriting});
       board_->Post({{"contents", Clock::now(), Clock::now()}, ContentsLook{*file, finding}});
     }
+    EXPECT_EQ(OpenFilesBelow("/"), open_before);
     return backup().Snapshot(Now::Read());
   }
 

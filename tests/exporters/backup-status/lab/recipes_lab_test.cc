@@ -11,10 +11,12 @@
 #include "common/gzip.h"
 #include "common/text/strings.h"
 #include "tests/exporters/backup-status/lab/labs.h"
+#include "tests/exporters/backup-status/open_files.h"
 #include "tests/exporters/backup-status/recipes.h"
 #include "tests/support/files.h"
 #include "tests/support/program.h"
 #include "tests/support/sanitizer.h"
+#include "tests/support/wait.h"
 
 using namespace std::chrono_literals;
 
@@ -47,6 +49,12 @@ void ExpectHealthyStatus(const Program& exporter) {
                  Deadline::In(60s * kSlower));
   EXPECT_EQ(status.code, 0) << status.output;
   EXPECT_TRUE(status.output.starts_with("ok ")) << status.output;
+}
+
+// A poll opens files for a moment, so this waits for the time between two polls.
+void ExpectNoOpenFile(const Program& exporter, const std::string& folder) {
+  EXPECT_TRUE(Eventually([&] { return OpenFilesBelow(folder, exporter.pid()).empty(); }))
+      << testing::PrintToString(OpenFilesBelow(folder, exporter.pid()));
 }
 
 class BackupRecipesLab : public testing::Test {
@@ -129,6 +137,7 @@ class BackupRecipesLab : public testing::Test {
       }
     }
     ExpectHealthyStatus(*exporter);
+    ExpectNoOpenFile(*exporter, var_);
     const Finished check = RunCommand({EXPORTER, "--config.file=" + var_ + "/exporter.yml", "--check-config=connect"},
                                       Deadline::In(60s * kSlower), environment_);
     EXPECT_EQ(check.output.find("cannot notice"), std::string::npos) << check.output;
@@ -246,10 +255,11 @@ TEST_F(BackupRecipesLab, PgbackrestRecipeWorks) {
     archive_lab.Run("pgbackrest", "sql", {statement});
   groups_ += ",postgres";
   environment_ = {{"PGBACKREST_CONFIG", archive_lab["PGBACKREST_CONFIG"]}};
-  ExpectTwoGoodRuns({"pgBackRest"}, [&](bool is_first) {
+  const auto exporter = ExpectTwoGoodRuns({"pgBackRest"}, [&](bool is_first) {
     if (!is_first) archive_lab.Run("pgbackrest", "backup");
     archive_lab.Run("pgbackrest", "archive", {"2"});
   });
+  ExpectNoOpenFile(*exporter, archive_lab.directory());
   for (const char* statement : {"alter system reset archive_timeout", "select pg_reload_conf()"})
     archive_lab.Run("pgbackrest", "sql", {statement});
 }
@@ -309,6 +319,7 @@ TEST_F(BackupRecipesLab, ResticAndBorgRecipesWork) {
     }
     if (works) ExpectHealthyStatus(*exporter);
   }
+  ExpectNoOpenFile(*exporter, var_);
 }
 
 }  // namespace recipes_lab_test
