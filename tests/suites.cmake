@@ -202,6 +202,9 @@ checks(postgres-ha_trace servers exporters/postgres-ha/eyes exporters/postgres-h
 checks(postgres-ha_logins servers exporters/postgres-ha/eyes exporters/postgres-ha/verdict/login_pace.cc
   tests/exporters/postgres-ha/logins_test
   COMMAND ${tests}/exporters/postgres-ha/logins_test $<TARGET_FILE:postgres-ha-exporter> AnyVersion)
+checks(postgres-ha_lasting_sessions servers exporters/postgres-ha/eyes exporters/postgres-ha/probe
+  tests/exporters/postgres-ha/lasting_sessions_test
+  COMMAND ${tests}/exporters/postgres-ha/lasting_sessions_test $<TARGET_FILE:postgres-ha-exporter>)
 checks(postgres-ha_wait_events servers exporters/postgres-ha/eyes/activity.cc tests/exporters/postgres-ha/wait_events_test
   COMMAND ${tests}/exporters/postgres-ha/wait_events_test $<TARGET_FILE:postgres-ha-exporter>)
 checks(postgres-ha_drop_in servers exporters/postgres-ha/probe exporters/postgres-ha/usual_exporter.cc

@@ -246,6 +246,11 @@ bool BarsFromDatabase(const std::string& message) {
   return lacks_privilege || Says(message, {"permission denied for database", "pg_hba.conf"});
 }
 
+bool RefusesDatabase(const std::string& message) {
+  return LacksDatabase(message) || BarsFromDatabase(message) ||
+         Says(message, {"no such database", "CheckMyDatabase", "connections for database"});
+}
+
 bool DistrustsCertificate(const std::string& message) { return Says(message, {"certificate verify failed"}); }
 
 bool IsCertificateOfOtherHost(const std::string& message) {

@@ -68,6 +68,10 @@ bool LacksDatabase(const std::string& message);
 // the same role to another database.
 bool BarsFromDatabase(const std::string& message);
 
+// Whether the server or a pooler refuses a login because of its database: that does not exist, is at its connection
+// limit, or bars the role.
+bool RefusesDatabase(const std::string& message);
+
 // Whether PgBouncer reports that it cannot connect to its server, or log in there.
 bool PoolerLacksServer(const std::string& message);
 

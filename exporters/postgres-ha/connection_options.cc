@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "absl/strings/str_replace.h"
+
 namespace {
 
 // After this long without an acknowledgement TCP itself gives the way up (milliseconds).
@@ -20,10 +22,27 @@ constexpr std::pair<const char*, const char*> kSessionSettings[] = {{"statement_
                                                                     {"search_path", "pg_catalog"},
                                                                     {"default_transaction_isolation", "read committed"}};
 
+// A setting for the role takes precedence over one for the database, and one for both over either.
+std::string AdoptSynchronousCommit(const std::string& database) {
+  return "(select pg_catalog.set_config('synchronous_commit', value, false) from (select"
+         "   pg_catalog.split_part(setting, '=', 2) as value"
+         "   from pg_catalog.pg_db_role_setting, pg_catalog.unnest(setconfig) as setting"
+         "   where setting like 'synchronous_commit=%'"
+         "   and setrole in (0, (select oid from pg_catalog.pg_roles where rolname = session_user))"
+         "   and setdatabase in (0, (select oid from pg_catalog.pg_database where datname = " + SqlLiteral(database) + "))"
+         "   order by setrole desc, setdatabase desc limit 1) as chosen)";
+}
+
 }  // namespace
 
-std::string ClaimStatement(int pid) {
-  std::string text = "select pg_catalog.set_config('application_name', 'sentinel_exporter', false)";
+std::string SqlLiteral(const std::string& text) {
+  return "E'" + absl::StrReplaceAll(text, {{"'", "''"}, {"\\", "\\\\"}}) + "'";
+}
+
+std::string ClaimStatement(int pid, const std::optional<std::string>& stands_in_for) {
+  std::string text =
+      "select pg_catalog.inet_client_port(), pg_catalog.set_config('application_name', 'sentinel_exporter', false)";
+  if (stands_in_for) text += ", " + AdoptSynchronousCommit(*stands_in_for);
   for (auto& [name, value] : kSessionSettings)
     text += std::string(", pg_catalog.set_config('") + name + "', '" + value + "', false)";
   return text + " where pg_catalog.pg_backend_pid() = " + std::to_string(pid);

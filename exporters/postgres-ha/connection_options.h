@@ -23,7 +23,8 @@ struct ConnectionOptions {
   std::optional<QueryTimeout> timeout = {};  // See net/patience.h.
   bool is_default_database = false;          // The user has not named `database`.
   bool is_application_database = false;      // Otherwise `database` may serve only for monitoring.
-  bool may_fall_back = false;                // A role that was never admitted to `database` uses the fallback.
+  // Lasting sessions move to the fallback, and a role that was never admitted to `database` uses only the fallback.
+  bool may_fall_back = false;
   bool operator==(const ConnectionOptions&) const = default;
 };
 
@@ -32,9 +33,13 @@ inline ConnectionOptions WithTimeout(ConnectionOptions options, QueryTimeout tim
   return options;
 }
 
+// `text` as a constant in SQL, whatever standard_conforming_strings is.
+std::string SqlLiteral(const std::string& text);
+
 // A statement that returns a row only if the server's session has this process ID, and then gives it the exporter's name
-// and settings.
-std::string ClaimStatement(int pid);
+// and settings. The row begins with the client's port, as the server sees it. A session that `stands_in_for` one in
+// another database also gets that database's synchronous_commit, which decides whether its clients wait for a standby.
+std::string ClaimStatement(int pid, const std::optional<std::string>& stands_in_for);
 
 // Why `host` can be no address, in words for whoever wrote it; "" when it can.
 std::string WhyNoHost(const std::string& host);

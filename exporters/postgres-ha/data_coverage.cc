@@ -1,10 +1,11 @@
-// What --check-config=connect says about the data that must last. It logs in itself, because the check ends before the
-// polls have measured the databases, and scrapes no /probe.
+// What --check-config=connect says about the application's databases. It logs in itself, because the check ends before
+// the polls have measured the databases, and scrapes no /probe.
 #include <algorithm>
 
 #include "common/app/configuration.h"
 #include "common/text/strings.h"
 #include "common/verdict/lost_data.h"
+#include "exporters/postgres-ha/eyes/session.h"
 #include "exporters/postgres-ha/eyes/size_survey.h"
 #include "exporters/postgres-ha/groups.h"
 
@@ -90,6 +91,11 @@ std::optional<ConnectionOptions> CountingLoginOf(const Leader& leader, const std
   return reads_tables ? std::optional(login) : std::nullopt;
 }
 
+std::string GrantConnect(const std::string& database, const ConnectionOptions& login) {
+  return "GRANT CONNECT ON DATABASE " + QuoteIdentifier(database) + " TO " +
+         (login.user.empty() ? "EXPORTER_ROLE" : QuoteIdentifier(login.user)) + ";";
+}
+
 void AddUncountedRows(const Leader& leader, const std::string& database, std::vector<CoverageGap>& gaps) {
   const std::string rows = "The rows of database " + database + " in " + leader.options.name;
   const std::string uncounted = rows + " are not counted, so it may be emptied unnoticed";
@@ -102,6 +108,7 @@ void AddUncountedRows(const Leader& leader, const std::string& database, std::ve
   const Deadline deadline = Deadline::In(kCheckTimeout);
   absl::Status status = connection.Open(deadline);
   if (status.ok()) status = MeasureDatabase(connection, deadline).status();
+  connection.CloseAtServer();
   const bool is_own = database == leader.site.connection.database;
   const bool is_applications =
       leader.options.application && leader.options.application->connection.database == database;
@@ -118,8 +125,42 @@ void AddUncountedRows(const Leader& leader, const std::string& database, std::ve
   if (is_own && !is_applications && leader.site.connection.may_fall_back)
     gap.why += " The exporter connects to postgres instead.";
   gap.why += " Allow the role for that database in pg_hba.conf, run this as a superuser, and restart the exporter:";
-  gap.commands = {"GRANT CONNECT ON DATABASE " + QuoteIdentifier(database) + " TO " +
-                  (login->user.empty() ? "EXPORTER_ROLE" : QuoteIdentifier(login->user)) + ";"};
+  gap.commands = {GrantConnect(database, *login)};
+}
+
+// Returns why a lasting session at this address stays in the configured database, if it does.
+std::optional<std::string> ConfinementOf(const ConnectionOptions& login, bool is_route) {
+  const Deadline deadline = Deadline::In(2 * kCheckTimeout);
+  Session session(login, kCheckTimeout, is_route);
+  SqlLook look;
+  while (session.See(deadline, look).ok() && look.is_leaving) session.GiveWay(look, deadline);
+  return session.renewal().confinement();
+}
+
+void AddSessionsInTheWay(const Leader& leader, std::vector<CoverageGap>& gaps) {
+  const ConnectionOptions login = WithTimeout(leader.site.connection, leader.site.query_timeout.AtLeast(kCheckTimeout));
+  if (login.database == kFallbackDatabase) return;
+  const std::string harm =
+      "The exporter keeps a session in database " + login.database + " of " + leader.options.name +
+      ". So DROP DATABASE, pg_restore --clean --create, renaming it and using it as a template fail. "
+      "Stop the exporter before them";
+  if (leader.site.probe.direct) {
+    gaps.push_back({.why = harm + ", as with postgres_exporter."});
+    return;
+  }
+  std::vector<std::pair<MemberAddress, bool>> addresses = {{leader.address, false}};
+  for (const RouteOptions& route : leader.site.routes)
+    if (route.kind == RouteKind::kReadWrite) addresses.push_back({{route.host, route.port}, true});
+  for (const auto& [address, is_route] : addresses) {
+    const std::optional<std::string> why = ConfinementOf(At(login, address), is_route);
+    if (!why) continue;
+    gaps.push_back({.why = harm + ", or let it use the database postgres at " + ToText({address.host, address.port}) +
+                           " (" + *why +
+                           "). For that, allow the role for postgres in pg_hba.conf and in any pooler, run this as a "
+                           "superuser, and restart the exporter:",
+                    .commands = {GrantConnect(kFallbackDatabase, login)}});
+    return;
+  }
 }
 
 std::vector<CoverageGap> GapsWithoutLeader(const DataSet& data_set) {
@@ -138,6 +179,7 @@ std::vector<CoverageGap> DataGapsOf(DataSetBoard& board) {
   std::vector<CoverageGap> gaps;
   AddMissingDeclaration(*leader, gaps);
   for (const std::string& database : leader->options.DeclaredDatabases()) AddUncountedRows(*leader, database, gaps);
+  AddSessionsInTheWay(*leader, gaps);
   if (std::ranges::count(leader->options.table_databases, "*") > 0)
     gaps.push_back({.why = "In " + leader->options.name +
                            ", \"*\" in table_statistics declares no database. Add the names of those that must last."});

@@ -83,7 +83,9 @@ struct SqlLook {
   Instant last_login = Instant::max();  // After a smart shutdown: when the server last admitted a new session.
   bool is_distant = false;              // See Patience.
   bool lacks_database = false;          // The login failed because its database does not exist.
+  bool database_refuses = false;        // See RefusesDatabase().
   bool uses_fallback = false;           // The session is in kFallbackDatabase, see ConnectionOptions.
+  bool is_leaving = false;              // A lasting session is about to move there.
   // Whether it has the role of the one that is written to.
   bool Writable() const { return answer == Answer::kAnswered && !in_recovery && !read_only; }
 };
@@ -129,6 +131,7 @@ struct CanaryLook {
   std::string error = {};
   std::shared_ptr<const ReportedProperties> properties = nullptr;
   bool disk_untested = false;  // temp_file_limit forbids that file.
+  bool database_refuses = false;  // see SqlLook
 };
 
 // A commit on a member that takes writes.

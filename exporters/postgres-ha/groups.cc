@@ -65,7 +65,7 @@ void AddMembers(const BoardPointer& board, const DataSet& d, const SiteOptions& 
     if (!member.address.host.empty())
       AddAtSite(targets, d, site, kPostgresTarget, label)
           .Make<PostgresEye>(board, id, connection, site.look_interval, site.query_timeout);
-    if (!member.address.host.empty() && site.canary_interval > Duration::zero()) {
+    if (!member.address.host.empty() && (site.canary_interval > Duration::zero() || connection.may_fall_back)) {
       const QueryTimeout timeout = site.query_timeout.AtLeast(kLoginTimeout);
       AddAtSite(targets, d, site, kCanaryTarget, label, timeout)
           .Make<CanaryEye>(board, id, WithTimeout(connection, timeout), site.canary_interval, site.heartbeat_interval,

@@ -41,8 +41,10 @@ CanaryEye::CanaryEye(std::shared_ptr<DataSetBoard> board, MemberId member,
       eye_("canary " + member_.site + "/" + member_.name),
       interval_(interval),
       heartbeat_interval_(heartbeat_interval),
-      tests_disk_(tests_disk),
-      session_(std::move(options), heartbeat_interval > 0s ? kGiveUpHeartbeat : kGiveUp) {}
+      tests_disk_(tests_disk && interval > 0s),
+      session_(std::move(options), heartbeat_interval > 0s ? kGiveUpHeartbeat : kGiveUp) {
+  session_.connection().NoteStall(LoginStall::kAtServer);
+}
 
 void CanaryEye::Post(Instant begin, decltype(Evidence::seen) seen) {
   board_->Post({{eye_, begin, Clock::now()}, member_, std::move(seen)});
@@ -56,7 +58,10 @@ Instant CanaryEye::NextLogin() const {
     const auto member = d.members().all().find(member_);
     const bool owes_heartbeat =
         heartbeat_interval_ > 0s && !beating_ && member != d.members().all().end() && member->second.Writable();
-    const Duration interval = holds_up_pooler || owes_heartbeat ? std::min(interval_, kLongestHoldUp) : interval_;
+    const bool watches_database = PollsUseFallback(d) && d.history().leader() == member_;
+    if (IsSwitchedOff() && !watches_database) return Instant::max();
+    Duration interval = IsSwitchedOff() ? kLongestHoldUp : interval_;
+    if (holds_up_pooler || owes_heartbeat || watches_database) interval = std::min(interval, kLongestHoldUp);
     const bool may_have_moved =
         member != d.members().all().end() && session_.MoveFrom(member->second.server.start_unix_seconds) == Move::kPossible;
     const LoginPace::Request request{.check = LoginPace::Check::kCanary, .member = member_, .last = begun_,
@@ -66,7 +71,12 @@ Instant CanaryEye::NextLogin() const {
 }
 
 bool CanaryEye::IsCompared() const {
-  return board_->With([](const DataSet& d) { return d.ComparesMembers(); });
+  return !IsSwitchedOff() && board_->With([](const DataSet& d) { return d.ComparesMembers(); });
+}
+
+bool CanaryEye::PollsUseFallback(const DataSet& d) const {
+  const auto member = d.members().all().find(member_);
+  return member != d.members().all().end() && member->second.sql && member->second.sql->uses_fallback;
 }
 
 void CanaryEye::NoteShutdown(const SqlLook& login) {
@@ -82,6 +92,7 @@ void CanaryEye::NoteShutdown(const SqlLook& login) {
 absl::Status CanaryEye::OpenNew(const Deadline& deadline) {
   if (!pending_) {
     session_.connection().Close();
+    session_.connection().UseFallback(false);
     begun_ = Clock::now();
     in_trouble_ = NextLogin() < begun_ + std::min(interval_, kLongestHoldUp);
   }
@@ -102,18 +113,33 @@ absl::Status CanaryEye::OpenNew(const Deadline& deadline) {
   const absl::Status room = has_tested ? answers->at(0).status() : absl::OkStatus();
   const bool disk_full = FailedAs(room) == Answer::kFailing;
   const bool disk_untested = has_tested && room.ok() && answers->at(0)->rows == std::vector<Row>{{std::nullopt}};
-  Post(begun_, CanaryLook{look.answer, Seconds(Clock::now() - begun_), disk_full, look.waits_for_pool, look.error,
-                          described.properties, disk_untested});
+  const bool concerns_database = look.answer == Answer::kAnswered || look.answer == Answer::kFailing || look.database_refuses;
+  const bool is_reported = concerns_database || !IsSwitchedOff();
+  if (is_reported)
+    Post(begun_, CanaryLook{look.answer, Seconds(Clock::now() - begun_), disk_full, look.waits_for_pool, look.error,
+                            described.properties, disk_untested, look.database_refuses});
   NoteShutdown(look);
   // Given up after its minute, it begins anew with the next look.
   pending_ = look.answer == Answer::kTimeout && session_.connection().fd() >= 0;
-  refused_ = disk_full || Classify(MetBy(look.answer), kReached) == Result::kFail;
-  // In a pool of one, a session that is kept for the heartbeat would lock out the polls.
-  const bool may_keep = !session_.connection().shares_session() ||
-                        board_->With([&](const DataSet& d) { return d.HasRoomForCanary(member_); });
-  beating_ = heartbeat_interval_ > 0s && look.Writable() && may_keep;
-  if (!pending_ && !beating_) session_.connection().Close();
+  refused_ = is_reported && (disk_full || Classify(MetBy(look.answer), kReached) == Result::kFail);
+  const auto [leads, polls_use_fallback] =
+      board_->With([&](const DataSet& d) { return std::pair(d.history().leader() == member_, PollsUseFallback(d)); });
+  if (leads && answers.ok()) rows_.Count(*board_, session_.connection(), deadline);
+  beating_ = heartbeat_interval_ > 0s && look.Writable() && KeepForHeartbeat(deadline);
+  if (!pending_ && !beating_) session_.connection().EndLogin(polls_use_fallback);
   return disk_full ? room : answers.status();
+}
+
+// In a pool of one, a session that is kept for the heartbeat would lock out the polls. So it must have been admitted
+// beside theirs.
+bool CanaryEye::KeepForHeartbeat(const Deadline& deadline) {
+  Connection& connection = session_.connection();
+  connection.UseFallback(board_->With([&](const DataSet& d) { return PollsUseFallback(d); }));
+  if (SqlLook look; connection.stands_in() && !(session_.See(deadline, look).ok() && look.Writable())) return false;
+  return !connection.shares_session() || board_->With([&](const DataSet& d) {
+    if (!connection.stands_in()) return d.canaries().HasRoom(member_);
+    return d.AnswersSql(member_, Clock::now()) && !d.members().all().at(member_).sql->yields_to_pool;
+  });
 }
 
 absl::Status CanaryEye::Beat(const Deadline& deadline) {
@@ -146,7 +172,7 @@ Next CanaryEye::Sleep(absl::Status status) const {
   } else if (beating_) {
     // The session must end soon after that of the polls, however rare the heartbeats are.
     next.at = std::min({next.at, beat_ + heartbeat_interval_, Clock::now() + kPendingInterval});
-  } else if (heartbeat_interval_ > 0s) {
+  } else {
     next.at = std::min(next.at, Clock::now() + kLongestHoldUp);  // The member may begin to accept writes.
   }
   next.asks_again = session_.asks_again();
@@ -155,8 +181,11 @@ Next CanaryEye::Sleep(absl::Status status) const {
 
 Next CanaryEye::Look(const Deadline& deadline) {
   Instant now = Clock::now();
-  const auto [answers, asked] = board_->With(
-      [&](const DataSet& d) { return std::pair(d.AnswersSql(member_, now), d.IsSecondOpinionWanted(member_, now)); });
+  const auto [answers, asked] = board_->With([&](const DataSet& d) {
+    // The database of the polls decides what this login has to do.
+    const bool is_settled = d.AnswersSql(member_, now) && !d.members().all().at(member_).sql->is_leaving;
+    return std::pair(is_settled, d.IsSecondOpinionWanted(member_, now));
+  });
   refused_ = refused_ || asked;
   if (beat_hangs_) {
     auto status = Beat(deadline);
@@ -167,7 +196,7 @@ Next CanaryEye::Look(const Deadline& deadline) {
     beating_ = false;
     return {.status = {}, .at = now + kPendingInterval, .tried = false};
   }
-  const bool is_due = begun_ == Instant() || now >= NextLogin() || (owes_properties_ && IsCompared());
+  const bool is_due = (begun_ == Instant() && !IsSwitchedOff()) || now >= NextLogin() || (owes_properties_ && IsCompared());
   if (pending_ || is_due) return Sleep(OpenNew(deadline));
   if (beating_ && now >= beat_ + heartbeat_interval_) return Sleep(Beat(deadline));
   Next early = Sleep(absl::OkStatus());

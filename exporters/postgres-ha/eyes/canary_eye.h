@@ -4,6 +4,7 @@
 
 #include "common/scrape/scrape.h"
 #include "exporters/postgres-ha/eyes/properties.h"
+#include "exporters/postgres-ha/eyes/row_counter.h"
 #include "exporters/postgres-ha/eyes/session.h"
 #include "exporters/postgres-ha/verdict/verdict.h"
 
@@ -14,7 +15,10 @@
 // is known, and one stuck session is enough for a frozen server. The new session also finds out whether the
 // server's disk has room, which nobody can read, and reads its properties if there is a member to compare it with.
 //
-// With a heartbeat the session is kept until the next one is due, and commits now and then, while the
+// While the polls use the fallback, only this login reaches the configured database, and it counts the rows there. So
+// the leader then gets one every 15 s at least. With the interval zero, it reports only what concerns that database.
+//
+// With a heartbeat a session is kept in the database of the polls until the next one is due, and commits now and then, while the
 // member takes writes: an empty logical message in the WAL (about 100 bytes, no table, no right but to
 // log in), which proves the way of a commit, and moves the clocks of idle standbys. A commit that hangs
 // (waiting for a synchronous standby, which no timeout ends) is waited for: nothing else is opened or
@@ -27,11 +31,14 @@ class CanaryEye : public Collector {
 
  private:
   absl::Status OpenNew(const Deadline& deadline);
+  bool KeepForHeartbeat(const Deadline& deadline);
   absl::Status Beat(const Deadline& deadline);
   void NoteShutdown(const SqlLook& login);
   void Post(Instant begin, decltype(Evidence::seen) seen);
   Instant NextLogin() const;
   bool IsCompared() const;
+  bool PollsUseFallback(const DataSet& d) const;
+  bool IsSwitchedOff() const { return interval_ == Duration::zero(); }
   Next Sleep(absl::Status status) const;
 
   const std::shared_ptr<DataSetBoard> board_;
@@ -41,6 +48,7 @@ class CanaryEye : public Collector {
   const bool tests_disk_;
   Session session_;
   PropertyReader properties_;
+  RowCounter rows_;
   bool owes_properties_ = false;  // The next session is due as soon as the server is compared.
   bool pending_ = false, beating_ = false, beat_hangs_ = false;
   bool in_trouble_ = false;  // when the present session was begun

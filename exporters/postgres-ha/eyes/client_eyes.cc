@@ -1,19 +1,18 @@
 #include "exporters/postgres-ha/eyes/client_eyes.h"
 
-#include "exporters/postgres-ha/eyes/size_survey.h"
-
 namespace {
 
 using CheckResult = ApplicationLook::Result;
 
 constexpr Duration kSequencesInterval = std::chrono::minutes(1);
-// The application logs in every five seconds, so its rows are counted at every third login.
-constexpr Duration kCountInterval = std::chrono::seconds(13), kCountIntervalAfterFailure = std::chrono::minutes(1);
 // A write port may lead to another server by now, so a connection without a response is not kept for long.
 constexpr Duration kGiveUpApplication = std::chrono::seconds(10);
 
 constexpr Statement kFetchRows = {"statement", "fetch 100 from sentinel_check"};
 constexpr Statement kCloseCursor = {"statement", "close sentinel_check"};
+constexpr Statement kBackendAge = {"backend_age",
+                                   "select extract(epoch from pg_catalog.clock_timestamp() - backend_start)"
+                                   " from pg_catalog.pg_stat_get_activity(pg_catalog.pg_backend_pid())"};
 constexpr Statement kIsReadOnly = {
     "read_only",
     "select pg_catalog.pg_is_in_recovery() or pg_catalog.current_setting('default_transaction_read_only')::boolean,"
@@ -34,10 +33,34 @@ constexpr Statement kFullestSequence = {
     "   order by seqrelid limit 500) as readable"
     " order by 2 desc nulls last limit 1"};
 
+// A statement keeps its locks while it waits for the next one. A migration that needs them in another order would wait
+// for it, and be aborted after deadlock_timeout.
 std::string TransactionSetup(Duration timeout) {
   return "select pg_catalog.set_config('transaction_read_only', 'on', true),"
-         " pg_catalog.set_config('statement_timeout', '" +
+         " pg_catalog.set_config('lock_timeout', '100', true), pg_catalog.set_config('statement_timeout', '" +
          std::to_string(timeout / std::chrono::milliseconds(1)) + "', true)";
+}
+
+// Waits for a lock as long as the application would, but releases the other locks at each lock_timeout. The server
+// repeats the statement itself, because it would log each failure that reaches the client.
+std::string RepeatedWhileLocked(const std::string& declare_cursor) {
+  return "do " + SqlLiteral("begin loop begin execute " + SqlLiteral(declare_cursor) +
+                            "; execute 'move 100 from sentinel_check'; execute 'close sentinel_check'; return;"
+                            " exception when lock_not_available then null; end; end loop; end");
+}
+
+absl::Status FirstError(const Responses& responses) {
+  const auto failed = std::ranges::find_if(responses, [](auto& response) { return !response.ok(); });
+  return failed == responses.end() ? absl::OkStatus() : failed->status();
+}
+
+// Whether a pooler has opened the server's session for this login, instead of lending one of the application's.
+bool WasOpenedFor(Connection& connection, Instant login_begin, const Deadline& deadline) {
+  const auto responses = connection.Run({{kBackendAge}}, deadline);
+  if (!responses.ok() || !FirstError(*responses).ok()) return false;
+  const std::vector<Row>& rows = responses->front()->rows;
+  const auto age_seconds = rows.size() == 1 && rows[0].size() == 1 ? ToNumber(rows[0][0]) : std::nullopt;
+  return age_seconds && *age_seconds <= Seconds(Clock::now() - login_begin);
 }
 
 CheckResult ResultOfConnection(Answer answer) {
@@ -54,7 +77,6 @@ CheckResult ResultOfConnection(Answer answer) {
 ApplicationEye::ApplicationEye(std::shared_ptr<DataSetBoard> board, ApplicationOptions options)
     : board_(std::move(board)),
       options_(std::move(options)),
-      setup_(TransactionSetup(options_.timeout)),
       declare_cursor_("declare sentinel_check no scroll cursor with hold for " + options_.statement) {}
 
 void ApplicationEye::RecordSequence(const Rows& rows) {
@@ -63,20 +85,34 @@ void ApplicationEye::RecordSequence(const Rows& rows) {
   sequence_ = {rows.rows[0][0].value_or(""), ToNumber(rows.rows[0][1]).value_or(0)};
 }
 
+// A group is one implicit transaction, which the server ends by itself, also after an error. So none stays open, and
+// a pooler accepts it in every mode. The second response is always that to kIsReadOnly.
+absl::StatusOr<Responses> ApplicationEye::RunStatement(const Deadline& deadline) {
+  if (auto opened = connection_->Open(deadline); !opened.ok()) return opened;
+  const Deadline statement = Deadline::In(options_.timeout);
+  std::string setup = TransactionSetup(options_.timeout);
+  auto first = connection_->Run(
+      {{{"setup", setup.c_str()}, kIsReadOnly, {"statement", declare_cursor_.c_str()}, kFetchRows, kCloseCursor}},
+      deadline);
+  const Duration left = statement.Left();
+  // A timeout that comes before that of the statement is that of a lock.
+  if (!first.ok() || !absl::IsDeadlineExceeded(FirstError(*first)) || left < std::chrono::milliseconds(1)) return first;
+  setup = TransactionSetup(left);
+  const std::string repeated = RepeatedWhileLocked(declare_cursor_);
+  auto second = connection_->Run({{{"setup", setup.c_str()}, kIsReadOnly, {"statement", repeated.c_str()}}}, deadline);
+  // The role may not be allowed to use PL/pgSQL.
+  return second.ok() && absl::IsPermissionDenied(FirstError(*second)) ? first : second;
+}
+
 absl::Status ApplicationEye::Check(const Deadline& deadline, ApplicationLook& look) {
-  // A group is one implicit transaction, which the server ends by itself, also after an error. So none stays open, and
-  // a pooler accepts it in every mode.
-  const Statement setup = {"setup", setup_.c_str()};
-  const auto answers = connection_->Run(
-      {{setup, kIsReadOnly, {"statement", declare_cursor_.c_str()}, kFetchRows, kCloseCursor}}, deadline);
+  const auto answers = RunStatement(deadline);
   if (!answers.ok()) {
     look.result = ResultOfConnection(connection_->answer());
     return answers.status();
   }
-  for (auto& answer : *answers) {
-    if (answer.ok()) continue;
-    look.result = absl::IsDeadlineExceeded(answer.status()) ? CheckResult::kTimesOut : CheckResult::kStatementFails;
-    return answer.status();
+  if (absl::Status error = FirstError(*answers); !error.ok()) {
+    look.result = absl::IsDeadlineExceeded(error) ? CheckResult::kTimesOut : CheckResult::kStatementFails;
+    return error;
   }
   const std::vector<Row>& server = answers->at(1)->rows;
   if (server.size() == 1 && server[0].size() == 2 && server[0][0] == "f") look.writable_server = ToNumber(server[0][1]);
@@ -87,7 +123,8 @@ absl::Status ApplicationEye::Check(const Deadline& deadline, ApplicationLook& lo
   const auto is_exhausted = [&] { return sequence_ && sequence_->ratio >= 1; };
   if (options_.writes && (Clock::now() >= sequences_due_ || (is_exhausted() && !ignores_exhaustion_))) {
     sequences_due_ = Clock::now() + kSequencesInterval;
-    const auto read = connection_->Run({{setup, kFullestSequence}}, deadline);
+    const std::string setup = TransactionSetup(options_.timeout);
+    const auto read = connection_->Run({{{"setup", setup.c_str()}, kFullestSequence}}, deadline);
     if (read.ok() && read->at(1).ok()) RecordSequence(*read->at(1));
   }
   // A sequence that was exhausted from the start may be unused, and must not hide other failures.
@@ -98,19 +135,9 @@ absl::Status ApplicationEye::Check(const Deadline& deadline, ApplicationLook& lo
   return absl::FailedPreconditionError("sequence " + sequence_->name + " has no value left");
 }
 
-// It also follows a statement that has failed, because its table may be among those that are gone.
-void ApplicationEye::CountRows(const Deadline& deadline) {
-  const Instant begin = Clock::now();
-  if (begin < count_due_ || !connection_->open() || connection_->answer() != Answer::kAnswered) return;
-  if (!board_->With([&](const DataSet& set) { return set.data().NeedsCount(options_.connection.database); })) return;
-  auto measured = MeasureDatabase(*connection_, deadline);
-  count_due_ = begin + (measured.ok() ? kCountInterval : kCountIntervalAfterFailure);
-  if (measured.ok()) board_->Post({{"rows", begin, Clock::now()}, {}, *std::move(measured)});
-}
-
 Next ApplicationEye::Look(const Deadline& deadline) {
   const Instant begin = Clock::now();
-  if (begin < due_) return {.status = status_, .at = due_};
+  if (begin < due_ && !(connection_ && connection_->fd() >= 0)) return {.status = status_, .at = due_};
   const auto address = board_->With([&](const DataSet& set) { return set.AddressForClients(begin); });
   if (!address) {
     connection_.reset();
@@ -119,7 +146,9 @@ Next ApplicationEye::Look(const Deadline& deadline) {
   if (!connection_ || HostPort{address->host, address->port} != address_) {
     address_ = {address->host, address->port};
     connection_.emplace(At(WithTimeout(options_.connection, TimeoutOf(options_)), *address), kGiveUpApplication);
+    connection_->NoteStall(LoginStall::kAtServer);
   }
+  if (connection_->fd() < 0) login_begin_ = begin;
   ApplicationLook look{.address = address_};
   connection_->AwaitFreeSlot(
       board_->With([&](const DataSet& set) { return set.logins().IsSeenFull(set.history().leader(), begin); }));
@@ -132,11 +161,23 @@ Next ApplicationEye::Look(const Deadline& deadline) {
   look.error = ServerWords(std::string(status_.message()));
   look.sequence = sequence_;
   board_->Post({{"application", begin, Clock::now()}, {}, std::move(look)});
-  CountRows(deadline);
-  if (!is_pending) connection_->Close();
+  // Also after a statement that has failed, because its table may be among those that are gone.
+  rows_.Count(*board_, *connection_, deadline);
+  if (!is_pending) {
+    // A pooler must not keep a session that only the exporter needs, nor lose one of the application's.
+    const bool is_pooled = connection_->open() && connection_->shares_session();
+    const bool is_in_the_way = is_pooled && options_.connection.database != kFallbackDatabase &&
+                               WasOpenedFor(*connection_, login_begin_, deadline);
+    is_in_the_way ? connection_->CloseAtServer() : connection_->Close();
+  }
   due_ = board_->With([&](const DataSet& set) {
     return set.logins().NextLogin({LoginPace::Check::kApplication, set.history().leader(), begin, kApplicationInterval},
                                   begin);
   });
-  return {.status = status_, .at = due_, .asks_again = connection_->asks_again()};
+  // A pending login must not stay in the database once the server has admitted it.
+  return {.status = status_,
+          .at = due_,
+          .fd = connection_->fd(),
+          .events = POLLIN,
+          .asks_again = connection_->asks_again()};
 }

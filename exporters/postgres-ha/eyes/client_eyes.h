@@ -9,6 +9,7 @@
 #include "common/endpoint/host_port.h"
 #include "common/scrape/scrape.h"
 #include "exporters/postgres-ha/eyes/connection.h"
+#include "exporters/postgres-ha/eyes/row_counter.h"
 #include "exporters/postgres-ha/verdict/verdict.h"
 
 // The sources of client_evidence.h: the application's own login, PgBouncer, and the sessions of a server.
@@ -26,16 +27,17 @@ class ApplicationEye : public Collector {
   Next Look(const Deadline& deadline) override;
 
  private:
+  absl::StatusOr<Responses> RunStatement(const Deadline& deadline);
   absl::Status Check(const Deadline& deadline, ApplicationLook& look);
   void RecordSequence(const Rows& rows);
-  void CountRows(const Deadline& deadline);
 
   const std::shared_ptr<DataSetBoard> board_;
   const ApplicationOptions options_;
-  const std::string setup_, declare_cursor_;
+  const std::string declare_cursor_;
   HostPort address_;
   std::optional<Connection> connection_;  // To `address_`.
-  Instant due_, sequences_due_, count_due_;
+  RowCounter rows_;
+  Instant due_, sequences_due_, login_begin_;
   absl::Status status_;
   bool has_worked_ = false;
   bool ignores_exhaustion_ = false;

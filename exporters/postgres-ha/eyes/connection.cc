@@ -1,6 +1,8 @@
 #include "exporters/postgres-ha/eyes/connection.h"
 
+#include <fcntl.h>
 #include <libpq-fe.h>
+#include <netinet/in.h>
 
 #include <cstdlib>
 #include <set>
@@ -21,6 +23,8 @@ constexpr Duration kBackOffFull = 2s;      // each attempt costs a full server a
 constexpr Duration kBackOffWhileSeenFull = 1min;  // Only in case that observation is wrong.
 constexpr Duration kBackOffWithoutDatabase = 10s;  // A restore creates it soon, and the password was right.
 constexpr Duration kLongestPooledSession = 10s;
+constexpr Duration kBackOffFromFallback = 1h;
+constexpr Duration kFirstWaitForAbandoned = 1min;
 constexpr int kHighestPid = 1 << 22;       // on Linux
 
 // How long to leave a server alone that answered a login so.
@@ -60,6 +64,14 @@ absl::Status CheckServerCertificate(const ConnectionOptions& options, const Dead
 // A standby refuses every query of a serializable transaction, which may be the role's default.
 constexpr Statement kReadCommitted = {"isolation", "set transaction_isolation = 'read committed'"};
 
+// Returns nothing for a Unix socket, as inet_client_port() does.
+std::optional<long long> LocalPortOf(int fd) {
+  sockaddr_in6 self{};  // The port is at the same place for IPv4.
+  socklen_t size = sizeof self;
+  if (getsockname(fd, reinterpret_cast<sockaddr*>(&self), &size) != 0 || self.sin6_family == AF_UNIX) return std::nullopt;
+  return ntohs(self.sin6_port);
+}
+
 struct FreeResult {
   void operator()(PGresult* r) const { PQclear(r); }
 };
@@ -95,7 +107,8 @@ struct Connection::Libpq {
   bool ready = false;               // logged in and in pipeline mode
   PostgresPollingStatusType poll = PGRES_POLLING_WRITING;
   int syncs_due = 0;                // groups of an earlier call that are not answered yet
-  bool owned = false;
+  bool owned = false, proxied = false;
+  bool has_response = false;        // to the login
   Instant ready_at;
   std::set<std::string> prepared;   // also those whose response is still due
   bool goodbye = false, fatal = false, crash = false;
@@ -126,7 +139,58 @@ Connection::Connection(ConnectionOptions options, Duration give_up_pending)
 }
 Connection::~Connection() = default;
 
-void Connection::Close() { Fail(absl::OkStatus()).IgnoreError(); }
+void Connection::Close() {
+  if (pq_ && pending_since_ != Instant::max()) Abandon();
+  Fail(absl::OkStatus()).IgnoreError();
+}
+
+void Connection::Abandon() {
+  Descriptor socket(fcntl(fd(), F_DUPFD_CLOEXEC, 0));
+  const bool had_response = pq_->has_response && !pq_->ready;
+  const bool has_predecessor = HasAbandonedLogin() && abandoned_->had_response;
+  const int predecessors = has_predecessor ? abandoned_->predecessors + 1 : 0;
+  pq_.reset();
+  abandoned_ = {AbandonedLogin(std::move(socket)), Clock::now(), had_response, predecessors};
+}
+
+// A login without any response has reached no process, unless other sessions show that. If they show nothing, the
+// address may lead to a working server by now, which only further logins can reveal. Their pauses double.
+bool Connection::MayGiveUp() const {
+  constexpr int kMostDoublings = 10;
+  if (!HasAbandonedLogin() || stall_ == LoginStall::kMayHaveMoved) return true;
+  if (stall_ == LoginStall::kAtServer) return false;
+  const Duration pause = kFirstWaitForAbandoned * (1 << std::min(abandoned_->predecessors, kMostDoublings));
+  return !abandoned_->had_response || Clock::now() - abandoned_->since > pause;
+}
+
+std::optional<std::string> Connection::fallback_refusal() const {
+  return Clock::now() < fallback_barred_until_ ? fallback_error_ : std::nullopt;
+}
+
+void Connection::UseFallback(bool is_wanted) {
+  is_wanted = is_wanted && options_.may_fall_back && !barred_ && !fallback_refusal();
+  if (is_wanted == stands_in_) return;
+  is_wanted ? CloseAtServer() : Close();
+  stands_in_ = is_wanted;
+}
+
+void Connection::Imitate(const Connection& other) {
+  takes_options_ = other.takes_options_;
+  was_admitted_ = other.was_admitted_;
+  barred_ = other.barred_;
+  address_ = other.address_;
+}
+
+void Connection::Replace(Connection& successor) {
+  successor.stands_in_ && !stands_in_ ? CloseAtServer() : Close();
+  pq_ = std::move(successor.pq_);
+  stands_in_ = std::exchange(successor.stands_in_, false);
+  has_invented_pid_ |= successor.has_invented_pid_;
+  ++sessions_;
+}
+
+Duration Connection::age() const { return open() ? Clock::now() - pq_->ready_at : Duration::zero(); }
+bool Connection::is_proxied() const { return pq_ && pq_->proxied; }
 
 // PgBouncer drops a server's session if its client leaves in the middle of a request. This one begins no transaction.
 void Connection::CloseAtServer() {
@@ -135,7 +199,7 @@ void Connection::CloseAtServer() {
 }
 
 bool Connection::HoldsUpPooler() const {
-  return open() && shares_session() && Clock::now() - pq_->ready_at >= kLongestPooledSession;
+  return shares_session() && age() >= kLongestPooledSession;
 }
 
 void Connection::AwaitFreeSlot(bool is_seen_full) {
@@ -175,8 +239,8 @@ absl::Status Connection::Fail(absl::Status status) {
 absl::Status Connection::Silent(const std::string& what) {
   answer_ = Answer::kTimeout;
   if (pending_since_ == Instant::max()) pending_since_ = Clock::now();
-  auto status = absl::DeadlineExceededError(Where() + ": " + what);
-  return Clock::now() - pending_since_ > give_up_pending_ ? Fail(status) : status;
+  if (Clock::now() - pending_since_ > give_up_pending_ && MayGiveUp()) Close();
+  return absl::DeadlineExceededError(Where() + ": " + what);
 }
 
 void Connection::NoteResponse() { responded_late_ |= std::exchange(pending_since_, Instant::max()) != Instant::max(); }
@@ -277,6 +341,8 @@ absl::Status Connection::Refused(const std::string& message, const Deadline& dea
     pause = kBackOffFull;
   }
   certificate_expired_ = answer_ == Answer::kBadCertificate;
+  stands_in_ = false;
+  if (!fallback_refusal()) fallback_error_.reset();
   refused_at_ = Clock::now();
   not_before_ = refused_at_ + pause;
   if (MetBy(answer_) == PollOutcome::kClosed || MetBy(answer_) == PollOutcome::kSilent) InvalidateAddress(options_.host);
@@ -300,12 +366,17 @@ absl::Status Connection::Proceed(const Deadline& deadline) {
       return Fail(silent);
     }
     if (is_connecting) patience_.NoteConnection(fd());
+    pq_->has_response |= events == POLLIN;
     pq_->poll = PQconnectPoll(conn);
   }
   if (pq_->poll == PGRES_POLLING_FAILED) {
     std::string message = PQerrorMessage(conn);
+    const Answer answer = ConnectFailure(message, database());
     if (takes_options_ && DeclinesOptions(message)) {
       takes_options_ = false;
+    } else if (stands_in_ && (answer == Answer::kDenied || answer == Answer::kFailing || RefusesDatabase(message))) {
+      stands_in_ = false;
+      fallback_error_ = ServerWords(OneLine(message));
     } else if (options_.may_fall_back && !was_admitted_ && !barred_ && BarsFromDatabase(message)) {
       barred_ = message;
     } else {
@@ -326,7 +397,10 @@ absl::Status Connection::Proceed(const Deadline& deadline) {
   pq_->ready = true;
   pq_->ready_at = Clock::now();
   ++sessions_;
-  was_admitted_ |= !barred_;
+  was_admitted_ |= !uses_fallback();
+  if (stands_in_) fallback_error_.reset();
+  if (fallback_error_ && !fallback_refusal()) fallback_barred_until_ = Clock::now() + kBackOffFromFallback;
+  abandoned_.reset();
   goodbye_ = crashed_ = false;
   not_before_ = Instant();  // with another password it was let in before the pause was over
   NoteResponse();
@@ -442,13 +516,15 @@ absl::StatusOr<Responses> Connection::Run(const StatementGroups& groups, const D
   if (pq_->owned || shares_session() || !options_.session_settings) return Exchange(groups, deadline);
 
   // A process ID that a pooler has invented may look like a real one, so the server compares it with its own.
-  const std::string text = ClaimStatement(PQbackendPID(pq_->conn));
+  const std::string text =
+      ClaimStatement(PQbackendPID(pq_->conn), stands_in_ ? std::optional(options_.database) : std::nullopt);
   StatementGroups all = {{kReadCommitted, {"claim", text.c_str()}}};
   all.insert(all.end(), groups.begin(), groups.end());
   auto results = Exchange(all, deadline);
   if (!results.ok()) return results;
   if (const auto& claimed = results->at(all[0].size() - 1); claimed.ok()) {
     pq_->owned = !claimed->rows.empty();
+    pq_->proxied = pq_->owned && !claimed->rows[0].empty() && ToInteger(claimed->rows[0][0]) != LocalPortOf(fd());
     has_invented_pid_ = !pq_->owned;
   }
   results->erase(results->begin(), results->begin() + std::ssize(all[0]));

@@ -11,11 +11,15 @@
 #include "common/net/patience.h"
 #include "exporters/postgres-ha/answer.h"
 #include "exporters/postgres-ha/connection_options.h"
+#include "exporters/postgres-ha/eyes/abandoned_login.h"
+#include "exporters/postgres-ha/login_stall.h"
 
 // One PostgreSQL session that obeys deadlines. The only file pair that knows libpq.
 
 // Whoever refused us is left alone for so long: a retry would only fill its log.
 constexpr Duration kBackOffRefused = std::chrono::seconds(30);
+// A proxy's reload or drain waits for each of its sessions.
+constexpr Duration kLongestProxiedSession = std::chrono::minutes(1);
 
 // The rows of one statement; NULL is an empty optional. Valid on its own.
 using Row = std::vector<std::optional<std::string>>;
@@ -40,7 +44,8 @@ using Responses = std::vector<absl::StatusOr<Rows>>;
 //
 // A server that accepts but does not answer keeps this one session pending: no second one is opened
 // beside it for a while (`give_up_pending`), because a frozen server would have to fork them all when
-// it thaws. A way that lost the server's host is noticed by TCP (5 s) and tried again at every call.
+// it thaws. While the server still has a session that was given up, the pending one is not given up, too.
+// A way that lost the server's host is noticed by TCP (5 s) and tried again at every call.
 // A server that turned us away is left alone for 30 s (a full one for 2 s), or until the files have
 // another password or certificate.
 //
@@ -68,6 +73,9 @@ class Connection {
   void WaitOnlyWhile(std::function<bool()> wanted) { wanted_ = std::move(wanted); }
 
   void GiveUpPendingAfter(Duration wait) { give_up_pending_ = wait; }
+  void NoteStall(LoginStall stall) { stall_ = stall; }
+  // Whether the server has not yet ended the last session that was given up.
+  bool HasAbandonedLogin() const { return abandoned_ && !abandoned_->login.HasEnded(); }
   // After a login that the server has refused: makes no further one until `pause` after it.
   void BackOff(Duration pause) { not_before_ = std::max(not_before_, refused_at_ + pause); }
   // Call it before Open(). While another session shows that a server which refused this one is still full, Open() repeats
@@ -80,6 +88,15 @@ class Connection {
   void Close();
   // Also makes a PgBouncer on the way end its session at the server, which it would keep for the next client.
   void CloseAtServer();
+  // Ends a short login. If the lasting sessions use the fallback, a pooler must keep none in the configured database.
+  void EndLogin(bool others_use_fallback) { others_use_fallback && may_use_fallback() ? CloseAtServer() : Close(); }
+  // Chooses the database of the next login, and ends a session in the other one. A failed login to the fallback is
+  // followed by one to the configured database. It does nothing without ConnectionOptions::may_fall_back.
+  void UseFallback(bool is_wanted);
+  // Takes over what `other` has learnt about the server, which saves logins that would be refused.
+  void Imitate(const Connection& other);
+  // Continues with the open session of `successor`, in place of this one.
+  void Replace(Connection& successor);
   // Whether the session has been open for as long as one through a pooler may be. PgBouncer's PAUSE waits for it in
   // session mode, and its graceful shutdown in every mode.
   bool HoldsUpPooler() const;
@@ -103,8 +120,15 @@ class Connection {
   std::string Where() const;  // host:port, as it is configured
   const Patience& patience() const { return patience_; }
   const std::string& host() const { return options_.host; }
-  bool uses_fallback() const { return barred_.has_value(); }  // See ConnectionOptions::may_fall_back.
-  std::string database() const { return barred_ ? kFallbackDatabase : options_.database; }
+  bool uses_fallback() const { return barred_ || stands_in_; }  // See ConnectionOptions::may_fall_back.
+  bool may_use_fallback() const { return options_.may_fall_back && !uses_fallback(); }
+  bool stands_in() const { return stands_in_; }  // It uses the fallback because of UseFallback().
+  // The server's words, for an hour after it has refused the fallback and admitted the configured database.
+  std::optional<std::string> fallback_refusal() const;
+  std::string database() const { return uses_fallback() ? kFallbackDatabase : options_.database; }
+  const std::string& configured_database() const { return options_.database; }
+  Duration age() const;     // Of the open session.
+  bool is_proxied() const;  // The server sees another port than the one from which the session comes.
   bool pooled() const { return !takes_options_; }  // PgBouncer is on the way
   // Whether other clients may get the server's session next. A pooler may also ignore the options of the login.
   bool shares_session() const { return pooled() || has_invented_pid_; }
@@ -114,6 +138,14 @@ class Connection {
 
  private:
   struct Libpq;
+  struct Abandoned {
+    AbandonedLogin login;
+    Instant since;
+    bool had_response = false;  // So a process of the server had taken it.
+    int predecessors = 0;       // They had not ended when it was given up.
+  };
+  bool MayGiveUp() const;
+  void Abandon();
   int Wait(short events, const Deadline& deadline) const;
   absl::Status Fail(absl::Status status);
   absl::Status Start(const std::string& password, const Deadline& deadline);
@@ -150,6 +182,11 @@ class Connection {
   absl::Status refusal_;               // why, and as which answer
   Answer refused_as_ = Answer::kDenied;
   std::optional<std::string> barred_;  // How the server refused the configured database, while the fallback is in use.
+  bool stands_in_ = false;
+  std::optional<std::string> fallback_error_;
+  Instant fallback_barred_until_ = Instant::min();
+  std::optional<Abandoned> abandoned_;
+  LoginStall stall_ = LoginStall::kUnknown;
   bool takes_options_ = true;          // false once a pooler on the way declined them
   bool has_invented_pid_ = false;      // a pooler gives its clients a random one
   std::string shown_;                  // of ours to the server last: password and certificates

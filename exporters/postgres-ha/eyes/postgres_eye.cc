@@ -31,6 +31,11 @@ constexpr Statement kOwnName = {
     "select substring(setting from '(?:^|[ ?&])application_name *= *''?([A-Za-z0-9_.-]{1,63})(?:[ ''&]|$)')"
     " from pg_catalog.pg_settings where name = 'primary_conninfo'"};
 
+// The superuser who restores a database is none of its clients.
+constexpr char kClientsOfDatabase[] =
+    "select from pg_catalog.pg_stat_activity join pg_catalog.pg_roles as r on r.oid = usesysid"
+    " where not rolsuper and datname = ";
+
 #define DISK_WAITS "('walsync', 'walwrite', 'walwritelock', 'walinitsync', 'walinitwrite')"
 // Who waits for a synchronous standby or for the disk of the WAL (whose names changed in version 17), and how far both
 // are. As many standbys as commits ask for have the n-th largest position. And to whom it streams. Functions, because views read catalogs.
@@ -95,7 +100,9 @@ PostgresEye::PostgresEye(std::shared_ptr<DataSetBoard> board, MemberId member,
       shutdown_test_(WithTimeout(options, timeout)),
       session_(WithTimeout(std::move(options), timeout)),
       survey_(std::min<Duration>(timeout.limit / 3, 1s)),
-      own_survey_(std::min<Duration>(timeout.limit / 3, 1s), DataSize::Extent::kOwnDatabase) {}
+      own_survey_(std::min<Duration>(timeout.limit / 3, 1s), DataSize::Extent::kOwnDatabase) {
+  shutdown_test_.NoteStall(LoginStall::kAtServer);
+}
 
 Next PostgresEye::Look(const Deadline& due) {
   const auto [begin, deadline] = BeginPoll(*board_, eye_, due, usual_timeout_);
@@ -142,6 +149,7 @@ Next PostgresEye::Look(const Deadline& due) {
   board_->Post({{eye_, begin, Clock::now()}, member_, look});
   session_.GiveWay(look, deadline);
   if (responded) ReadWhatIsDue(look, begin, deadline);
+  if (look.answer == Answer::kAnswered) ReturnToClosedDatabase(deadline);
   TestForShutdown(look, deadline.AtMost(kLongestWaitBetweenPolls));
   RenewSharedSession(begin);
   board_->With([&](const DataSet& d) {
@@ -165,9 +173,21 @@ Instant PostgresEye::NextPoll(const SqlLook& look, Instant begin) const {
   const auto [fast, lone_interval] = board_->With([&](const DataSet& d) {
     return std::pair(d.PollsFast(member_, Clock::now()), d.LoneInterval(Clock::now()));
   });
-  if (fast && interval_ > kFastInterval) return begin + kFastInterval;
+  if ((fast || look.is_leaving) && interval_ > kFastInterval) return begin + kFastInterval;
   // The verdict may not have received a failed poll yet.
   return NextMoment(begin, look.answer == Answer::kAnswered ? lone_interval.value_or(interval_) : interval_);
+}
+
+// Polls in the fallback must not show a server as up if its database refuses the test login and has no client left, as
+// after DROP DATABASE, or after REVOKE CONNECT and the end of all sessions. They report that refusal instead.
+void PostgresEye::ReturnToClosedDatabase(const Deadline& deadline) {
+  Connection& connection = session_.connection();
+  if (!connection.stands_in()) return;
+  const Instant refused = board_->With([&](const DataSet& d) { return d.canaries().DatabaseRefusedAt(member_); });
+  if (std::exchange(refusal_examined_, refused) >= refused) return;
+  const std::string query = kClientsOfDatabase + SqlLiteral(connection.configured_database()) + " limit 1";
+  const auto clients = connection.Run({{{"clients", query.c_str(), false}}}, deadline);
+  if (clients.ok() && clients->front().ok() && clients->front()->rows.empty()) connection.UseFallback(false);
 }
 
 // Only a login reveals a smart shutdown. If the canary makes too few, this one stands in while the server has no other

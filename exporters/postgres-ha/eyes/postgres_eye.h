@@ -28,6 +28,7 @@ class PostgresEye : public Collector {
   void ReadWhatIsDue(const SqlLook& look, Instant poll_begin, const Deadline& deadline);
   Instant NextPoll(const SqlLook& look, Instant begin) const;
   void RenewSharedSession(Instant now);
+  void ReturnToClosedDatabase(const Deadline& deadline);
   void TestForShutdown(const SqlLook& look, const Deadline& deadline);
 
   const std::shared_ptr<DataSetBoard> board_;
@@ -37,6 +38,7 @@ class PostgresEye : public Collector {
   const std::string address_;  // Empty unless the member was found behind a name.
   Connection shutdown_test_;
   Instant shutdown_tested_ = Clock::now(), last_login_ = Instant::min();
+  Instant refusal_examined_ = Instant::min();
   bool has_other_roles_ = false;
   Session session_;
   SizeSurvey survey_, own_survey_;

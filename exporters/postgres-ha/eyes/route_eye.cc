@@ -28,13 +28,15 @@ RouteEye::RouteEye(std::shared_ptr<DataSetBoard> board, const std::string& site,
       site_{site, ""},
       eye_(RouteEyeName(site, kind, fresh)),
       interval_(fresh ? interval : kKeptInterval),
-      session_(std::move(connection), kGiveUpPending) {}
+      session_(std::move(connection), kGiveUpPending, /*is_route=*/true) {}
 
 SqlLook RouteEye::Poll(const Deadline& deadline) {
   const Instant begin = Clock::now();
   RouteLook look{.route = kind_, .fresh = fresh_, .landed = {}};
-  session_.connection().AwaitFreeSlot(board_->With(
-      [&](const DataSet& d) { return d.logins().IsSeenFull({site_.site, kind_}, d.history().leader(), begin); }));
+  board_->With([&](const DataSet& d) {
+    session_.connection().AwaitFreeSlot(d.logins().IsSeenFull({site_.site, kind_}, d.history().leader(), begin));
+    session_.connection().NoteStall(d.StallOf({site_.site, kind_}, begin));
+  });
   status_ = session_.See(deadline, look.landed);
   // Clients use this very name, so they too refuse a certificate that no longer has it, as after a failover.
   if (has_responded_ && IsCertificateOfOtherHost(look.landed.error)) look.landed.answer = Answer::kBadCertificate;
@@ -64,7 +66,9 @@ Next RouteEye::LookFresh(const Deadline& deadline) {
     const SqlLook landed = Poll(deadline);
     const bool is_right = landed.answer == Answer::kAnswered && LandsRight(kind_, accepts_primary_, landed);
     if (!is_right) InvalidateAddress(connection.host());  // the name may follow the leader
-    if (!IsTimeout(landed.answer)) connection.Close();
+    const bool kept_uses_fallback =
+        board_->With([&](const DataSet& d) { return d.routes().Kept(site_.site, kind_).uses_fallback; });
+    if (!IsTimeout(landed.answer)) connection.EndLogin(kept_uses_fallback);
   }
   // Each poll of the open session may bring the next login forward.
   const Instant recheck = NextMoment(begin, kKeptInterval);
@@ -98,7 +102,7 @@ BackendEye::BackendEye(std::shared_ptr<DataSetBoard> board, std::string name, Co
       name_(std::move(name)),
       interval_(interval),
       as_application_(as_application),
-      session_(std::move(connection)) {}
+      session_(std::move(connection), /*give_up_pending=*/0s) {}
 
 absl::Status BackendEye::LogIn(const Deadline& deadline, SqlLook& landed) {
   // A pooler needs a server for this, and a standby runs it whatever the role's default isolation is.
@@ -119,15 +123,25 @@ Instant BackendEye::NextLogin() const {
 
 Next BackendEye::Look(const Deadline& deadline) {
   const Instant begin = Clock::now();
-  if (const Instant due = NextLogin(); begin < due)
+  Connection& connection = session_.connection();
+  const Instant due = NextLogin();
+  if (due == Instant::max()) connection.Close();
+  if (connection.fd() < 0 && begin < due)
     return {.status = {}, .at = due == Instant::max() ? NextMoment(begin, 1s) : due, .tried = false};
   last_login_ = begin;
   BackendLook look{name_, {}};
+  const auto [responds, uses_fallback] = board_->With([&](const DataSet& d) {
+    const auto backend = d.backends().all().find(name_);
+    const bool answers = backend != d.backends().all().end() && d.AnswersSql(backend->second.member, begin);
+    return std::pair(answers, answers && d.members().all().at(backend->second.member).sql->uses_fallback);
+  });
+  connection.NoteStall(responds ? LoginStall::kAtServer : LoginStall::kUnknown);
   const absl::Status status = as_application_ ? LogIn(deadline, look.landed) : session_.See(deadline, look.landed);
-  session_.connection().Close();
+  if (look.landed.answer != Answer::kTimeout) connection.EndLogin(uses_fallback && !as_application_);
   board_->Post({{"backend " + name_, begin, Clock::now()}, {}, std::move(look)});
   // The address may be open only to HAProxy, which is no fault of the exporter's configuration.
   has_worked_ = has_worked_ || status.ok();
   const bool counts = has_worked_ || (as_application_ && absl::IsPermissionDenied(status));
-  return {.status = counts ? status : absl::OkStatus(), .at = begin + interval_, .tried = counts};
+  return {.status = counts ? status : absl::OkStatus(), .at = begin + interval_, .fd = connection.fd(), .events = POLLIN,
+          .tried = counts};
 }

@@ -129,8 +129,8 @@ absl::StatusOr<Row> OneRow(const absl::StatusOr<Rows>& rows, std::size_t columns
 
 }  // namespace
 
-Session::Session(ConnectionOptions options, Duration give_up_pending)
-    : connection_(std::move(options), give_up_pending) {}
+Session::Session(ConnectionOptions options, Duration give_up_pending, bool is_route)
+    : connection_(options, give_up_pending), renewal_(std::move(options), is_route) {}
 
 void Session::Identify(const Row& row) {
   if (ToNumber(row[1]) != start_unix_seconds_) clock_.Forget();
@@ -141,7 +141,8 @@ void Session::Identify(const Row& row) {
   client_address_ = row[4].value_or("");
   identified_ = connection_.sessions();
   identified_at_ = asked_at_;
-  NoteNewSession(connection_.Where(), ProcessOf(start_unix_seconds_));
+  // A pooler may send the clients' database elsewhere than the fallback.
+  if (!connection_.stands_in()) NoteNewSession(connection_.Where(), ProcessOf(start_unix_seconds_));
 }
 
 Move Session::MoveFrom(double start_unix_seconds) const {
@@ -151,8 +152,10 @@ Move Session::MoveFrom(double start_unix_seconds) const {
 absl::Status Session::Resume(const Deadline& deadline) {
   asked_at_ = Clock::now();
   const bool is_kept = connection_.open() && identified_ == connection_.sessions();
-  if (is_kept && HasMoved(connection_.host(), connection_.Where(), ProcessOf(start_unix_seconds_), connection_.fd()))
+  if (is_kept && HasMoved(connection_.host(), connection_.Where(), ProcessOf(start_unix_seconds_), connection_.fd())) {
     connection_.Close();
+    connection_.UseFallback(false);
+  }
   if (connection_.open()) {
     auto listened = connection_.Listen();
     if (!listened.ok()) return listened;
@@ -266,7 +269,11 @@ absl::StatusOr<Responses> Session::Conclude(absl::StatusOr<Responses> answers, S
   else if (std::exchange(seen_, connection_.sessions()) != connection_.sessions()) look.others_wait = lookup.others_wait;
   look.error = ServerWords(std::string(answers.status().message()));
   look.lacks_database = LacksDatabase(std::string(answers.status().message()));
+  look.database_refuses = IsRefusal(MetBy(look.answer)) && RefusesDatabase(std::string(answers.status().message()));
+  // The pooler may lack a server only for the fallback.
+  if (look.waits_for_pool) connection_.UseFallback(false);
   look.uses_fallback = connection_.uses_fallback();
+  look.is_leaving = answers.ok() && renewal_.IsLeaving(connection_);
   look.pooled = connection_.pooled();
   look.pooler_lacks_server = look.pooled && PoolerLacksServer(std::string(answers.status().message()));
   if (connection_.open()) left_for_.reset();
@@ -286,7 +293,11 @@ void Session::GiveWay(const SqlLook& look, const Deadline& deadline) {
     left_for_ = shutdown;
     connection_.Run({{kEndHeartbeats}}, deadline).IgnoreError();
     connection_.Close();
-  } else if (look.yields_to_pool) {
+    return;
+  }
+  if (look.answer == Answer::kAnswered && connection_.open())
+    renewal_.Step(connection_, start_unix_seconds_, deadline);
+  if (look.yields_to_pool && connection_.HoldsUpPooler()) {
     connection_.Close();
     connection_.Open(deadline).IgnoreError();  // Logging in now leaves the next poll its whole deadline.
   }
@@ -301,6 +312,7 @@ absl::StatusOr<std::string> IdentifyPostgres(const ConnectionOptions& login, con
   Session session(At(login, {.host = address, .port = login.port, .server_name = login.host}));
   SqlLook look;
   const absl::Status status = session.See(deadline, look);
+  if (look.is_leaving) session.connection().CloseAtServer();
   if (look.answer == Answer::kNoHandshake) return absl::UnavailableError(status.message());
   if (!status.ok()) return status;
   return ServerOf(look);

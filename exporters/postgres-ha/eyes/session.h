@@ -7,6 +7,7 @@
 #include "exporters/postgres-ha/evidence.h"
 #include "exporters/postgres-ha/eyes/clock_offset.h"
 #include "exporters/postgres-ha/eyes/connection.h"
+#include "exporters/postgres-ha/eyes/renewal.h"
 #include "exporters/postgres-ha/eyes/shutdowns.h"
 
 // Reads the answer to the statement that watches. DataLoss when it does not say whether the server leads.
@@ -20,7 +21,7 @@ absl::StatusOr<std::string> IdentifyPostgres(const ConnectionOptions& login, con
 class Session {
  public:
   explicit Session(ConnectionOptions options,
-                   Duration give_up_pending = std::chrono::seconds(60));
+                   Duration give_up_pending = std::chrono::seconds(60), bool is_route = false);
 
   // Looks through the session, opening it where there is none; one round trip. Whatever happens,
   // look.answer says how the server answered.
@@ -32,6 +33,7 @@ class Session {
   absl::StatusOr<Responses> SeeRoleAnd(const StatementGroups& more, const Deadline& deadline, SqlLook& look);
   // For a session that is kept, after `look` has been posted: ends or renews it if an operator may be waiting for it.
   void GiveWay(const SqlLook& look, const Deadline& deadline);
+  const SessionRenewal& renewal() const { return renewal_; }
   // Whether new sessions to this address no longer reach the server that started then. A kept session follows them.
   Move MoveFrom(double start_unix_seconds) const;
   Instant asks_again() const { return std::max(connection_.asks_again(), not_before_); }  // who refused us
@@ -47,6 +49,7 @@ class Session {
   bool WaitsForPool() const { return connection_.open() && connection_.shares_session() && identified_ != connection_.sessions(); }
 
   Connection connection_;
+  SessionRenewal renewal_;
   Instant not_before_ = Instant();  // a statement was refused: none before
   absl::Status refusal_;
   int seen_ = 0;        // the session that was answered last

@@ -17,7 +17,7 @@ constexpr int kMostDoublings = 9;
 // An empty database exceeds template0 by its cache of the catalogs, and by the statistics on them.
 constexpr double kSurplusOfEmptyBytes = 256 << 10;
 constexpr std::size_t kSizeColumns = 10;
-constexpr Duration kLongestMeasurement = std::chrono::milliseconds(900);
+constexpr Duration kLongestMeasurement = std::chrono::seconds(2);  // DROP DATABASE waits for five.
 
 constexpr Statement kServerStart = {"server_start", "select extract(epoch from pg_catalog.pg_postmaster_start_time())"};
 

@@ -39,5 +39,5 @@ class SizeSurvey {
   std::map<std::string, DatabaseSize> databases_;  // With their catalogs.
 };
 
-// Measures the database of an open session, in one round trip and within a second.
+// Measures the database of an open session, in one round trip and within two seconds.
 absl::StatusOr<SizeLook> MeasureDatabase(Connection& connection, const Deadline& deadline);

@@ -30,9 +30,11 @@ constexpr ProbeMetric kCollectorSuccess{"pg_scrape_collector_success", ProbeType
 // A busy server may miss one poll. It is reported as down only after it has been silent for this long.
 constexpr Duration kSilenceUntilDown = std::chrono::seconds(2);
 constexpr Duration kLongestProbe = std::chrono::seconds(8);
+constexpr Duration kLongestProbeThroughProxy = kLongestProxiedSession * 2 / 3;  // Only the next request can end it.
 constexpr Duration kTablesBudget = std::chrono::seconds(2);  // No further database is begun after this.
 // The server keeps a few kilobytes for each table and index that a session has measured.
 constexpr std::size_t kMostTablesOfKeptSession = 1000;
+constexpr std::size_t kMostAbandonedLogins = 2;  // One locked database must not cost the others their series.
 
 // A database in SQL_ASCII refuses to send names that are not UTF-8, unless the client's encoding is SQL_ASCII, too.
 constexpr Statement kProbeSetup = {
@@ -81,6 +83,8 @@ class PostgresProber : public Prober {
     int version = 0;
     double start_unix_seconds = 0;
     bool is_member = true;  // A server that only the state file names is not polled.
+    bool uses_fallback = false;
+    bool is_confined = false;  // They stay in the configured database.
   };
   // The results of the first round trip.
   struct Results {
@@ -119,9 +123,10 @@ class PostgresProber : public Prober {
   TableStatistics tables_;
   std::unique_ptr<Connection> connection_;  // Between requests it is in `parked_`.
   ParkedConnection parked_;
-  bool may_list_wal_ = false;       // As of the last request.
-  bool has_failing_query_ = false;  // Likewise.
-  double start_unix_seconds_ = 0;   // Identifies the server that `sizes_` and `tables_` describe.
+  std::map<std::string, Connection> table_logins_;  // By database. Between requests it has only abandoned ones.
+  bool may_list_wal_ = false;                       // As of the last request.
+  bool has_failing_query_ = false;                  // Likewise.
+  double start_unix_seconds_ = 0;                   // Identifies the server that `sizes_` and `tables_` describe.
   DatabaseSizes sizes_;
   double polled_start_unix_seconds_ = 0;  // As of the last direct request.
   double requests_ = 0;
@@ -152,6 +157,8 @@ PostgresProber::Polled PostgresProber::ReadPolls() const {
     const Member& member = found->second;
     const SqlLook& poll = *member.sql;
     Polled polled{absl::OkStatus(), poll.version, member.server.start_unix_seconds};
+    polled.uses_fallback = poll.uses_fallback;
+    polled.is_confined = poll.answer == Answer::kAnswered && !poll.uses_fallback && !poll.is_leaving;
     if (!member.poll.failing_since) return polled;
     const bool may_be_busy = IsTimeout(poll.answer) || !poll.direct_path_error.empty();
     if (!may_be_busy || Clock::now() - *member.poll.failing_since >= kSilenceUntilDown)
@@ -283,7 +290,7 @@ void PostgresProber::CountRows(Connection& connection, const Deadline& deadline)
     board_->Post({{"rows", begin, Clock::now()}, {}, *std::move(measured)});
 }
 
-// The exporter's own database needs no further login, which would cost the server more than the queries do.
+// The database of the lasting session needs no further login, which would cost the server more than the queries do.
 void PostgresProber::ReadTablesOf(const TableStatistics::Reading& reading, Instant begin, const Deadline& deadline) {
   if (reading.database == connection_->database() && connection_->owns_session()) {
     tables_.Record(reading, ReadTables(*connection_, reading, probe_.skipped_collectors, deadline), begin);
@@ -294,14 +301,15 @@ void PostgresProber::ReadTablesOf(const TableStatistics::Reading& reading, Insta
   login.database = reading.database;
   login.may_fall_back = false;
   login.session_settings = !connection_->shares_session();  // PgBouncer would log a refused connection each time.
-  Connection connection(std::move(login));
-  const absl::Status allowed = MayLogIn();
-  const TableStatistics::Results results =
-      allowed.ok() ? ReadTables(connection, reading, probe_.skipped_collectors, deadline) : allowed;
-  if (results.ok()) {
-    CountRows(connection, deadline);
-    connection.CloseAtServer();
-  }
+  std::erase_if(table_logins_, [](auto& item) { return !item.second.HasAbandonedLogin(); });
+  absl::Status allowed = MayLogIn();
+  if (table_logins_.contains(reading.database) || table_logins_.size() >= kMostAbandonedLogins)
+    allowed = absl::DeadlineExceededError(address_ + ": an earlier login still waits at the server");
+  if (!allowed.ok()) return tables_.Record(reading, allowed, begin);
+  Connection& connection = table_logins_.try_emplace(reading.database, std::move(login)).first->second;
+  const TableStatistics::Results results = ReadTables(connection, reading, probe_.skipped_collectors, deadline);
+  if (results.ok()) CountRows(connection, deadline);
+  connection.CloseAtServer();
   tables_.Record(reading, results, begin);
 }
 
@@ -332,6 +340,7 @@ PostgresProber::Collectors PostgresProber::AddResults(const Results& results, co
   if (std::exchange(start_unix_seconds_, results.start_unix_seconds) != results.start_unix_seconds) {
     sizes_ = {};
     tables_.Clear();
+    table_logins_.clear();
   }
   Collectors collectors;
   for (auto* query : ServedQueries(results.version)) {
@@ -359,6 +368,8 @@ absl::Status PostgresProber::Probe(const Deadline& deadline, ProbePage& out) {
     if (!probe_.direct) connection_->WaitOnlyWhile([this] { return ReadPolls().status.ok(); });
   }
   const Polled polled = ReadPolls();
+  connection_->UseFallback(polled.uses_fallback);
+  connection_->NoteStall(polled.status.ok() ? LoginStall::kAtServer : LoginStall::kUnknown);
   const Deadline limit = deadline.AtMost(polled.is_member || probe_.direct ? kLongestProbe : kSilenceUntilDown);
   const auto results = probe_.direct ? QueryDirectly(polled, limit) : QueryPolledServer(polled, limit);
   absl::Status error = results.status();
@@ -372,8 +383,11 @@ absl::Status PostgresProber::Probe(const Deadline& deadline, ProbePage& out) {
   // The server is also up if it responds to the polls, and only this session is slow, lost or was not admitted.
   const bool polls_succeed = polled.status.ok() && ReadPolls().status.ok();
   out.Add(kPgUp, results.ok() || (polls_succeed && polled.version != 0 && MayBeUpDespite(results.status())));
+  const bool is_in_the_way = connection_->may_use_fallback() && !polled.is_confined && !polled.uses_fallback;
+  const bool holds_up_proxy = connection_->is_proxied() && connection_->age() >= kLongestProbeThroughProxy;
   // The polls may need this session's place: under the role's connection limit, or in a pooler's pool.
-  if (!polls_succeed || connection_->shares_session()) connection_->Close();
+  if (!polls_succeed || connection_->shares_session() || is_in_the_way || holds_up_proxy)
+    connection_->EndLogin(is_in_the_way);
   parked_.Park(std::move(connection_),
                polled.start_unix_seconds != 0 ? polled.start_unix_seconds : start_unix_seconds_);
 

@@ -80,6 +80,12 @@ bool CanaryFacts::Fails(const MemberId& member, Instant at) const {
   return found != seen_.end() && found->second.sessions.Continues(at);
 }
 
+Instant CanaryFacts::DatabaseRefusedAt(const MemberId& member) const {
+  const auto found = seen_.find(member);
+  const CanaryLook* last = found == seen_.end() ? nullptr : found->second.attempt.Last();
+  return last != nullptr && last->database_refuses ? found->second.attempt.end() : Instant::min();
+}
+
 std::optional<WriteTrouble> CanaryFacts::TroubleOf(const MemberId& member, Instant at) const {
   auto found = seen_.find(member);
   if (found == seen_.end()) return std::nullopt;
@@ -126,7 +132,8 @@ CanaryStatus CanaryFacts::StatusOf(const MemberId& member, const SiteOptions& in
   const Checks& seen = found->second;
   if (auto* attempt = seen.attempt.At(now); attempt && attempt->answer != Answer::kAnswered) status.failure = *attempt;
   status.disk_full = seen.disk.Continues(now);
-  if (auto* canary = seen.canary.Last(); canary && now - seen.canary.end() < HoldsFor(intervals.canary_interval)) {
+  const bool has_canary = intervals.canary_interval > 0s;  // Otherwise the logins only count rows.
+  if (auto* canary = seen.canary.Last(); has_canary && canary && now - seen.canary.end() < HoldsFor(intervals.canary_interval)) {
     const Result proven = seen.Contradicted() ? Result::kVoid : Classify(MetBy(canary->answer), kKept);
     if (proven != Result::kVoid) status.up = proven == Result::kOk;
     status.session_seconds = canary->seconds;

@@ -61,6 +61,8 @@ class CanaryFacts {
   void HearOfSession(const MemberId& member, const std::string& way, Answer answer, Instant begin);
   // Whether new sessions to the member fail.
   bool Fails(const MemberId& member, Instant at) const;
+  // When the last new session ended, if its database refused it. Otherwise Instant::min().
+  Instant DatabaseRefusedAt(const MemberId& member) const;
   // Absent without one, and until it has lasted too long for a moment's load.
   std::optional<WriteTrouble> TroubleOf(const MemberId& member, Instant at) const;
   CanaryStatus StatusOf(const MemberId& member, const SiteOptions& intervals, Instant now) const;

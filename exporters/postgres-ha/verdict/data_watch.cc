@@ -26,6 +26,10 @@ constexpr double kShortestRestorePauseSeconds = 45, kLongestRestorePauseSeconds 
 // Only a survey shows whether a restore has stopped, but a server may be too slow for any.
 constexpr double kSurveyOverdueSeconds = 900;
 
+// Logins come every 5 or 15 s, so the rows are counted every 15 s. Only a change of its files can alter an idle server.
+constexpr Duration kCountInterval = std::chrono::seconds(13), kIdleCountInterval = std::chrono::minutes(2);
+constexpr Duration kCountsAsIdleAfter = std::chrono::minutes(4);
+
 long long MicrosecondsOf(double seconds) { return std::llround(1e6 * seconds); }
 long long StartOf(const SqlLook& look) { return MicrosecondsOf(look.start_unix_seconds); }
 
@@ -117,6 +121,8 @@ void DataWatch::Configure(const DataSetOptions& options) {
   acceptance_.Configure(options.loss_accepted_unix_seconds);
   databases_.Configure(options);
   transient_ = options.transient;
+  site_databases_.clear();
+  for (const SiteOptions& site : options.sites) site_databases_.insert(site.connection.database);
 }
 
 // A server on which every database is transient may be replaced as a whole.
@@ -148,15 +154,36 @@ bool DataWatch::NeedsCount(const std::string& database) const {
   return own_database_ && database != own_database_ && databases_.IsNamed(database);
 }
 
+bool DataWatch::IsCountDue(const std::string& database, Instant now) const {
+  const Duration interval = now - written_ > kCountsAsIdleAfter ? kIdleCountInterval : kCountInterval;
+  const auto counted = counted_.find(database);
+  return NeedsCount(database) && (counted == counted_.end() || now - counted->second >= interval);
+}
+
 bool DataWatch::NeedsCountNow(const std::string& database) const {
   return NeedsCount(database) && databases_.IsCountUrgent(database);
 }
 
 void DataWatch::ObserveCount(const SizeLook& look, const Now& now) {
   if (!IsOnServer(look.start_unix_seconds)) return;
+  counted_[look.login_database] = now.at;
+  if (site_databases_.contains(look.login_database)) last_count_ = look;
   databases_.ObserveName(look.login_database, look.name);
   databases_.Observe({.databases = {{look.name, look.size}}, .extent = DataSize::Extent::kOwnDatabase},
                      now.unix_seconds);
+}
+
+// A new cluster is compared by the rows of the configured database, which a survey from the fallback lacks.
+std::optional<DataSize> DataWatch::WithLastCount(const SqlLook& look) const {
+  std::optional<DataSize> size = look.size;
+  if (!size || !look.uses_fallback) return size;
+  for (auto& [name, database] : size->databases) {
+    database.rows.reset();
+    if (!last_count_ || last_count_->size.oid != database.oid || !database.bytes) continue;
+    database.rows = last_count_->size.rows;
+    database.bytes = std::max(0.0, *database.bytes - last_count_->size.index_bytes);
+  }
+  return size;
 }
 
 void DataWatch::Observe(const Members& members, const MemberId& leader, const std::string& database, const Now& now) {
@@ -167,7 +194,9 @@ void DataWatch::Observe(const Members& members, const MemberId& leader, const st
   polled_ = member.poll.last.end;
   own_database_ = database;
   const DataMark before = std::exchange(present_, MarkOf(LabelOf(members, leader), look, present_, now));
-  present_.size = SizeAfter(present_.size, look.size, transient_);
+  if (present_.position != before.position || before.is_restored) written_ = now.at;
+  if (present_.system_identifier != before.system_identifier) last_count_.reset();
+  present_.size = SizeAfter(present_.size, WithLastCount(look), transient_);
   const std::optional<Kind> was_missing = missing_;
 
   const bool is_new = !missing_ || IsUnsettled(now);

@@ -73,6 +73,8 @@ class DataWatch {
   bool IsOnServer(double start_unix_seconds) const;
   // Whether a session in this database should count its rows, because it is declared and the polls use another one.
   bool NeedsCount(const std::string& database) const;
+  // Whether it should do so now.
+  bool IsCountDue(const std::string& database, Instant now) const;
   // Whether that should not wait for its turn, because the database may have been emptied or reloaded.
   bool NeedsCountNow(const std::string& database) const;
 
@@ -93,6 +95,7 @@ class DataWatch {
 
   std::optional<Kind> Judge(const DataMark& before, bool is_surveyed, const Now& now);
   std::optional<Kind> JudgeNewCluster(const Now& now);
+  std::optional<DataSize> WithLastCount(const SqlLook& look) const;
   bool TrackArrival(const Now& now);
   bool IsUpgrade() const { return present_.major_version > expected_->major_version; }
   bool IsDisposable() const;
@@ -110,6 +113,10 @@ class DataWatch {
   Arrival arrival_;
   std::optional<double> restored_unix_seconds_, lost_writes_unix_seconds_;
   std::optional<std::string> own_database_;  // That of the polls.
+  std::set<std::string> site_databases_;     // What the key `database` names.
+  std::optional<SizeLook> last_count_;       // Of one of those, in the present cluster.
+  std::map<std::string, Instant> counted_;   // By the database of the login.
+  Instant written_;                          // When the WAL position last changed.
   std::string lacking_database_;             // The last login failed because it does not exist.
   JsonObject released_sum_;                  // What version 0.5 saved stays in the file until a survey supersedes it.
   Instant polled_ = Instant::min(), revised_ = Instant::min();

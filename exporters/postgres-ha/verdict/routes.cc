@@ -210,6 +210,7 @@ bool Routes::Step(const Evidence& e, const RouteLook& look, const Landing& lande
   if (look.landed.answer == Answer::kAnswered) w.pooler_error.reset();
   w.client_address = look.landed.client_address;
   w.yields_to_pool = look.landed.yields_to_pool;
+  w.uses_fallback = look.landed.uses_fallback || look.landed.is_leaving;
   w.pooled = look.landed.pooled;
   w.error = look.landed.error;
   if (look.fresh && landed_on.kind != Landing::Kind::kUnknown)
@@ -251,6 +252,12 @@ bool Routes::Step(const Evidence& e, const RouteLook& look, const Landing& lande
 bool Routes::Works(const std::string& site, const RouteLook& look) const {
   const auto watched = watched_.find({site, look.route, look.fresh});
   return watched != watched_.end() && watched->second.works;
+}
+
+const RoutePolls& Routes::Kept(const std::string& site, RouteKind kind) const {
+  static const RoutePolls unknown;
+  const auto watched = watched_.find({site, kind, false});
+  return watched == watched_.end() ? unknown : watched->second;
 }
 
 std::optional<Evidence> Routes::ConfirmedBy(const ApplicationLook& check, PollTime time) const {

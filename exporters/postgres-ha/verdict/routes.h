@@ -40,6 +40,7 @@ struct RoutePolls {
   std::map<std::string, Instant> reached; // The members that new sessions have reached lately, and when.
   double other_sessions = 0;              // that reached no member
   bool yields_to_pool = false;            // see SqlLook
+  bool uses_fallback = false;             // see SqlLook; also while it moves there
   bool has_room = false;                  // for a new session beside the one that is kept
   std::optional<Instant> timing_out_since;
   bool lacks_replica = false;             // A read port closes each connection, and its site has no replica to offer.
@@ -76,6 +77,7 @@ class Routes {
   std::optional<Evidence> ConfirmedBy(const ApplicationLook& check, PollTime time) const;
   // Whether the last look of this kind found that the route works.
   bool Works(const std::string& site, const RouteLook& look) const;
+  const RoutePolls& Kept(const std::string& site, RouteKind kind) const;  // Empty for an unknown route.
   RoutesStatus Status(Instant now) const;
   void KeepOnly(const Members& members);
 

@@ -255,6 +255,17 @@ Instant DataSet::NextLogin(const LoginPace::Route& route, Instant last, Duration
   return logins_.NextLogin(route, last, situation, now);
 }
 
+// A read route may send one session to a standby that responds, and the next to one that hangs.
+LoginStall DataSet::StallOf(const LoginPace::Route& route, Instant now) const {
+  const auto& [site, kind] = route;
+  const bool any_hangs = std::ranges::any_of(members_.all(), [](auto& item) {
+    return item.second.sql && IsTimeout(item.second.sql->answer);
+  });
+  const bool kept_responds = routes_.Kept(site, kind).right;
+  if (kept_responds && (kind == RouteKind::kReadWrite || !any_hangs)) return LoginStall::kAtServer;
+  return any_hangs && AnswersSql(history_.leader(), now) ? LoginStall::kMayHaveMoved : LoginStall::kUnknown;
+}
+
 void DataSet::FinishRound(const Availability::RoundResult& round, Instant end, const Now& now) {
   if (!round) return;
   if (round->opened || round->closed || round->short_failure) {

@@ -4,6 +4,7 @@
 #include "common/verdict/board.h"
 #include "common/verdict/discovered_servers.h"
 #include "common/verdict/service_verdict.h"
+#include "exporters/postgres-ha/login_stall.h"
 #include "exporters/postgres-ha/verdict/availability.h"
 #include "exporters/postgres-ha/verdict/client_outages.h"
 #include "exporters/postgres-ha/verdict/corroboration.h"
@@ -66,7 +67,9 @@ class DataSet final : public ServiceVerdict {
   const FailoverHistory& history() const { return history_; }
   // Whether the member answered by SQL a moment ago: then what runs SQL elsewhere will not hang.
   bool AnswersSql(const MemberId& id, Instant now) const;
-  bool HasRoomForCanary(const MemberId& id) const { return write_checks_.canaries.HasRoom(id); }
+  const CanaryFacts& canaries() const { return write_checks_.canaries; }
+  const Routes& routes() const { return routes_; }
+  LoginStall StallOf(const LoginPace::Route& route, Instant now) const;
   // Whether new sessions fail by another name of the member's server: then this one is to try, too.
   bool IsSecondOpinionWanted(const MemberId& id, Instant now) const;
   // Whether the member's address may have moved while its session stayed open: Patroni does not list the member, and

@@ -190,6 +190,14 @@ TEST(ConnectFailure, DependsOnNoWordInAnAddressOrAName) {
           << name << " in " << message;
 }
 
+TEST(RefusesDatabase, IsNothingThatEveryDatabaseWouldRefuse) {
+  EXPECT_TRUE(RefusesDatabase(R"(FATAL:  3D000: database "shop" does not exist)"));
+  EXPECT_TRUE(RefusesDatabase(R"(FATAL:  53300: too many connections for database "shop")"));
+  EXPECT_TRUE(RefusesDatabase("FATAL:  08P01: no such database: shop"));
+  EXPECT_FALSE(RefusesDatabase(R"(FATAL:  53300: too many connections for role "no such database")"));
+  EXPECT_FALSE(RefusesDatabase(R"(FATAL:  28P01: password authentication failed for user "e")"));
+}
+
 TEST(BarsFromDatabase, IsNoWrongPasswordAndNoMissingDatabase) {
   EXPECT_TRUE(BarsFromDatabase(R"(FATAL:  42501: keine Berechtigung für Datenbank »shop«)"));
   EXPECT_TRUE(BarsFromDatabase(R"(FATAL:  28000: no pg_hba.conf entry for host "10.0.0.9", user "e", database "shop")"));

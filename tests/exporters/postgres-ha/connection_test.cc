@@ -191,6 +191,61 @@ TEST(PostgresConnection, ALoginMayTakeLongerThanAQuery) {
   EXPECT_THAT(query.ToString(), HasSubstr("query_timeout"));
 }
 
+// A server whose backends neither finish a login nor notice that their client has left, as behind a lock.
+struct StalledLogins : testing::Test {
+  // Tries for so long, and returns how many logins the server has got in all.
+  std::size_t LoginsAfter(Duration time) {
+    for (const Deadline end = Deadline::In(time); !end.Over();) {
+      EXPECT_FALSE(connection.Open(Deadline::In(20ms)).ok());
+      while (Deadline::In(1ms).Wait(listener.socket.fd(), POLLIN) != 0) {
+        backends.emplace_back(accept4(listener.socket.fd(), nullptr, nullptr, SOCK_CLOEXEC));
+        if (responds) Send(backends.back(), Authentication(0), Deadline::In(5s));
+      }
+    }
+    return backends.size();
+  }
+
+  const Listener listener = Listen("127.0.0.1", 0, 64);
+  Connection connection{{.host = "127.0.0.1",
+                         .port = listener.port,
+                         .user = "eye",
+                         .database = "eye",
+                         .password = {},
+                         .sslmode = "disable",
+                         .sslrootcert = "",
+                         .sslcert = "",
+                         .sslkey = ""},
+                        /*give_up_pending=*/50ms};
+  std::vector<Socket> backends;
+  bool responds = false;
+
+  // Tries until the server has got so many logins.
+  void AwaitLogins(std::size_t count) {
+    for (const Deadline end = Deadline::In(20s); !end.Over() && backends.size() < count;) LoginsAfter(1ms);
+    ASSERT_GE(backends.size(), count);
+  }
+};
+
+TEST_F(StalledLogins, OneThatWasGivenUpCountsUntilTheServerEndsIt) {
+  connection.NoteStall(LoginStall::kAtServer);
+  AwaitLogins(2);
+  EXPECT_EQ(LoginsAfter(400ms), 2u);
+  backends[0].Close();
+  AwaitLogins(3);
+  EXPECT_EQ(LoginsAfter(400ms), 3u);
+}
+
+TEST_F(StalledLogins, AResponseShowsThatTheServerHasTakenOne) {
+  responds = true;
+  AwaitLogins(2);
+  EXPECT_EQ(LoginsAfter(400ms), 2u);
+  connection.NoteStall(LoginStall::kMayHaveMoved);
+  AwaitLogins(4);
+}
+
+// The proxy in front of it may choose another server at any moment.
+TEST_F(StalledLogins, ThoseAtAFrozenServerDoNotCount) { AwaitLogins(4); }
+
 // The second record does not fit into the room that the first has left in libpq's buffer.
 TEST(PostgresConnection, AResponseInFullTlsRecordsDoesNotHang) {
   const Certificate certificate("IP:127.0.0.1");

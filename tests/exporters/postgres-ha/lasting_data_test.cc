@@ -348,4 +348,33 @@ TEST_F(CountedDatabase, FallbackDoesNotDeclarePostgres) {
   EXPECT_THAT(After(46), ElementsAre(kPage, kTicket));
 }
 
+TEST_F(CountedDatabase, IsCountedEveryFifteenSecondsByWhicheverLoginComesFirst) {
+  Run(1);
+  EXPECT_TRUE(set->data().IsCountDue("shop", NowAt(at).at));
+  EXPECT_FALSE(set->data().IsCountDue("wiki", NowAt(at).at));
+  const double counted = at;
+  Count(34e6, 30'000);
+  EXPECT_FALSE(set->data().IsCountDue("shop", NowAt(counted + 10).at));
+  EXPECT_TRUE(set->data().IsCountDue("shop", NowAt(counted + 15).at));
+}
+
+// The dump leaves the bloat behind, so only the rows show that the data has arrived.
+TEST_F(CountedDatabase, CountsBesideTheFallbackRecogniseARestoreIntoANewCluster) {
+  for (const double restored_rows : {30'000, 0}) {
+    options.table_databases = {};
+    Declare("shop");
+    Begin();
+    leader().uses_fallback = true;
+    Run(1);
+    Count(900e6, 30'000);
+    SqlLook restored = Server("8000", 15, 2e6);
+    restored.uses_fallback = true;
+    Replace(restored);
+    Run(1);
+    for (int count = 0; count < 14; ++count) Count(restored_rows > 0 ? 30e6 : 1e6, restored_rows);
+    EXPECT_EQ(Causes().contains("new_cluster PostgresDataLost"), restored_rows == 0)
+        << testing::PrintToString(Causes());
+  }
+}
+
 }  // namespace lasting_data_test
