@@ -110,13 +110,32 @@ TEST_F(ReportTest, ARunIsActiveUntilItEndsOrIsKilled) {
   auto report = Look();
   ASSERT_TRUE(report);
   EXPECT_TRUE(report->running());
-  // With the wrapper alone gone the backup goes on.
   run.Signal(SIGKILL);
   run.Await();
-  EXPECT_TRUE(Look()->running());
-  kill(std::stoi(run.Out()), SIGKILL);
   EXPECT_TRUE(Eventually([&] { return Look()->died; }));
   EXPECT_TRUE(seen_->failed());
+}
+
+TEST_F(ReportTest, ASignalToTheWrapperEndsTheJobAndIsReported) {
+  for (const int signal : {SIGTERM, SIGUSR1}) {
+    Process run(Command("echo 'error: interrupted' >&2; echo $$; exec tail -f /dev/null"), Reports());
+    ASSERT_TRUE(Eventually([&] { return !run.Out().empty(); }));
+    run.Signal(signal);
+    EXPECT_EQ(run.Await(), 128 + signal);
+    EXPECT_EQ(Look().value().exit_code, 128 + signal);
+    EXPECT_EQ(seen_->message, "error: interrupted");
+  }
+}
+
+TEST_F(ReportTest, TheFirstErrorOfALongOutputIsKept) {
+  Run("exec >&2; echo 'error: first'; seq 200000; echo last; exit 1");
+  EXPECT_EQ(Look().value().message, "error: first | last");
+}
+
+TEST_F(ReportTest, AFailureIsExplainedWhileALeftProcessHoldsTheErrorOutput) {
+  const Finished run = Run("tail -f /dev/null & echo $!; echo 'error: full' >&2; exit 3");
+  EXPECT_EQ(Look().value().message, "error: full");
+  kill(std::stoi(run.output), SIGKILL);
 }
 
 TEST_F(ReportTest, ASecondJobReportsNoFailureWhileTheFirstWorks) {
