@@ -15,6 +15,7 @@ struct RedisConnectionOptions {
   std::size_t max_reply_bytes = 4 << 20;                      // For all replies to one batch.
   Duration pause_after_rejection = std::chrono::seconds(30);  // The server logs each rejected login or command.
   std::optional<QueryTimeout> timeout = {};                   // See net/patience.h.
+  std::optional<Duration> renew_after = {};                   // See RedisConnection::RenewIfOld().
   bool operator==(const RedisConnectionOptions&) const = default;
 };
 

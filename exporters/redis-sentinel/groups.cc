@@ -97,7 +97,10 @@ void AddSentinel(const BoardPointer& board, const DeploymentConfig& o, const Dep
 
 RedisConnectionOptions LoginAt(const DeploymentConfig& o, const Deployment& d, const std::string& master,
                                const std::string& node) {
-  return Behind(NodeLogin(o, master), d.ServerNameOf(node));
+  RedisConnectionOptions login = Behind(NodeLogin(o, master), d.ServerNameOf(node));
+  // A configured address may be that of a proxy, which cannot be recognised. Sentinels announce the nodes themselves.
+  if (o.standalone()) login.renew_after = std::chrono::minutes(1);
+  return login;
 }
 
 void AddNode(const BoardPointer& board, const DeploymentConfig& o, const Deployment& d, const std::string& name,

@@ -12,6 +12,7 @@
 #include "common/system/errors.h"
 #include "common/system/network_fault.h"
 #include "exporters/redis-sentinel/address.h"
+#include "exporters/redis-sentinel/info.h"
 
 namespace {
 
@@ -44,7 +45,7 @@ RedisConnection::RedisConnection(RedisConnectionOptions options)
     : options_(WithoutTlsOnSockets(std::move(options))),
       address_(ToText({host(), options_.stream.port})),
       patience_(address_, options_.timeout),
-      stream_(options_.stream),
+      stream_(std::make_unique<Stream>(options_.stream)),
       reader_(options_.max_reply_bytes) {}
 
 absl::Status RedisConnection::End(absl::Status status) {
@@ -67,17 +68,17 @@ absl::Status RedisConnection::Dial(const Deadline& deadline) {
   if (refusal_ && refusal_->password == password_ && Clock::now() < refusal_->until)
     return refusal_->why;
   refusal_.reset();
-  auto connected = stream_.ConnectSocket(patience_.ForDialling(host(), deadline));
+  auto connected = stream_->ConnectSocket(patience_.ForDialling(host(), deadline));
   if (!connected.ok()) return Refused(connected);
-  patience_.NoteConnection(stream_.fd());
+  patience_.NoteConnection(stream_->fd());
   return absl::OkStatus();
 }
 
 absl::Status RedisConnection::Open(const Deadline& deadline) {
   if (open()) return absl::OkStatus();
-  if (!stream_.open())
+  if (!stream_->open())
     if (auto dialled = Dial(deadline); !dialled.ok()) return dialled;
-  const absl::Status shaken = stream_.ContinueHandshake(patience_.ForConnectionStep(deadline));
+  const absl::Status shaken = stream_->ContinueHandshake(patience_.ForConnectionStep(deadline));
   is_handshaking_ = absl::IsDeadlineExceeded(shaken);
   if (!shaken.ok()) return is_handshaking_ ? shaken : Refused(shaken);
   reader_ = RespReader(options_.max_reply_bytes);
@@ -85,6 +86,7 @@ absl::Status RedisConnection::Open(const Deadline& deadline) {
   auth_unanswered_ = false;
   late_replies_ = 0;
   run_id_ = LastServerAt(address_);
+  renewed_ = Clock::now();
   ++sessions_;
   return absl::OkStatus();
 }
@@ -110,10 +112,24 @@ void RedisConnection::CloseIfMoved() {
   has_moved_ = true;
 }
 
+void RedisConnection::RenewIfOld(const Deadline& deadline) {
+  const bool is_old = options_.renew_after && Clock::now() - renewed_ >= *options_.renew_after;
+  if (!is_old || !open() || is_waiting() || IsUnixSocket(host())) return;
+  renewed_ = Clock::now();
+  RedisConnection successor(options_);
+  successor.names_default_user_ = names_default_user_;
+  const auto results = successor.Run({{"INFO", "server"}}, deadline);
+  if (!results.ok() || !results->front().ok()) return;
+  const auto info = ParseInfo(results->front()->text);
+  if (!info.ok() || info->run_id != run_id_) return;
+  std::swap(stream_, successor.stream_);
+  password_ = successor.password_;
+}
+
 void RedisConnection::CloseIfEnded() {
   char byte;
   if (!open() || !DiscardLateReplies(Deadline(Clock::now())).ok()) return;
-  auto came = stream_.Receive(&byte, 1, Deadline(Clock::now()));
+  auto came = stream_->Receive(&byte, 1, Deadline(Clock::now()));
   if (!absl::IsDeadlineExceeded(came.status())) Close();  // or it spoke, though nobody asked
 }
 
@@ -127,7 +143,7 @@ absl::Status RedisConnection::Send(const Batch& batch, const Deadline& deadline)
     auth_unanswered_ = true;
   }
   for (const Command& command : batch) bytes += FormatCommand(command);
-  auto sent = stream_.Send(bytes, patience_.ForQuery(deadline));
+  auto sent = stream_->Send(bytes, patience_.ForQuery(deadline));
   return absl::IsDeadlineExceeded(sent) ? End(sent) : sent;
 }
 
@@ -138,7 +154,7 @@ absl::StatusOr<Reply> RedisConnection::Next(const Deadline& deadline) {
     if (!reply.ok()) return End(Named(name(), reply.status()));
     if (*reply) return **std::move(reply);
     if (over) return absl::DeadlineExceededError(name() + ": timed out waiting for the response");
-    auto n = stream_.Receive(buffer, sizeof buffer, deadline);
+    auto n = stream_->Receive(buffer, sizeof buffer, deadline);
     if (absl::IsDeadlineExceeded(n.status())) return n.status();
     if (!n.ok()) return Refused(n.status());
     auto fed = reader_.Feed({buffer, *n});
@@ -191,7 +207,7 @@ absl::StatusOr<Results> RedisConnection::Poll(const Batch& batch, const Deadline
   constexpr Duration kLateAtMost = std::chrono::seconds(5);  // A proxy acknowledges requests for a dead server, too.
   auto results = RunKeepingSession(batch, deadline);
   if (!is_waiting()) return results;
-  const bool is_slow = Clock::now() - caught_up_ < kLateAtMost && (IsUnixSocket(host()) || WasDelivered(stream_.fd()));
+  const bool is_slow = Clock::now() - caught_up_ < kLateAtMost && (IsUnixSocket(host()) || WasDelivered(stream_->fd()));
   if (!is_slow) Close();
   return results;
 }

@@ -1,4 +1,5 @@
 #pragma once
+#include <memory>
 #include <optional>
 #include <string>
 #include <utility>
@@ -65,13 +66,17 @@ class RedisConnection {
   void Identify(const std::string& run_id);
   void CloseIfMoved();
   bool TakeMove() { return std::exchange(has_moved_, false); }  // Whether it has done so since the last call.
+  // Replaces a session that is older than `renew_after`, so that a proxy in between can finish a reload. The old session
+  // stays unless a new one reaches the same server, because a server that refuses logins can only be watched through it.
+  // This changes fd(), but not sessions().
+  void RenewIfOld(const Deadline& deadline);
   const Patience& patience() const { return patience_; }
 
-  void Close() { stream_.Close(); }
-  bool open() const { return stream_.open() && !is_handshaking_; }
-  int fd() const { return open() ? stream_.fd() : -1; }    // -1 when not open
+  void Close() { stream_->Close(); }
+  bool open() const { return stream_->open() && !is_handshaking_; }
+  int fd() const { return open() ? stream_->fd() : -1; }    // -1 when not open
   int sessions() const { return sessions_; }               // opened so far
-  const std::string& name() const { return stream_.name(); }
+  const std::string& name() const { return stream_->name(); }
   const std::string& host() const { return options_.stream.host; }
   // Whoever refused us is asked again then.
   Instant asks_again() const { return refusal_ ? refusal_->until : Instant::min(); }
@@ -79,7 +84,7 @@ class RedisConnection {
  private:
   absl::Status Open(const Deadline& deadline);
   absl::Status Dial(const Deadline& deadline);
-  bool is_waiting() const { return awaits_late_replies() || (stream_.open() && is_handshaking_); }
+  bool is_waiting() const { return awaits_late_replies() || (stream_->open() && is_handshaking_); }
   absl::StatusOr<Results> RunKeepingSession(const Batch& batch, const Deadline& deadline);
   absl::StatusOr<Results> Exchange(const Batch& batch, const Deadline& deadline);
   absl::Status DiscardLateReplies(const Deadline& deadline);
@@ -93,7 +98,7 @@ class RedisConnection {
   const RedisConnectionOptions options_;
   const std::string address_;
   const Patience patience_;
-  Stream stream_;
+  std::unique_ptr<Stream> stream_;
   bool is_handshaking_ = false;
   RespReader reader_;
   int sessions_ = 0;
@@ -104,6 +109,7 @@ class RedisConnection {
   bool names_default_user_ = false;  // AUTH then causes no error on a server without a password.
   std::size_t late_replies_ = 0;
   Instant caught_up_{};  // When a batch was last sent with no reply outstanding.
+  Instant renewed_{};    // When the session was opened, or its renewal was last tried.
   struct Refusal {
     std::string password;  // that we had
     Instant until;

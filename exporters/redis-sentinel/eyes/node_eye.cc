@@ -111,6 +111,7 @@ Next NodeEye::Look(const Deadline& deadline) {
   NodeLook look = Ask(deadline, false);
   if (is_drop_in_ && look.is_sentinel) look.status = absl::OkStatus();  // A SentinelEye takes over.
   bool fast = board_->pace() == Pace::kFast;
+  if (look.status.ok() && !fast) connection_.RenewIfOld(deadline);
   Duration pause = fast ? std::min(interval_, kFastInterval) : interval_;
   // The end of a session that stood is looked into at once. One that is new may be of a server that
   // ends each after its answer.

@@ -53,6 +53,7 @@ Next WriteCanaryEye::Look(const Deadline& deadline) {
   const double lost_writes = canary_.Step(told, begin, end, server);
   status_ = told.status();
   board_->Post({{"canary " + master_, begin, end}, WriteLook{master_, node_, status_, lost_writes}});
+  if (told.ok()) connection_->RenewIfOld(deadline);
   const Duration pause = told.ok() ? options_.interval : retry;
   return {.status = status_, .at = begin + pause,
           .asks_again = connection_->asks_again()};

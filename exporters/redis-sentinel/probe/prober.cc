@@ -110,6 +110,7 @@ absl::Status ServerProber::Probe(const Deadline& deadline, ProbePage& out) {
   }
   // A connection that was open during a network failure may be dead without any sign of it.
   if (!status.ok() || is_drop_in_) connection_.Close();
+  connection_.RenewIfOld(end);
   return status;
 }
 

@@ -340,4 +340,26 @@ TEST(Connection, EachReplyOfADistantServerGetsTheDefaultLimitAnew) {
   }
 }
 
+TEST(Connection, AnOldSessionIsReplacedOnlyByOneToTheSameServer) {
+  const std::string run_id(40, 'a');
+  const std::string same = Bulk("run_id:" + run_id), other = Bulk("run_id:" + std::string(40, 'b'));
+  for (const std::string& greeting : std::vector<std::string>{same, other, "-ERR max number of clients reached\r\n", ""}) {
+    Peer peer([&](const Socket& first) {
+      if (HeardCommand(first, {"INFO"})) Say(first, ":1\r\n");
+      const Socket second(accept4(peer.listening_fd(), nullptr, nullptr, SOCK_CLOEXEC));
+      if (HeardCommand(second, {"INFO", "server"})) Say(second, greeting);
+      if (HeardCommand(first, {"INFO"})) Say(first, ":1\r\n");
+      if (HeardCommand(second, {"INFO"})) Say(second, ":2\r\n");
+    });
+    RedisConnectionOptions options = To(peer);
+    options.renew_after = 0s;
+    RedisConnection connection(options);
+    ASSERT_TRUE(connection.Run(kInfo, Deadline::In(5s)).ok());
+    connection.Identify(run_id);
+    connection.RenewIfOld(Deadline::In(greeting.empty() ? 100ms : 5s));
+    EXPECT_EQ(connection.Run(kInfo, Deadline::In(5s)).value().at(0)->integer, greeting == same ? 2 : 1) << greeting;
+    EXPECT_EQ(connection.sessions(), 1);
+  }
+}
+
 }  // namespace connection_test
