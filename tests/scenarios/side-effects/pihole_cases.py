@@ -3,7 +3,7 @@ import json
 import urllib.error
 from typing import Any
 
-from rig.name_servers import resolve
+from rig.name_servers import add_dnsmasq, resolve
 from rig.piholes import PORTS, Pihole, counts
 from rig.proxies import add_tcp_route, drain_tcp_route, reload_haproxy
 from rig.waiting import execute, http
@@ -24,7 +24,10 @@ def watch_first(trial: Trial, pihole: Pihole) -> None:
 
 def watch_all_keys(trial: Trial, pihole: Pihole) -> None:
     entries = [each.entry(password=PASSWORD, top_lists=True) for each in (pihole, start(trial, "pi2"))]
-    trial.watch("pihole", {"piholes": entries, "routers": ["10.77.0.254"], "drift": {"reference": "pi2"}, **OFTEN})
+    balancer = trial.network.machine("balancer")
+    add_dnsmasq(balancer, [f"server={pihole.address}", "cache-size=0"])
+    keys = {"routes": {"vip": balancer.address}, "routers": ["10.77.0.254"], "drift": {"reference": "pi2"}}
+    trial.watch("pihole", {"piholes": entries} | keys | OFTEN)
 
 
 def watch_as_drop_in(trial: Trial, pihole: Pihole) -> None:

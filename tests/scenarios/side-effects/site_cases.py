@@ -1,5 +1,6 @@
 """Operations on the servers that site-probe checks."""
 import signal
+from contextlib import suppress
 from typing import Any
 
 from rig.machines import Machine
@@ -9,7 +10,7 @@ from rig.proxies import add_tcp_route, drain_tcp_route, reload_haproxy
 from rig.redis import add_redis, ask
 from rig.sites import RECORD, serves
 from rig.waiting import happens, until
-from trial import RENEWAL_SECONDS, Trial, case
+from trial import RENEWAL_SECONDS, SAME, Trial, case
 
 BURST = 5
 
@@ -22,7 +23,11 @@ http {{
   access_log access.log; keepalive_timeout 300;
   client_body_temp_path .; proxy_temp_path .; fastcgi_temp_path .; uwsgi_temp_path .; scgi_temp_path .;
   limit_req_zone $server_port zone=all:1m rate=2r/s;
-  server {{ listen 80; root .; location = /index.html {{ limit_req zone=all burst={2 * BURST} nodelay; }} location = /health {{ return 200; }} }}
+  server {{
+    listen 80; root .;
+    location = /index.html {{ limit_req zone=all burst={2 * BURST} nodelay; }}
+    location = /health {{ return 200; }}
+  }}
 }}""")
     machine.add_service("nginx", ["nginx", "-p", machine.directory, "-e", "stderr", "-c", "nginx.conf"])
     until("nginx serves", lambda: serves(machine.address, "/health", 5), 60, pause=0.1)
@@ -98,3 +103,22 @@ def database_ports(trial: Trial) -> None:
     trial.compare("a login", lambda: server.sql("select 1"))
     machine.send_signal("postgres", signal.SIGTERM)
     trial.compare("smart shutdown", lambda: happens(lambda: not machine.pid("postgres"), 30))
+
+
+@case({"low-limit": 5, "as-advised": 4294967295})
+def mariadb(trial: Trial, max_connect_errors: int) -> None:
+    """The default limit is 100. The application is on the exporter's host."""
+    def log_in() -> bool:
+        with suppress(RuntimeError):
+            return bool(trial.host.run("mariadb", "--no-defaults", f"--host={machine.address}", "--user=app", "--execute=select 1"))
+        return False
+
+    machine = trial.network.machine("db", "postgres")
+    options = ["--no-defaults", f"--datadir={machine.path('data')}", "--innodb-log-file-size=4M", "--innodb-buffer-pool-size=8M"]
+    machine.run("mariadb-install-db", *options, "--skip-test-db")
+    machine.add_service("mariadb", ["mariadbd", *options, "--socket=socket", f"--max-connect-errors={max_connect_errors}",
+                                    "--init-file=" + machine.write("init.sql", "create user app;\n")])
+    until("the application can log in", log_in, 60)
+    watch(trial, {"checks": [{"name": "db", "tcp": machine.endpoint(3306), "interval": "1s", "timeout": "900ms"}]})
+    trial.confirm("five checks", lambda: machine.read("mariadb.log").count("'unauthenticated' host: 'observer'") >= 5)
+    trial.compare("a login", log_in, unavoidable=False if max_connect_errors == 5 else SAME)
