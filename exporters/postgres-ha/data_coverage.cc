@@ -156,7 +156,8 @@ void AddSessionsInTheWay(const Leader& leader, std::vector<CoverageGap>& gaps) {
     if (!why) continue;
     gaps.push_back({.why = harm + ", or let it use the database postgres at " + ToText({address.host, address.port}) +
                            " (" + *why +
-                           "). For that, allow the role for postgres in pg_hba.conf and in any pooler, run this as a "
+                           "). For that, the role needs a free slot, and access to postgres in pg_hba.conf and in any "
+                           "pooler. Run this as a "
                            "superuser, and restart the exporter:",
                     .commands = {GrantConnect(kFallbackDatabase, login)}});
     return;

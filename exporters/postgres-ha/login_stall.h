@@ -4,5 +4,5 @@
 enum class LoginStall {
   kUnknown,
   kAtServer,      // The server responds at this address, so the login waits there and holds a connection slot.
-  kMayHaveMoved,  // A server hangs, and the next login may reach another one.
+  kMayHaveMoved,  // The leader has just changed, so the next login may reach another server.
 };

@@ -32,6 +32,13 @@ constexpr Statement kRoom = {
     "     || set_config('temp_tablespaces', '', true) as small offset 0) as own,"
     "   lateral generate_series(1, 3000 + 0 * length(small))) end"};
 
+// Whether a poll in that database would have met the same. Only a login can meet a hanging postmaster or a full server.
+bool ConcernsPolls(const SqlLook& login) {
+  const bool pool_fails = login.waits_for_pool || login.pooler_lacks_server;
+  return pool_fails || login.database_refuses || login.answer == Answer::kAnswered ||
+         login.answer == Answer::kFailing || login.answer == Answer::kLimited;
+}
+
 }  // namespace
 
 CanaryEye::CanaryEye(std::shared_ptr<DataSetBoard> board, MemberId member,
@@ -42,9 +49,7 @@ CanaryEye::CanaryEye(std::shared_ptr<DataSetBoard> board, MemberId member,
       interval_(interval),
       heartbeat_interval_(heartbeat_interval),
       tests_disk_(tests_disk && interval > 0s),
-      session_(std::move(options), heartbeat_interval > 0s ? kGiveUpHeartbeat : kGiveUp) {
-  session_.connection().NoteStall(LoginStall::kAtServer);
-}
+      session_(std::move(options), heartbeat_interval > 0s ? kGiveUpHeartbeat : kGiveUp) {}
 
 void CanaryEye::Post(Instant begin, decltype(Evidence::seen) seen) {
   board_->Post({{eye_, begin, Clock::now()}, member_, std::move(seen)});
@@ -79,14 +84,16 @@ bool CanaryEye::PollsUseFallback(const DataSet& d) const {
   return member != d.members().all().end() && member->second.sql && member->second.sql->uses_fallback;
 }
 
-void CanaryEye::NoteShutdown(const SqlLook& login) {
-  if (login.answer == Answer::kAnswered) last_login_ = begun_;
-  if (!IsShuttingDown(login.answer, login.error)) return;
-  const double server = board_->With([&](const DataSet& d) {
+double CanaryEye::PolledServer() const {
+  return board_->With([&](const DataSet& d) {
     const auto member = d.members().all().find(member_);
     return member == d.members().all().end() ? 0 : member->second.server.start_unix_seconds;
   });
-  AnnounceShutdown(server, last_login_);
+}
+
+void CanaryEye::NoteShutdown(const SqlLook& login) {
+  if (login.answer == Answer::kAnswered) last_login_ = begun_;
+  if (IsShuttingDown(login.answer, login.error)) AnnounceShutdown(PolledServer(), last_login_);
 }
 
 absl::Status CanaryEye::OpenNew(const Deadline& deadline) {
@@ -94,9 +101,11 @@ absl::Status CanaryEye::OpenNew(const Deadline& deadline) {
     session_.connection().Close();
     session_.connection().UseFallback(false);
     begun_ = Clock::now();
+    begun_at_server_ = PolledServer();
     in_trouble_ = NextLogin() < begun_ + std::min(interval_, kLongestHoldUp);
   }
   session_.connection().AwaitFreeSlot(board_->With([&](const DataSet& d) { return d.logins().IsSeenFull(member_, Clock::now()); }));
+  session_.connection().NoteStall(begun_at_server_ == PolledServer() ? LoginStall::kAtServer : LoginStall::kMayHaveMoved);
   SqlLook look;
   // A server in trouble is not given more work. After a slow login it has not been asked yet.
   const bool is_compared = IsCompared();
@@ -113,8 +122,7 @@ absl::Status CanaryEye::OpenNew(const Deadline& deadline) {
   const absl::Status room = has_tested ? answers->at(0).status() : absl::OkStatus();
   const bool disk_full = FailedAs(room) == Answer::kFailing;
   const bool disk_untested = has_tested && room.ok() && answers->at(0)->rows == std::vector<Row>{{std::nullopt}};
-  const bool concerns_database = look.answer == Answer::kAnswered || look.answer == Answer::kFailing || look.database_refuses;
-  const bool is_reported = concerns_database || !IsSwitchedOff();
+  const bool is_reported = !IsSwitchedOff() || ConcernsPolls(look);
   if (is_reported)
     Post(begun_, CanaryLook{look.answer, Seconds(Clock::now() - begun_), disk_full, look.waits_for_pool, look.error,
                             described.properties, disk_untested, look.database_refuses});
@@ -125,17 +133,23 @@ absl::Status CanaryEye::OpenNew(const Deadline& deadline) {
   const auto [leads, polls_use_fallback] =
       board_->With([&](const DataSet& d) { return std::pair(d.history().leader() == member_, PollsUseFallback(d)); });
   if (leads && answers.ok()) rows_.Count(*board_, session_.connection(), deadline);
-  beating_ = heartbeat_interval_ > 0s && look.Writable() && KeepForHeartbeat(deadline);
-  if (!pending_ && !beating_) session_.connection().EndLogin(polls_use_fallback);
+  beating_ = heartbeat_interval_ > 0s && look.Writable() && KeepForHeartbeat(polls_use_fallback, deadline);
+  if (!pending_ && !beating_) session_.connection().EndLogin(polls_use_fallback, deadline);
   return disk_full ? room : answers.status();
 }
 
 // In a pool of one, a session that is kept for the heartbeat would lock out the polls. So it must have been admitted
 // beside theirs.
-bool CanaryEye::KeepForHeartbeat(const Deadline& deadline) {
+bool CanaryEye::KeepForHeartbeat(bool polls_use_fallback, const Deadline& deadline) {
   Connection& connection = session_.connection();
-  connection.UseFallback(board_->With([&](const DataSet& d) { return PollsUseFallback(d); }));
-  if (SqlLook look; connection.stands_in() && !(session_.See(deadline, look).ok() && look.Writable())) return false;
+  const bool moves = polls_use_fallback && connection.may_use_fallback() && !connection.fallback_refusal();
+  if (moves) {
+    connection.EndLogin(/*spares_database=*/true, deadline);
+    connection.UseFallback(true);
+    SqlLook second_login;
+    session_.See(deadline, second_login).IgnoreError();
+    if (!second_login.Writable()) return false;
+  }
   return !connection.shares_session() || board_->With([&](const DataSet& d) {
     if (!connection.stands_in()) return d.canaries().HasRoom(member_);
     return d.AnswersSql(member_, Clock::now()) && !d.members().all().at(member_).sql->yields_to_pool;

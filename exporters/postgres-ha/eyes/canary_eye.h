@@ -31,12 +31,13 @@ class CanaryEye : public Collector {
 
  private:
   absl::Status OpenNew(const Deadline& deadline);
-  bool KeepForHeartbeat(const Deadline& deadline);
+  bool KeepForHeartbeat(bool polls_use_fallback, const Deadline& deadline);
   absl::Status Beat(const Deadline& deadline);
   void NoteShutdown(const SqlLook& login);
   void Post(Instant begin, decltype(Evidence::seen) seen);
   Instant NextLogin() const;
   bool IsCompared() const;
+  double PolledServer() const;  // Its start time.
   bool PollsUseFallback(const DataSet& d) const;
   bool IsSwitchedOff() const { return interval_ == Duration::zero(); }
   Next Sleep(absl::Status status) const;
@@ -54,5 +55,6 @@ class CanaryEye : public Collector {
   bool in_trouble_ = false;  // when the present session was begun
   bool refused_ = false;  // the last session or commit, as everybody's is
   Instant begun_ = Instant(), beat_ = Instant();
+  double begun_at_server_ = 0;
   Instant last_login_ = Instant::min();
 };

@@ -10,9 +10,6 @@ constexpr Duration kGiveUpApplication = std::chrono::seconds(10);
 
 constexpr Statement kFetchRows = {"statement", "fetch 100 from sentinel_check"};
 constexpr Statement kCloseCursor = {"statement", "close sentinel_check"};
-constexpr Statement kBackendAge = {"backend_age",
-                                   "select extract(epoch from pg_catalog.clock_timestamp() - backend_start)"
-                                   " from pg_catalog.pg_stat_get_activity(pg_catalog.pg_backend_pid())"};
 constexpr Statement kIsReadOnly = {
     "read_only",
     "select pg_catalog.pg_is_in_recovery() or pg_catalog.current_setting('default_transaction_read_only')::boolean,"
@@ -52,15 +49,6 @@ std::string RepeatedWhileLocked(const std::string& declare_cursor) {
 absl::Status FirstError(const Responses& responses) {
   const auto failed = std::ranges::find_if(responses, [](auto& response) { return !response.ok(); });
   return failed == responses.end() ? absl::OkStatus() : failed->status();
-}
-
-// Whether a pooler has opened the server's session for this login, instead of lending one of the application's.
-bool WasOpenedFor(Connection& connection, Instant login_begin, const Deadline& deadline) {
-  const auto responses = connection.Run({{kBackendAge}}, deadline);
-  if (!responses.ok() || !FirstError(*responses).ok()) return false;
-  const std::vector<Row>& rows = responses->front()->rows;
-  const auto age_seconds = rows.size() == 1 && rows[0].size() == 1 ? ToNumber(rows[0][0]) : std::nullopt;
-  return age_seconds && *age_seconds <= Seconds(Clock::now() - login_begin);
 }
 
 CheckResult ResultOfConnection(Answer answer) {
@@ -148,7 +136,6 @@ Next ApplicationEye::Look(const Deadline& deadline) {
     connection_.emplace(At(WithTimeout(options_.connection, TimeoutOf(options_)), *address), kGiveUpApplication);
     connection_->NoteStall(LoginStall::kAtServer);
   }
-  if (connection_->fd() < 0) login_begin_ = begin;
   ApplicationLook look{.address = address_};
   connection_->AwaitFreeSlot(
       board_->With([&](const DataSet& set) { return set.logins().IsSeenFull(set.history().leader(), begin); }));
@@ -163,13 +150,7 @@ Next ApplicationEye::Look(const Deadline& deadline) {
   board_->Post({{"application", begin, Clock::now()}, {}, std::move(look)});
   // Also after a statement that has failed, because its table may be among those that are gone.
   rows_.Count(*board_, *connection_, deadline);
-  if (!is_pending) {
-    // A pooler must not keep a session that only the exporter needs, nor lose one of the application's.
-    const bool is_pooled = connection_->open() && connection_->shares_session();
-    const bool is_in_the_way = is_pooled && options_.connection.database != kFallbackDatabase &&
-                               WasOpenedFor(*connection_, login_begin_, deadline);
-    is_in_the_way ? connection_->CloseAtServer() : connection_->Close();
-  }
+  if (!is_pending) connection_->EndLogin(/*spares_database=*/true, deadline);
   due_ = board_->With([&](const DataSet& set) {
     return set.logins().NextLogin({LoginPace::Check::kApplication, set.history().leader(), begin, kApplicationInterval},
                                   begin);

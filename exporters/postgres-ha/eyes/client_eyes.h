@@ -37,7 +37,7 @@ class ApplicationEye : public Collector {
   HostPort address_;
   std::optional<Connection> connection_;  // To `address_`.
   RowCounter rows_;
-  Instant due_, sequences_due_, login_begin_;
+  Instant due_, sequences_due_;
   absl::Status status_;
   bool has_worked_ = false;
   bool ignores_exhaustion_ = false;

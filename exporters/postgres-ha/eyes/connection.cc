@@ -64,6 +64,10 @@ absl::Status CheckServerCertificate(const ConnectionOptions& options, const Dead
 // A standby refuses every query of a serializable transaction, which may be the role's default.
 constexpr Statement kReadCommitted = {"isolation", "set transaction_isolation = 'read committed'"};
 
+constexpr Statement kBackendAge = {"backend_age",
+                                   "select extract(epoch from pg_catalog.clock_timestamp() - backend_start)"
+                                   " from pg_catalog.pg_stat_get_activity(pg_catalog.pg_backend_pid())"};
+
 // Returns nothing for a Unix socket, as inet_client_port() does.
 std::optional<long long> LocalPortOf(int fd) {
   sockaddr_in6 self{};  // The port is at the same place for IPv4.
@@ -109,7 +113,7 @@ struct Connection::Libpq {
   int syncs_due = 0;                // groups of an earlier call that are not answered yet
   bool owned = false, proxied = false;
   bool has_response = false;        // to the login
-  Instant ready_at;
+  Instant begun_at = Clock::now(), ready_at;
   std::set<std::string> prepared;   // also those whose response is still due
   bool goodbye = false, fatal = false, crash = false;
   std::string last_words;           // of the server, in a message nobody asked for
@@ -170,7 +174,7 @@ std::optional<std::string> Connection::fallback_refusal() const {
 void Connection::UseFallback(bool is_wanted) {
   is_wanted = is_wanted && options_.may_fall_back && !barred_ && !fallback_refusal();
   if (is_wanted == stands_in_) return;
-  is_wanted ? CloseAtServer() : Close();
+  Close();
   stands_in_ = is_wanted;
 }
 
@@ -182,7 +186,8 @@ void Connection::Imitate(const Connection& other) {
 }
 
 void Connection::Replace(Connection& successor) {
-  successor.stands_in_ && !stands_in_ ? CloseAtServer() : Close();
+  if (successor.stands_in_ && !stands_in_) CloseAtServer();
+  Close();
   pq_ = std::move(successor.pq_);
   stands_in_ = std::exchange(successor.stands_in_, false);
   has_invented_pid_ |= successor.has_invented_pid_;
@@ -195,6 +200,21 @@ bool Connection::is_proxied() const { return pq_ && pq_->proxied; }
 // PgBouncer drops a server's session if its client leaves in the middle of a request. This one begins no transaction.
 void Connection::CloseAtServer() {
   if (open() && shares_session()) PQsendFlushRequest(pq_->conn);
+  Close();
+}
+
+bool Connection::HasNewBackend(const Deadline& deadline) {
+  constexpr Duration kOverlap = 2s;  // Checks that log in at the same time may get each other's backends.
+  const auto responses = Run({{kBackendAge}}, deadline);
+  if (!responses.ok() || !responses->front().ok()) return true;
+  const std::vector<Row>& rows = responses->front()->rows;
+  const auto age_seconds = rows.size() == 1 && rows[0].size() == 1 ? ToNumber(rows[0][0]) : std::nullopt;
+  return age_seconds <= Seconds(Clock::now() - pq_->begun_at + kOverlap);
+}
+
+void Connection::EndLogin(bool spares_database, const Deadline& deadline) {
+  const bool may_stay = spares_database && open() && shares_session() && database() != kFallbackDatabase;
+  if (may_stay && (answer_ != Answer::kAnswered || HasNewBackend(deadline))) CloseAtServer();
   Close();
 }
 

@@ -88,8 +88,9 @@ class Connection {
   void Close();
   // Also makes a PgBouncer on the way end its session at the server, which it would keep for the next client.
   void CloseAtServer();
-  // Ends a short login. If the lasting sessions use the fallback, a pooler must keep none in the configured database.
-  void EndLogin(bool others_use_fallback) { others_use_fallback && may_use_fallback() ? CloseAtServer() : Close(); }
+  // Ends a short login. With `spares_database`, a pooler must also end a session that it has opened for this login
+  // outside the fallback. One that it has merely lent may be the application's, and stays.
+  void EndLogin(bool spares_database, const Deadline& deadline);
   // Chooses the database of the next login, and ends a session in the other one. A failed login to the fallback is
   // followed by one to the configured database. It does nothing without ConnectionOptions::may_fall_back.
   void UseFallback(bool is_wanted);
@@ -127,6 +128,7 @@ class Connection {
   std::optional<std::string> fallback_refusal() const;
   std::string database() const { return uses_fallback() ? kFallbackDatabase : options_.database; }
   const std::string& configured_database() const { return options_.database; }
+  Instant pending_since() const { return pending_since_; }  // Instant::max() unless a response is overdue.
   Duration age() const;     // Of the open session.
   bool is_proxied() const;  // The server sees another port than the one from which the session comes.
   bool pooled() const { return !takes_options_; }  // PgBouncer is on the way
@@ -146,6 +148,7 @@ class Connection {
   };
   bool MayGiveUp() const;
   void Abandon();
+  bool HasNewBackend(const Deadline& deadline);
   int Wait(short events, const Deadline& deadline) const;
   absl::Status Fail(absl::Status status);
   absl::Status Start(const std::string& password, const Deadline& deadline);

@@ -100,9 +100,7 @@ PostgresEye::PostgresEye(std::shared_ptr<DataSetBoard> board, MemberId member,
       shutdown_test_(WithTimeout(options, timeout)),
       session_(WithTimeout(std::move(options), timeout)),
       survey_(std::min<Duration>(timeout.limit / 3, 1s)),
-      own_survey_(std::min<Duration>(timeout.limit / 3, 1s), DataSize::Extent::kOwnDatabase) {
-  shutdown_test_.NoteStall(LoginStall::kAtServer);
-}
+      own_survey_(std::min<Duration>(timeout.limit / 3, 1s), DataSize::Extent::kOwnDatabase) {}
 
 Next PostgresEye::Look(const Deadline& due) {
   const auto [begin, deadline] = BeginPoll(*board_, eye_, due, usual_timeout_);
@@ -149,7 +147,7 @@ Next PostgresEye::Look(const Deadline& due) {
   board_->Post({{eye_, begin, Clock::now()}, member_, look});
   session_.GiveWay(look, deadline);
   if (responded) ReadWhatIsDue(look, begin, deadline);
-  if (look.answer == Answer::kAnswered) ReturnToClosedDatabase(deadline);
+  if (look.answer == Answer::kAnswered) ReturnIfLockedOut(deadline);
   TestForShutdown(look, deadline.AtMost(kLongestWaitBetweenPolls));
   RenewSharedSession(begin);
   board_->With([&](const DataSet& d) {
@@ -178,13 +176,16 @@ Instant PostgresEye::NextPoll(const SqlLook& look, Instant begin) const {
   return NextMoment(begin, look.answer == Answer::kAnswered ? lone_interval.value_or(interval_) : interval_);
 }
 
+// If the role has no slot left for the test login, only the polls can watch the configured database.
+//
 // Polls in the fallback must not show a server as up if its database refuses the test login and has no client left, as
 // after DROP DATABASE, or after REVOKE CONNECT and the end of all sessions. They report that refusal instead.
-void PostgresEye::ReturnToClosedDatabase(const Deadline& deadline) {
+void PostgresEye::ReturnIfLockedOut(const Deadline& deadline) {
   Connection& connection = session_.connection();
   if (!connection.stands_in()) return;
-  const Instant refused = board_->With([&](const DataSet& d) { return d.canaries().DatabaseRefusedAt(member_); });
-  if (std::exchange(refusal_examined_, refused) >= refused) return;
+  const auto refusal = board_->With([&](const DataSet& d) { return d.canaries().RefusalOf(member_); });
+  if (!refusal || std::exchange(refusal_examined_, refusal->at) >= refusal->at) return;
+  if (!refusal->by_database) return connection.UseFallback(false);
   const std::string query = kClientsOfDatabase + SqlLiteral(connection.configured_database()) + " limit 1";
   const auto clients = connection.Run({{{"clients", query.c_str(), false}}}, deadline);
   if (clients.ok() && clients->front().ok() && clients->front()->rows.empty()) connection.UseFallback(false);

@@ -28,7 +28,7 @@ class PostgresEye : public Collector {
   void ReadWhatIsDue(const SqlLook& look, Instant poll_begin, const Deadline& deadline);
   Instant NextPoll(const SqlLook& look, Instant begin) const;
   void RenewSharedSession(Instant now);
-  void ReturnToClosedDatabase(const Deadline& deadline);
+  void ReturnIfLockedOut(const Deadline& deadline);
   void TestForShutdown(const SqlLook& look, const Deadline& deadline);
 
   const std::shared_ptr<DataSetBoard> board_;

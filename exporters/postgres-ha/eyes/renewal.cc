@@ -9,7 +9,7 @@ namespace {
 
 constexpr Duration kLongestWaitForSuccessor = 250ms;  // The polls share the thread.
 constexpr Duration kGiveUpSuccessor = 10s;
-constexpr Duration kFirstRetryPause = 2s;
+constexpr Duration kFirstRetryPause = 2s, kLongestPauseAtLimit = 1h;
 
 constexpr Statement kPostmasterStart = {"server_start",
                                         "select extract(epoch from pg_catalog.pg_postmaster_start_time())"};
@@ -17,9 +17,7 @@ constexpr Statement kPostmasterStart = {"server_start",
 }  // namespace
 
 SessionRenewal::SessionRenewal(ConnectionOptions options, bool is_route)
-    : is_route_(is_route), successor_(std::move(options), kGiveUpSuccessor) {
-  successor_.NoteStall(LoginStall::kAtServer);
-}
+    : is_route_(is_route), successor_(std::move(options), kGiveUpSuccessor) {}
 
 bool SessionRenewal::IsDue(const Connection& kept) const {
   const bool may_move = kept.may_use_fallback() && !successor_.fallback_refusal();
@@ -42,11 +40,12 @@ absl::Status SessionRenewal::Verify(double start_unix_seconds, const Deadline& d
 }
 
 // A load balancer may soon choose the right server, and a busy server may soon respond in time. A refusal costs the
-// server a process and a line in its log.
-void SessionRenewal::Postpone(const absl::Status& failure) {
+// server a process and a line in its log, and a role's limit may never leave room for a second session.
+void SessionRenewal::Postpone(const absl::Status& failure, Answer answer) {
   const bool may_pass = absl::IsFailedPrecondition(failure) || absl::IsDeadlineExceeded(failure);
-  retry_pause_ =
-      may_pass ? std::clamp(2 * retry_pause_, kFirstRetryPause, kLongestProxiedSession) : kLongestProxiedSession;
+  const Duration shortest = may_pass || answer == Answer::kLimited ? kFirstRetryPause : kLongestProxiedSession;
+  const Duration longest = answer == Answer::kLimited ? kLongestPauseAtLimit : kLongestProxiedSession;
+  retry_pause_ = std::clamp(2 * retry_pause_, shortest, longest);
   retry_at_ = Clock::now() + retry_pause_;
 }
 
@@ -55,9 +54,11 @@ void SessionRenewal::Step(Connection& kept, double start_unix_seconds, const Dea
     if (!IsDue(kept)) return;
     successor_.Imitate(kept);
     successor_.UseFallback(true);
+    begun_at_ = Clock::now();
   }
   absl::Status status = successor_.Open(deadline.AtMost(kLongestWaitForSuccessor));
-  if (!status.ok() && successor_.fd() >= 0) return;
+  const bool is_pending = !status.ok() && successor_.fd() >= 0;
+  if (is_pending && Clock::now() - begun_at_ < kGiveUpSuccessor) return;
   if (status.ok()) status = Verify(start_unix_seconds, deadline);
 
   if (status.ok()) {
@@ -66,9 +67,10 @@ void SessionRenewal::Step(Connection& kept, double start_unix_seconds, const Dea
     return kept.Replace(successor_);
   }
   if (kept.may_use_fallback()) confinement_ = ServerWords(std::string(status.message()));
+  if (is_pending) return;
   // A proxy that stops, or drains its last server, admits no new client and waits for the old ones.
   const Answer answer = successor_.answer();
   if ((answer == Answer::kRefused || answer == Answer::kUnreachable) && HoldsUpProxy(kept)) kept.Close();
   successor_.Close();
-  Postpone(status);
+  Postpone(status, answer);
 }

@@ -19,6 +19,8 @@ class SessionRenewal {
   // Call it after each poll that `kept` has answered, with the start time of its server. A slow login continues at the
   // next call.
   void Step(Connection& kept, double start_unix_seconds, const Deadline& deadline);
+  // Ends a login that is under way, because the server that it has reached may no longer be the right one.
+  void Cancel() { successor_.Close(); }
   // Whether `kept` is in the application's database only until the first attempt to move it has ended.
   bool IsLeaving(const Connection& kept) const { return kept.may_use_fallback() && !confinement_; }
   // Why the session stays in the application's database, if an attempt to move it has failed.
@@ -28,11 +30,11 @@ class SessionRenewal {
   bool IsDue(const Connection& kept) const;
   bool HoldsUpProxy(const Connection& kept) const;
   absl::Status Verify(double start_unix_seconds, const Deadline& deadline);
-  void Postpone(const absl::Status& failure);
+  void Postpone(const absl::Status& failure, Answer answer);
 
   const bool is_route_;
   Connection successor_;
   std::optional<std::string> confinement_;
-  Instant retry_at_ = Instant::min();
+  Instant begun_at_, retry_at_ = Instant::min();
   Duration retry_pause_{};
 };

@@ -35,7 +35,7 @@ SqlLook RouteEye::Poll(const Deadline& deadline) {
   RouteLook look{.route = kind_, .fresh = fresh_, .landed = {}};
   board_->With([&](const DataSet& d) {
     session_.connection().AwaitFreeSlot(d.logins().IsSeenFull({site_.site, kind_}, d.history().leader(), begin));
-    session_.connection().NoteStall(d.StallOf({site_.site, kind_}, begin));
+    session_.connection().NoteStall(d.StallOf({site_.site, kind_}, session_.connection().pending_since(), begin));
   });
   status_ = session_.See(deadline, look.landed);
   // Clients use this very name, so they too refuse a certificate that no longer has it, as after a failover.
@@ -68,7 +68,7 @@ Next RouteEye::LookFresh(const Deadline& deadline) {
     if (!is_right) InvalidateAddress(connection.host());  // the name may follow the leader
     const bool kept_uses_fallback =
         board_->With([&](const DataSet& d) { return d.routes().Kept(site_.site, kind_).uses_fallback; });
-    if (!IsTimeout(landed.answer)) connection.EndLogin(kept_uses_fallback);
+    if (!IsTimeout(landed.answer)) connection.EndLogin(kept_uses_fallback, deadline);
   }
   // Each poll of the open session may bring the next login forward.
   const Instant recheck = NextMoment(begin, kKeptInterval);
@@ -137,7 +137,7 @@ Next BackendEye::Look(const Deadline& deadline) {
   });
   connection.NoteStall(responds ? LoginStall::kAtServer : LoginStall::kUnknown);
   const absl::Status status = as_application_ ? LogIn(deadline, look.landed) : session_.See(deadline, look.landed);
-  if (look.landed.answer != Answer::kTimeout) connection.EndLogin(uses_fallback && !as_application_);
+  if (look.landed.answer != Answer::kTimeout) connection.EndLogin(uses_fallback, deadline);
   board_->Post({{"backend " + name_, begin, Clock::now()}, {}, std::move(look)});
   // The address may be open only to HAProxy, which is no fault of the exporter's configuration.
   has_worked_ = has_worked_ || status.ok();

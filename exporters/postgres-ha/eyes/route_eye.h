@@ -12,7 +12,7 @@
 // would; the other opens a new session, as a client that connects now, whenever LoginPace says so.
 //
 // A new session that is not answered is waited for through the following looks, but for two seconds
-// only, unlike a member's: behind a route there may long be another server that would answer.
+// only, unlike a member's: behind a route there may long be another server that would answer. See also LoginStall.
 class RouteEye : public Collector {
  public:
   // `interval` is that of fresh sessions.

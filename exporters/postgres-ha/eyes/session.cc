@@ -291,12 +291,15 @@ void Session::GiveWay(const SqlLook& look, const Deadline& deadline) {
   const auto shutdown = ShutdownSince(start_unix_seconds_, identified_at_);
   if (shutdown && look.answer == Answer::kAnswered && asked_at_ > shutdown->announced) {
     left_for_ = shutdown;
+    renewal_.Cancel();
     connection_.Run({{kEndHeartbeats}}, deadline).IgnoreError();
     connection_.Close();
     return;
   }
   if (look.answer == Answer::kAnswered && connection_.open())
     renewal_.Step(connection_, start_unix_seconds_, deadline);
+  else
+    renewal_.Cancel();
   if (look.yields_to_pool && connection_.HoldsUpPooler()) {
     connection_.Close();
     connection_.Open(deadline).IgnoreError();  // Logging in now leaves the next poll its whole deadline.
@@ -312,7 +315,7 @@ absl::StatusOr<std::string> IdentifyPostgres(const ConnectionOptions& login, con
   Session session(At(login, {.host = address, .port = login.port, .server_name = login.host}));
   SqlLook look;
   const absl::Status status = session.See(deadline, look);
-  if (look.is_leaving) session.connection().CloseAtServer();
+  session.connection().EndLogin(look.is_leaving, deadline);
   if (look.answer == Answer::kNoHandshake) return absl::UnavailableError(status.message());
   if (!status.ok()) return status;
   return ServerOf(look);

@@ -369,7 +369,6 @@ absl::Status PostgresProber::Probe(const Deadline& deadline, ProbePage& out) {
   }
   const Polled polled = ReadPolls();
   connection_->UseFallback(polled.uses_fallback);
-  connection_->NoteStall(polled.status.ok() ? LoginStall::kAtServer : LoginStall::kUnknown);
   const Deadline limit = deadline.AtMost(polled.is_member || probe_.direct ? kLongestProbe : kSilenceUntilDown);
   const auto results = probe_.direct ? QueryDirectly(polled, limit) : QueryPolledServer(polled, limit);
   absl::Status error = results.status();
@@ -387,7 +386,7 @@ absl::Status PostgresProber::Probe(const Deadline& deadline, ProbePage& out) {
   const bool holds_up_proxy = connection_->is_proxied() && connection_->age() >= kLongestProbeThroughProxy;
   // The polls may need this session's place: under the role's connection limit, or in a pooler's pool.
   if (!polls_succeed || connection_->shares_session() || is_in_the_way || holds_up_proxy)
-    connection_->EndLogin(is_in_the_way);
+    connection_->EndLogin(is_in_the_way, limit);
   parked_.Park(std::move(connection_),
                polled.start_unix_seconds != 0 ? polled.start_unix_seconds : start_unix_seconds_);
 

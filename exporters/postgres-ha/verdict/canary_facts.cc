@@ -80,10 +80,11 @@ bool CanaryFacts::Fails(const MemberId& member, Instant at) const {
   return found != seen_.end() && found->second.sessions.Continues(at);
 }
 
-Instant CanaryFacts::DatabaseRefusedAt(const MemberId& member) const {
+std::optional<CanaryFacts::Refusal> CanaryFacts::RefusalOf(const MemberId& member) const {
   const auto found = seen_.find(member);
   const CanaryLook* last = found == seen_.end() ? nullptr : found->second.attempt.Last();
-  return last != nullptr && last->database_refuses ? found->second.attempt.end() : Instant::min();
+  if (last == nullptr || !(last->database_refuses || found->second.stays_limited)) return std::nullopt;
+  return Refusal{.at = found->second.attempt.end(), .by_database = last->database_refuses};
 }
 
 std::optional<WriteTrouble> CanaryFacts::TroubleOf(const MemberId& member, Instant at) const {
@@ -104,6 +105,8 @@ void CanaryFacts::Step(const MemberId& member, const CanaryLook& met, Instant be
   seen.has_room |= look.answer == Answer::kAnswered && beside_poll;
   if (look.waits_for_pool && !seen.has_room) look.answer = Answer::kLimited;
   if (look.properties) seen.properties.See(look.properties, end, {});
+  const CanaryLook* previous = seen.attempt.Last();
+  seen.stays_limited = look.answer == Answer::kLimited && previous != nullptr && previous->answer == Answer::kLimited;
   seen.attempt.See(look, end, kResultHolds);
   // A new session that did not get there, while the open one goes on, says something about names or filters here. But
   // after it was let in and hung, the server's queue of those that wait is full.

@@ -61,8 +61,12 @@ class CanaryFacts {
   void HearOfSession(const MemberId& member, const std::string& way, Answer answer, Instant begin);
   // Whether new sessions to the member fail.
   bool Fails(const MemberId& member, Instant at) const;
-  // When the last new session ended, if its database refused it. Otherwise Instant::min().
-  Instant DatabaseRefusedAt(const MemberId& member) const;
+  // The last new session, if its database has refused it, or if it and the one before have met a limit of the role.
+  struct Refusal {
+    Instant at;
+    bool by_database = false;
+  };
+  std::optional<Refusal> RefusalOf(const MemberId& member) const;
   // Absent without one, and until it has lasted too long for a moment's load.
   std::optional<WriteTrouble> TroubleOf(const MemberId& member, Instant at) const;
   CanaryStatus StatusOf(const MemberId& member, const SiteOptions& intervals, Instant now) const;
@@ -79,6 +83,7 @@ class CanaryFacts {
     std::optional<Instant> committed;
     std::map<std::string, std::pair<bool, Instant>> others;  // by way: whether the last new session worked, and when
     double heartbeats_failed = 0;
+    bool stays_limited = false;  // The last two attempts have met a limit.
     bool has_room = false;  // for a new session beside the one that is kept
     bool Contradicted() const;  // new sessions of others work since ours fail
   };

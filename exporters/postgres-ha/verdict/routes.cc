@@ -200,6 +200,7 @@ bool Routes::Step(const Evidence& e, const RouteLook& look, const Landing& lande
   const Instant previous_end = w.state ? w.end : e.begin;
   Account(w, state, e);
   w.right = right;
+  w.right_since = right ? std::min(w.right_since, e.begin) : Instant::max();
   const Result proven = ProvenBy(look, right);
   w.works = proven == Result::kOk || proven == Result::kLikely;
   w.works_since = w.works ? std::min(w.works_since, e.begin) : Instant::max();

@@ -33,6 +33,7 @@ struct RoutePolls {
   bool right = false, pooled = false;
   bool works = false;                     // It is right, and that server does its work.
   Instant works_since = Instant::max();   // The begin of the first of the looks in a row that have worked.
+  Instant right_since = Instant::max();   // Likewise for those that were right.
   Instant end = Instant();
   double seconds = 0;                     // that the last look took
   std::map<RouteState, double> state_seconds;

@@ -192,6 +192,7 @@ void DataSet::Observe(const Evidence& e, const SqlLook& polled, const Now& now) 
     if (history_.ObserveSql(members_, id, before, availability_.service(), now) && !availability_.is_standby()) {
       PollFaster(e.end);
       if (look.Writable()) logins_.ObserveNewLeader(e.end);
+      rerouting_until_ = e.end + kFastFor;
     }
     if (look.Writable() && id == history_.leader()) {
       data_.Observe(members_.all(), id, database, now);
@@ -255,15 +256,12 @@ Instant DataSet::NextLogin(const LoginPace::Route& route, Instant last, Duration
   return logins_.NextLogin(route, last, situation, now);
 }
 
-// A read route may send one session to a standby that responds, and the next to one that hangs.
-LoginStall DataSet::StallOf(const LoginPace::Route& route, Instant now) const {
-  const auto& [site, kind] = route;
-  const bool any_hangs = std::ranges::any_of(members_.all(), [](auto& item) {
-    return item.second.sql && IsTimeout(item.second.sql->answer);
-  });
-  const bool kept_responds = routes_.Kept(site, kind).right;
-  if (kept_responds && (kind == RouteKind::kReadWrite || !any_hangs)) return LoginStall::kAtServer;
-  return any_hangs && AnswersSql(history_.leader(), now) ? LoginStall::kMayHaveMoved : LoginStall::kUnknown;
+// A route may send its open session to a server that responds, and a new one to a server that is frozen.
+LoginStall DataSet::StallOf(const LoginPace::Route& route, Instant pending_since, Instant now) const {
+  const auto is_frozen = [](auto& item) { return item.second.sql && item.second.sql->answer == Answer::kTimeout; };
+  const bool kept_responds = routes_.Kept(route.first, route.second).right_since < pending_since;
+  if (kept_responds && std::ranges::none_of(members_.all(), is_frozen)) return LoginStall::kAtServer;
+  return now < rerouting_until_ ? LoginStall::kMayHaveMoved : LoginStall::kUnknown;
 }
 
 void DataSet::FinishRound(const Availability::RoundResult& round, Instant end, const Now& now) {

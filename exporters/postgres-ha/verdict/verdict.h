@@ -69,7 +69,7 @@ class DataSet final : public ServiceVerdict {
   bool AnswersSql(const MemberId& id, Instant now) const;
   const CanaryFacts& canaries() const { return write_checks_.canaries; }
   const Routes& routes() const { return routes_; }
-  LoginStall StallOf(const LoginPace::Route& route, Instant now) const;
+  LoginStall StallOf(const LoginPace::Route& route, Instant pending_since, Instant now) const;
   // Whether new sessions fail by another name of the member's server: then this one is to try, too.
   bool IsSecondOpinionWanted(const MemberId& id, Instant now) const;
   // Whether the member's address may have moved while its session stayed open: Patroni does not list the member, and
@@ -123,7 +123,7 @@ class DataSet final : public ServiceVerdict {
   OutageExplanation outage_;
   std::optional<Instant> failover_ruled_out_since_;
   bool site_was_silent_ = false;
-  Instant fast_until_, aftermath_until_, unsteady_until_;
+  Instant rerouting_until_, fast_until_, aftermath_until_, unsteady_until_;
   bool compared_members_ = false;
   int looks_revision_ = 0;
   Pace pace_ = Pace::kCalm;

@@ -104,6 +104,25 @@ TEST(Routes, NewSessionThatTookThePlaceOfTheKeptOneProvesNoRoom) {
   EXPECT_FALSE(watch.service(kRw).open_outage());
 }
 
+TEST(Routes, ALoginStallsAtTheServerOnlyIfTheOpenSessionHasRespondedThroughout) {
+  DataSet set(WithRoutes());
+  const auto poll = [&](double at, const SqlLook& standby, const SqlLook& kept) {
+    DeliverSql(set, "pg1", at, 0, Primary(1));
+    DeliverSql(set, "pg2", at, 0, standby);
+    const RouteLook look{.route = kRw, .fresh = false, .landed = kept};
+    set.Observe(EvidenceOf(RouteEyeName("on-premise", kRw, false), {"on-premise", ""}, at, 0, look), NowAt(at));
+  };
+  const auto stall = [&](double since, double now) { return set.StallOf({"on-premise", kRw}, At(since), At(now)); };
+  poll(0, Standby(1), Primary(1));
+  poll(200, Standby(1), Failed(Answer::kTimeout));
+  EXPECT_EQ(stall(199, 200), LoginStall::kUnknown);
+  poll(201, Failed(Answer::kNoHandshake), Primary(1));
+  EXPECT_EQ(stall(199, 202), LoginStall::kUnknown) << "the route may have been switched meanwhile";
+  EXPECT_EQ(stall(202, 205), LoginStall::kAtServer);
+  poll(206, Failed(Answer::kTimeout), Primary(1));
+  EXPECT_EQ(stall(202, 206), LoginStall::kUnknown) << "the login may be at the frozen member";
+}
+
 TEST(Routes, AKeptSessionThatGoesOnProvesNothing) {
   Watch watch;
   watch.See(0, 0.02, kRw, true, Primary(1));
