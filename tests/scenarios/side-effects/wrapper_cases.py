@@ -29,6 +29,8 @@ class Jobs:
         self.reports = trial.host.path("reports")
         self.environment = {"PATH": os.environ["PATH"], "SENTINEL_REPORTS": self.reports}
         self.wrapper = [trial.network.build + "/sentinel-backup-run", "orders", "--"] if trial.is_watched else []
+        for number in SIGNALS:  # The suite itself may run in the background, or under nohup.
+            signal.signal(number, signal.SIG_DFL)
         os.mkdir(self.reports)
         self.run("WRAP true")
         self.confirm_report(0)
