@@ -195,12 +195,12 @@ def postgres_config(*clusters: Settings, login: Optional[Settings] = None, **key
     return {"defaults": {"user": "exporter", "password": PASSWORD, **(login or {})}, "clusters": list(clusters), **keys}
 
 
-def add_pgbouncer(host: Host, server_address: str = "127.0.0.1", **settings: object) -> str:
+def add_pgbouncer(host: Host, server_address: str = "127.0.0.1", databases: str = "*", **settings: object) -> str:
     """Starts the service "pgbouncer", and returns its address and port. The superuser is its administrator."""
     host.write("users", "".join(f'"{role}" "{PASSWORD}"\n' for role in ("postgres", "exporter", "visitor", "app")))
     defaults = {"listen_addr": "*", "listen_port": POOLER_PORT, "unix_socket_dir": "", "auth_type": "trust", "auth_file": "users",
                 "pool_mode": "transaction", "admin_users": "postgres"}
     lines = "".join(f"{name} = {value}\n" for name, value in (defaults | settings).items())
-    host.write("pgbouncer.conf", f"[databases]\n* = host={server_address}\n[pgbouncer]\n{lines}")
+    host.write("pgbouncer.conf", f"[databases]\n{databases} = host={server_address}\n[pgbouncer]\n{lines}")
     host.add_service("pgbouncer", ["pgbouncer", "pgbouncer.conf"])
     return f"{host.address}:{POOLER_PORT}"
