@@ -14,10 +14,6 @@ from trial import RENEWAL_SECONDS, SAME, Trial, case
 ROWS = "select (select count(*) from orders), (select count(*) from events)"
 END_SESSIONS = "select pg_terminate_backend(pid) from pg_stat_activity where datname = 'shop'"
 FEEDBACK = {"hot_standby_feedback": "on", "wal_receiver_status_interval": 1}
-DECLARATIONS = {
-    "direct-probe": Setup({"database": "shop", "probe": {"direct": True}}),
-    "libpq-variable": Setup({}, environment=["PGDATABASE=shop"]),
-}
 
 
 def dead_rows_kept(shop_sql) -> bool:
@@ -26,7 +22,7 @@ def dead_rows_kept(shop_sql) -> bool:
     return not happens(lambda: shop_sql("vacuum orders", "select pg_stat_get_dead_tuples('orders'::regclass)") == [(0,)], 20)
 
 
-@case(SETUPS | DECLARATIONS, quick=["first", "all-keys"])
+@case(SETUPS | {"libpq-variable": Setup({}, environment=["PGDATABASE=shop"])}, quick=["first", "all-keys"])
 def whole_database(trial: Trial, setup: Setup) -> None:
     """These commands need the database for themselves."""
     shop = Shop(trial)
@@ -190,11 +186,11 @@ def only_shop_admitted(trial: Trial, admit) -> None:
     trial.compare("dropdb --force as a superuser", lambda: shop.tool("dropdb", "--force", "--if-exists", "shop"))
 
 
-@case()
-def drop_in(trial: Trial) -> None:
+@case({"variables": DROP_IN, "direct-probe": Setup({"database": "shop", "probe": {"direct": True}})})
+def drop_in(trial: Trial, setup: Setup) -> None:
     """It keeps a session in the database of its connection string, as postgres_exporter does."""
     shop = Shop(trial)
-    shop.watch(DROP_IN)
+    shop.watch(setup)
     trial.compare("logins to other databases", lambda: shop.logged("user=exporter database=(?!shop)"))
     trial.compare("dropdb", lambda: succeeds(lambda: shop.tool("dropdb", "shop")), unavoidable=False)
     trial.compare("dropdb --force as a superuser", lambda: shop.tool("dropdb", "--force", "--if-exists", "shop"))
