@@ -13,6 +13,7 @@ from rig.waiting import happens, until
 from trial import RENEWAL_SECONDS, SAME, Trial, case
 
 BURST = 5
+KEPT_CONNECTION_SECONDS = 330  # With `keep_connection`, a check renews its connection every five minutes.
 
 
 def add_nginx(machine: Machine) -> None:
@@ -83,9 +84,9 @@ def haproxy(trial: Trial, setup) -> None:
     add_nginx(web)
     add_tcp_route(proxy, 80, web.endpoint(80))
     watch(trial, setup(trial, proxy.address))
-    trial.compare("the old process ends after a reload", lambda: reload_haproxy(proxy, RENEWAL_SECONDS))
+    trial.compare("the old process ends after a reload", lambda: reload_haproxy(proxy, KEPT_CONNECTION_SECONDS))
     trial.confirm_healthy()
-    trial.compare("a drained server loses its last session", lambda: drain_tcp_route(proxy, RENEWAL_SECONDS))
+    trial.compare("a drained server loses its last session", lambda: drain_tcp_route(proxy, KEPT_CONNECTION_SECONDS))
 
 
 @case(quick=True)
