@@ -43,9 +43,9 @@ std::string MissingDataText(const MissingData& missing, const Now& now) {
 std::string LostDatabaseText(const LostDatabase& lost, const Now& now) {
   const DatabaseSize left = lost.present.value_or(DatabaseSize());
   std::string text = "since " + ClockText(lost.since_unix_seconds, now) +
-                     SizesText(left.bytes.value_or(0), lost.earlier.bytes.value_or(0));
-  if (left.rows && lost.earlier.rows > 0)
-    text += absl::StrFormat("; it has about %.0f of %.0f rows", *left.rows, *lost.earlier.rows);
+                     SizesText(left.bytes.value_or(0), lost.usual.bytes.value_or(0));
+  if (left.rows && lost.usual.rows > 0)
+    text += absl::StrFormat("; it has about %.0f of %.0f rows", *left.rows, *lost.usual.rows);
   if (lost.was_dropped && lost.present) text += "; it was dropped and created again";
   if (lost.was_last && !lost.is_declared) text += "; it was the last database with data";
   return text + "; " + AcceptanceAdvice("accept_data_loss", lost.since_unix_seconds) + "; " + lost.transient_advice;

@@ -13,6 +13,14 @@ constexpr std::pair<std::string_view, MissingData::Kind> kMissingDataNames[] = {
     {"upgrade_unproven", MissingData::Kind::kUnproven},
     {"upgrade_empty", MissingData::Kind::kEmpty}};
 
+constexpr std::pair<const char*, long long DataMark::*> kIntegersOfMark[] = {
+    {"major_version", &DataMark::major_version},
+    {"timeline", &DataMark::timeline},
+    {"position", &DataMark::position},
+    {"flushed", &DataMark::flushed},
+    {"next_transaction", &DataMark::next_transaction},
+    {"start_microseconds", &DataMark::start_microseconds}};
+
 std::string_view SavedNameOf(std::optional<MissingData::Kind> missing) {
   for (auto [name, kind] : kMissingDataNames)
     if (kind == missing) return name;
@@ -44,15 +52,9 @@ DatabaseSize RestoreSize(JsonView saved) {
 }
 
 JsonValue SaveMark(const DataMark& mark) {
-  JsonObject saved = {{"member", mark.member},
-                      {"system_identifier", mark.system_identifier},
-                      {"major_version", mark.major_version},
-                      {"timeline", mark.timeline},
-                      {"position", mark.position},
-                      {"flushed", mark.flushed},
-                      {"next_transaction", mark.next_transaction},
-                      {"start_microseconds", mark.start_microseconds},
-                      {"seen", mark.seen_unix_seconds}};
+  JsonObject saved = {
+      {"member", mark.member}, {"system_identifier", mark.system_identifier}, {"seen", mark.seen_unix_seconds}};
+  for (const auto& [key, integer] : kIntegersOfMark) saved.emplace_back(key, mark.*integer);
   if (const auto& size = mark.size)
     saved.emplace_back("size", JsonObject{{"bytes", size->bytes},
                                           {"databases", size->databases},
@@ -62,17 +64,11 @@ JsonValue SaveMark(const DataMark& mark) {
 }
 
 DataMark RestoreMark(JsonView saved) {
-  const auto integer = [&](const char* key) { return saved[key].Integer().value_or(0); };
   DataMark mark{.member = std::string(saved["member"].String().value_or("")),
                 .system_identifier = std::string(saved["system_identifier"].String().value_or("")),
-                .major_version = integer("major_version"),
-                .timeline = integer("timeline"),
-                .position = integer("position"),
-                .flushed = integer("flushed"),
-                .next_transaction = integer("next_transaction"),
-                .start_microseconds = integer("start_microseconds"),
                 .seen_unix_seconds = saved["seen"].Number().value_or(0),
                 .is_restored = true};
+  for (const auto& [key, integer] : kIntegersOfMark) mark.*integer = saved[key].Integer().value_or(0);
   if (const JsonView size = saved["size"]; size.IsObject())
     mark.size = ClusterSize{.bytes = size["bytes"].Number().value_or(0),
                             .databases = static_cast<int>(size["databases"].Integer().value_or(0)),

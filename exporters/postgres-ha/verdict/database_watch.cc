@@ -314,15 +314,8 @@ std::vector<LostDatabase> DatabaseWatch::Lost() const {
   std::vector<LostDatabase> lost;
   for (auto& [name, history] : histories_)
     if (history.lost_since && !IsTransient(transient_, name))
-      lost.push_back({.name = name,
-                      .since_unix_seconds = *history.lost_since,
-                      .is_declared = IsDeclared(name),
-                      .was_dropped = history.was_dropped,
-                      .was_last = history.was_last,
-                      .may_be_reload = history.may_be_reload,
-                      .earlier = history.usual,
-                      .present = history.present,
-                      .transient_advice = TransientAdvice(transient_, {name.empty() ? "*" : name})});
-  std::ranges::stable_sort(lost, std::greater(), [](auto& one) { return std::pair(one.pages(), one.earlier.bytes); });
+      lost.push_back({history, name, *history.lost_since, IsDeclared(name),
+                      TransientAdvice(transient_, {name.empty() ? "*" : name})});
+  std::ranges::stable_sort(lost, std::greater(), [](auto& one) { return std::pair(one.pages(), one.usual.bytes); });
   return lost;
 }

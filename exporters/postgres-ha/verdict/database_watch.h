@@ -9,16 +9,27 @@
 #include "exporters/postgres-ha/config.h"
 #include "exporters/postgres-ha/data_size.h"
 
+// What is known of one database. Times are Unix seconds.
+struct DatabaseHistory {
+  DatabaseSize usual = {};
+  double usual_since = 0;
+  std::optional<DatabaseSize> latest = {};  // The last size that has lasted, which is what a backup brings back.
+  DatabaseSize lowest = {};                 // It becomes the usual size once it has lasted.
+  double lowest_since = 0;
+  std::optional<DatabaseSize> present = {};  // Absent if it does not exist.
+  std::optional<double> lost_since = {};
+  bool may_be_reload = false;   // It has not yet been seen missing for kReloadSeconds.
+  bool was_dropped = false;     // It may have been created again.
+  bool was_last = false;        // No other database with data was left.
+  bool has_new_tables = false;  // Most are new, as after a reset.
+  bool operator==(const DatabaseHistory&) const = default;
+};
+
 // A database that is gone or nearly gone.
-struct LostDatabase {
+struct LostDatabase : DatabaseHistory {
   std::string name;  // Empty for the sum of all, which is what version 0.5 saved.
   double since_unix_seconds = 0;
   bool is_declared = false;
-  bool was_dropped = false;    // It may have been created again.
-  bool was_last = false;       // No other database with data was left.
-  bool may_be_reload = false;  // It has not yet been seen missing for kReloadSeconds.
-  DatabaseSize earlier;
-  std::optional<DatabaseSize> present;  // Absent if it does not exist.
   std::string transient_advice;
 
   bool pages() const { return is_declared || was_last; }
@@ -56,19 +67,7 @@ class DatabaseWatch {
   void RestoreSum(double bytes, std::optional<double> lost_since);
 
  private:
-  struct History {
-    DatabaseSize usual = {};
-    double usual_since = 0;
-    std::optional<DatabaseSize> latest = {};  // The last size that has lasted, which is what a backup brings back.
-    DatabaseSize lowest = {};                 // It becomes the usual size once it has lasted.
-    double lowest_since = 0;
-    std::optional<DatabaseSize> present = {};
-    std::optional<double> lost_since = {};
-    bool may_be_reload = false;
-    bool was_dropped = false, was_last = false;  // As in LostDatabase.
-    bool has_new_tables = false;                 // Most are new, as after a reset.
-    bool operator==(const History&) const = default;
-  };
+  using History = DatabaseHistory;
 
   // Surveys have listed a database since its rows were last counted.
   struct AwaitedCount {

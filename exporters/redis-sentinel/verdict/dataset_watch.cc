@@ -12,6 +12,10 @@ namespace {
 
 constexpr Duration kAwayAtMost = 2min;
 constexpr std::size_t kMaxSavedDatabases = 16;  // As many as a server has by default.
+constexpr std::pair<const char*, Info::Number Info::*> kSavedNumbers[] = {
+    {"offset_bytes", &Info::offset_bytes}, {"aof_size", &Info::aof_size_bytes}, {"aof_base", &Info::aof_base_bytes},
+    {"flushes", &Info::flushes_total}, {"full_flushes", &Info::full_flushes_total},
+    {"evicted_keys", &Info::evicted_keys_total}, {"restored", &Info::restored_keys_total}};
 
 // Whether the node has all writes up to `before`, so that only clients and expiry can have removed keys.
 bool Continues(const Dataset& before, const Info& info) {
@@ -110,54 +114,45 @@ JsonValue ToJson(const KeyCount& count) { return JsonObject{{"keys", count.all},
 KeyCount ReadKeyCount(JsonView saved) { return {saved["keys"].Number().value_or(0), saved["permanent"].Number().value_or(0)}; }
 
 JsonValue ToJson(const Dataset& dataset) {
+  JsonArray databases;
+  for (auto& database : std::span(*dataset.databases).first(std::min(dataset.databases->size(), kMaxSavedDatabases)))
+    databases.push_back(JsonObject{{"number", database.number}, {"keys", database.keys}, {"expires", database.expires}});
   JsonObject saved{{"run_id", dataset.run_id},
                    {"replication_id", dataset.replication_id},
-                   {"offset_bytes", dataset.offset_bytes},
                    {"keys", dataset.keys},
                    {"expiring_keys", dataset.expiring_keys},
                    {"expiring_fields", dataset.keys_with_expiring_fields},
-                   {"aof_size", dataset.aof_size_bytes},
-                   {"aof_base", dataset.aof_base_bytes},
                    {"memory", dataset.memory_bytes},
                    {"polled", dataset.polled_unix_seconds},
-                   {"restored", dataset.restored_keys_total},
                    {"used", ToJson(dataset.used)},
                    {"removed_keys", dataset.removed_keys},
-                   {"baseline", ToJson(dataset.baseline)}};
-  if (dataset.evicted_keys_total) saved.emplace_back("evicted_keys", *dataset.evicted_keys_total);
-  JsonArray databases;
-  for (auto& database : std::span(dataset.databases).first(std::min(dataset.databases.size(), kMaxSavedDatabases)))
-    databases.push_back(JsonObject{{"number", database.number}, {"keys", database.keys}, {"expires", database.expires}});
-  saved.emplace_back("flushes", dataset.flushes_total);
-  saved.emplace_back("full_flushes", dataset.full_flushes_total);
-  saved.emplace_back("databases", databases);
+                   {"baseline", ToJson(dataset.baseline)},
+                   {"databases", databases}};
+  for (const auto& [key, number] : kSavedNumbers) saved.emplace_back(key, dataset.*number);
   return saved;
 }
 
 std::optional<Dataset> ReadDataset(JsonView saved) {
   if (!saved.IsObject()) return {};
-  auto text = [&](const char* key) { return std::string(saved[key].String().value_or("")); };
   auto count = [&](const char* key) { return std::max(0LL, saved[key].Integer().value_or(0)); };
-  Dataset dataset{text("run_id"), text("replication_id"), count("offset_bytes"), count("keys"), count("expiring_keys")};
-  dataset.keys_with_expiring_fields = std::min(dataset.keys, count("expiring_fields"));
-  dataset.aof_size_bytes = saved["aof_size"].Integer();
+  Dataset dataset{Info(), count("keys"), count("expiring_keys"), std::min(count("keys"), count("expiring_fields"))};
+  for (const auto& [key, number] : kSavedNumbers)
+    if (saved[key].Integer() >= 0) dataset.*number = count(key);
+  dataset.run_id = saved["run_id"].String().value_or("");
+  dataset.replication_id = saved["replication_id"].String().value_or("");
   dataset.is_from_state_file = true;
-  dataset.aof_base_bytes = saved["aof_base"].Integer();
   dataset.memory_bytes = saved["memory"].Number().value_or(0);
   dataset.polled_unix_seconds = saved["polled"].Number();
-  dataset.restored_keys_total = saved["restored"].Integer();
   dataset.used = ReadDatabaseNumbers(saved["used"]);
-  dataset.flushes_total = saved["flushes"].Integer();
-  dataset.full_flushes_total = saved["full_flushes"].Integer();
   dataset.removed_keys = saved["removed_keys"].Number().value_or(0);
   const KeyCount size{static_cast<double>(dataset.keys), static_cast<double>(dataset.keys - dataset.expiring_keys)};
   dataset.baseline = saved["baseline"].IsObject() ? ReadKeyCount(saved["baseline"]) : size;
-  dataset.evicted_keys_total = saved["evicted_keys"].Integer();
+  std::vector<Database>& databases = dataset.databases.emplace();
   for (JsonView database : saved["databases"].Items()) {
-    if (dataset.databases.size() == kMaxSavedDatabases) break;
+    if (databases.size() == kMaxSavedDatabases) break;
     auto field = [&](const char* key) { return std::clamp<long long>(database[key].Integer().value_or(0), 0, INT32_MAX); };
-    dataset.databases.push_back({.number = static_cast<int>(field("number")), .keys = field("keys"), .expires = field("expires")});
-    if (IsInUse(dataset.databases.back())) dataset.used.insert(dataset.databases.back().number);
+    databases.push_back({.number = static_cast<int>(field("number")), .keys = field("keys"), .expires = field("expires")});
+    if (IsInUse(databases.back())) dataset.used.insert(databases.back().number);
   }
   return dataset;
 }
@@ -177,7 +172,7 @@ double RestoredKeys(const Dataset& before, const Info& info) {
 
 double LoadedKeys(const Dataset& before, const Info& info, const DatabaseNumbers& numbers) {
   if (!HasLoadedOtherData(before, info)) return 0;
-  double keys = CountKeys(info.databases.value(), numbers).all - CountKeys(before.databases, numbers).all;
+  double keys = CountKeys(info.databases.value(), numbers).all - CountKeys(*before.databases, numbers).all;
   // Clients may have written further keys since a snapshot was loaded.
   if (info.aof_enabled == false && info.loaded_keys && info.replication_input_bytes_total <= 0)
     keys = std::min(keys, AsDouble(info.loaded_keys) - AsDouble(before.keys));
@@ -202,14 +197,9 @@ bool DatasetWatch::Step(const Info& info, bool in_use, const Now& at, const std:
   if (!in_use || loads || !keys || !info.offset_bytes) return false;
   const bool was_away = !last_ || at.at - last_at_ > kAwayAtMost;
   const std::optional<Dataset> before = was_away ? last_served : last_;
-  last_ = {.run_id = info.run_id,
-           .replication_id = info.replication_id,
-           .offset_bytes = *info.offset_bytes,
-           .keys = *keys,
-           .aof_size_bytes = info.aof_size_bytes,
-           .aof_base_bytes = info.aof_base_bytes,
-           .memory_bytes = MemoryBytes(info),
-           .polled_unix_seconds = at.unix_seconds};
+  last_ = Dataset{info, *keys};
+  last_->memory_bytes = MemoryBytes(info);
+  last_->polled_unix_seconds = at.unix_seconds;
   for (auto& database : *info.databases) {
     last_->expiring_keys += std::min(database.expires, database.keys);
     last_->keys_with_expiring_fields += std::min(database.with_expiring_fields, database.keys);

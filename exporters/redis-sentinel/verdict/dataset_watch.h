@@ -28,21 +28,13 @@ KeyCount CountKeys(const std::vector<Database>& databases, const DatabaseNumbers
 JsonValue ToJson(const KeyCount& count);
 KeyCount ReadKeyCount(JsonView saved);
 
-// The size of a node's data, and its place in the replication history.
-struct Dataset {
-  std::string run_id, replication_id;
-  long long offset_bytes = 0;
-  long long keys = 0;
-  long long expiring_keys = 0;
-  long long keys_with_expiring_fields = 0;
-  Info::Number aof_size_bytes = {}, aof_base_bytes = {};
+// A poll of a node's data, which always has its offset and its databases. The state file keeps only some fields.
+struct Dataset : Info {
+  long long keys = 0, expiring_keys = 0, keys_with_expiring_fields = 0;
   double memory_bytes = 0;
   std::optional<double> polled_unix_seconds = {};
-  // These are kept only for the data that clients have.
-  std::vector<Database> databases = {};
+  // The rest is kept only for the data that clients have.
   DatabaseNumbers used = {};  // Those that have been seen in use since their last flush.
-  Info::Number flushes_total = {}, full_flushes_total = {}, evicted_keys_total = {}, restored_keys_total = {};
-  Info::Number unsaved_changes = {}, last_save_unix_seconds = {}, expired_keys_total = {};  // These are not saved.
   bool is_from_state_file = false;  // Clients may have done anything since then.
   // Restarts and evictions have removed so many keys since the data had the size `baseline`, so that steps add up.
   double removed_keys = 0;

@@ -18,7 +18,7 @@ struct KeyChange {
 using KeyChanges = std::vector<KeyChange>;
 
 KeyChange ChangeOf(int number, const Dataset& before, const Info& info) {
-  return {number, CountKeys(before.databases, {number}).all, CountKeys(info.databases.value(), {number}).all};
+  return {number, CountKeys(*before.databases, {number}).all, CountKeys(info.databases.value(), {number}).all};
 }
 
 bool IsHalved(const KeyChange& change) { return change.before > 0 && change.after <= change.before / 2; }
@@ -53,13 +53,13 @@ long long CallsSince(Info::Number calls_before, Info::Number calls) {
 // Redis counts a change for each key that is flushed or written. Returns the changes beyond those that the numbers of
 // keys show. They are unknown after a snapshot or a restart.
 std::optional<double> SpareChanges(const Dataset& before, const Info& info) {
-  if (before.run_id != info.run_id || before.last_save_unix_seconds != info.rdb_last_save_unix ||
-      !before.unsaved_changes || info.unsaved_changes < before.unsaved_changes)
+  if (before.run_id != info.run_id || before.rdb_last_save_unix != info.rdb_last_save_unix || !before.unsaved_changes ||
+      info.unsaved_changes < before.unsaved_changes)
     return {};
   double spare = static_cast<double>(*info.unsaved_changes - *before.unsaved_changes) +
                  static_cast<double>(CallsSince(before.expired_keys_total, info.expired_keys_total)) +
                  static_cast<double>(EvictedKeys(before, info));
-  DatabaseNumbers numbers = NumbersOf(before.databases);
+  DatabaseNumbers numbers = NumbersOf(*before.databases);
   numbers.merge(NumbersOf(info.databases.value()));
   for (const int number : numbers) {
     const KeyChange change = ChangeOf(number, before, info);
@@ -119,11 +119,11 @@ Flush AttributeCalls(long long calls, const KeyChanges& lasting, const KeyChange
 Flush FindFlush(const Dataset& before, const Info& info, const std::vector<std::string>& transient,
                 double now_unix_seconds) {
   KeyChanges lasting, caches;
-  for (const Database& database : WithoutTransient(before.databases, transient))
+  for (const Database& database : WithoutTransient(*before.databases, transient))
     if (IsInUse(database)) lasting.push_back(ChangeOf(database.number, before, info));
   DatabaseNumbers known = before.used;
   for (int number = 0; number < kDefaultDatabases; ++number) known.insert(number);  // A cache may never have had a key.
-  known.merge(NumbersOf(before.databases));
+  known.merge(NumbersOf(*before.databases));
   known.merge(NumbersOf(info.databases.value()));
   for (const int number : known)
     if (IsTransient(transient, std::to_string(number))) caches.push_back(ChangeOf(number, before, info));

@@ -122,7 +122,7 @@ bool IncidentWatch::ObserveNode(const NodeLook& look, WatchedNode& node, const M
     CompareWithServed(look, node.dataset, reset, now);
   else if (is_master && reset)
     RecordLoss({.removal = *reset, .node = look.node, .noticed = now.unix_seconds}, now);
-  if (has_size) RecordServed(*node.dataset.last(), info, observed);
+  if (has_size) RecordServed(*node.dataset.last(), observed);
   return restarted || cause != nullptr;
 }
 
@@ -133,12 +133,12 @@ void IncidentWatch::CompareWithServed(const NodeLook& look, const DatasetWatch& 
   Dataset& before = served_.value();
   const Info& info = look.info.value();
   const std::vector<Database> databases = WithoutTransient(info.databases.value(), transient_);
-  const std::vector<Database> former_databases = WithoutTransient(before.databases, transient_);
+  const std::vector<Database> former_databases = WithoutTransient(*before.databases, transient_);
   DataLoss loss{.removal = Removal::kEviction, .node = look.node, .noticed = now.unix_seconds};
   const auto evicted = static_cast<double>(EvictedKeys(before, info));
   // Redis does not say from which database it has evicted.
   const double transient_keys = CountKeys(*info.databases).all - CountKeys(databases).all;
-  const double former_transient_keys = CountKeys(before.databases).all - CountKeys(former_databases).all;
+  const double former_transient_keys = CountKeys(*before.databases).all - CountKeys(former_databases).all;
   if (evicted > std::max(transient_keys, former_transient_keys)) RecordLoss(loss, now);
   const long long missing_keys = watch.missing_keys();
   const double decline = before.baseline.all - (watch.started_empty() ? 0 : CountKeys(databases).all);
@@ -156,7 +156,7 @@ void IncidentWatch::CompareWithServed(const NodeLook& look, const DatasetWatch& 
     loss.removal = *reset;
     const bool shows_in_keys = reset != Removal::kOlderData || decline >= before.baseline.all / 10;
     if (decline <= 0 && former_transient_keys > 0) {
-      loss.databases = NumbersOf(before.databases);
+      loss.databases = NumbersOf(*before.databases);
       for (const Database& database : former_databases) loss.databases.erase(database.number);
     } else if (shows_in_keys) {
       if (CountKeys(former_databases).all == before.baseline.all) loss.databases = NumbersOf(former_databases);
@@ -192,7 +192,7 @@ void IncidentWatch::DetectFlush(const NodeLook& look, const Now& now) {
               .node = look.node,
               .noticed = now.unix_seconds,
               .databases = flush.databases,
-              .had = CountKeys(before.databases, flush.databases),
+              .had = CountKeys(*before.databases, flush.databases),
               .left = CountKeys(info.databases.value(), flush.databases),
               .memory_bytes = before.memory_bytes},
              now);
@@ -219,21 +219,13 @@ void IncidentWatch::RecordLoss(DataLoss loss, const Now& now) {
   losses_.Add(loss, now.unix_seconds);
 }
 
-void IncidentWatch::RecordServed(Dataset dataset, const Info& master, Durability observed) {
-  dataset.databases = master.databases.value();
+void IncidentWatch::RecordServed(Dataset dataset, Durability observed) {
   if (served_) dataset.used = served_->used;
-  for (const Database& database : dataset.databases)
+  for (const Database& database : *dataset.databases)
     if (IsInUse(database)) dataset.used.insert(database.number);
-  dataset.flushes_total = master.flushes_total;
-  dataset.full_flushes_total = master.full_flushes_total;
-  dataset.evicted_keys_total = master.evicted_keys_total;
-  dataset.restored_keys_total = master.restored_keys_total;
-  dataset.unsaved_changes = master.unsaved_changes;
-  dataset.last_save_unix_seconds = master.rdb_last_save_unix;
-  dataset.expired_keys_total = master.expired_keys_total;
   dataset.removed_keys = served_ ? std::max(0.0, served_->removed_keys) : 0;
   dataset.baseline =
-      dataset.removed_keys > 0 ? served_->baseline : CountKeys(WithoutTransient(dataset.databases, transient_));
+      dataset.removed_keys > 0 ? served_->baseline : CountKeys(WithoutTransient(*dataset.databases, transient_));
   const bool is_similar = served_ && observed_ == observed && served_->replication_id == dataset.replication_id &&
                           served_->flushes_total == dataset.flushes_total && served_->used == dataset.used &&
                           served_->aof_base_bytes == dataset.aof_base_bytes &&

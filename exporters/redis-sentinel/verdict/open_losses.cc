@@ -41,7 +41,7 @@ bool HasFormerSize(const DataLoss& loss, const Info& master) {
 // The keys that a file or another server has brought back between two polls.
 double ReturnedKeys(const DataLoss& loss, const Dataset& before, const Info& master) {
   if (HasLoadedLargerData(before, master)) return LostKeys(loss);
-  const double loaded = HasEnoughKeys(loss, before.databases) ? 0 : LoadedKeys(before, master, loss.databases);
+  const double loaded = HasEnoughKeys(loss, *before.databases) ? 0 : LoadedKeys(before, master, loss.databases);
   return loaded + RestoredKeys(before, master);
 }
 

@@ -51,7 +51,7 @@ class IncidentWatch {
   // Compares the data that clients have now with `served_`. `reset` is what the node's own history shows.
   void CompareWithServed(const NodeLook& look, const DatasetWatch& watch, std::optional<Removal> reset, const Now& now);
   void DetectFlush(const NodeLook& look, const Now& now);
-  void RecordServed(Dataset dataset, const Info& master, Durability observed);
+  void RecordServed(Dataset dataset, Durability observed);
 
   Incidents incidents_;
   OpenLosses losses_;

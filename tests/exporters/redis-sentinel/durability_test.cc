@@ -673,12 +673,14 @@ TEST(Durability, TheMaskOfDatabasesInAStateFileOfVersion06IsRead) {
                          .value();
   OpenLosses losses;
   losses.Restore(saved.view());
+  Dataset before;
+  before.databases.emplace();
   Info loaded = MasterInfo();
   loaded.databases = {{0, 2000, 0}};
-  losses.DropRepaired({}, loaded, 2000);
+  losses.DropRepaired(before, loaded, 2000);
   EXPECT_EQ(losses.Causes("a", 2000).size(), 1U);
   loaded.databases = {{2, 2000, 0}};
-  losses.DropRepaired({}, loaded, 2000);
+  losses.DropRepaired(before, loaded, 2000);
   EXPECT_TRUE(losses.Causes("a", 2000).empty());
 }
 
