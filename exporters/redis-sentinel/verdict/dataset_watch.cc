@@ -165,9 +165,10 @@ bool HasStartedSince(const Dataset& before, const Info& info, double now_unix_se
 // An application that stops frees the buffers of all its connections at once.
 double MemoryBytes(const Info& info) { return AsDouble(CountedMemoryBytes(info)) - AsDouble(info.client_memory_bytes); }
 
-double RestoredKeys(const Dataset& before, const Info& info) {
-  if (info.run_id != before.run_id || !before.restored_keys_total) return 0;
-  return std::max(0.0, AsDouble(info.restored_keys_total) - AsDouble(before.restored_keys_total));
+double CountSince(const Dataset& before, const Info& info, Info::Number Info::*counter) {
+  const Info::Number earlier = before.*counter, count = info.*counter;
+  if (info.run_id != before.run_id || !earlier) return 0;
+  return count < earlier ? AsDouble(count) : AsDouble(count) - AsDouble(earlier);  // CONFIG RESETSTAT starts it again.
 }
 
 double LoadedKeys(const Dataset& before, const Info& info, const DatabaseNumbers& numbers) {
@@ -181,11 +182,6 @@ double LoadedKeys(const Dataset& before, const Info& info, const DatabaseNumbers
 
 bool HasLoadedLargerData(const Dataset& before, const Info& info) {
   return !before.is_from_state_file && HasLoadedOtherData(before, info) && HasShrunk(MemoryBytes(info), before.memory_bytes);
-}
-
-long long EvictedKeys(const Dataset& before, const Info& info) {
-  const bool has_evicted = before.run_id == info.run_id && before.evicted_keys_total >= 0 && info.evicted_keys_total > before.evicted_keys_total;
-  return has_evicted ? *info.evicted_keys_total - *before.evicted_keys_total : 0;
 }
 
 bool DatasetWatch::Step(const Info& info, bool in_use, const Now& at, const std::optional<Dataset>& last_served) {

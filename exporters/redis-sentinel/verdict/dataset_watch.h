@@ -43,9 +43,8 @@ struct Dataset : Info {
 
 // Whether this is another process, which is younger than the poll `before`.
 bool HasStartedSince(const Dataset& before, const Info& info, double now_unix_seconds);
-long long EvictedKeys(const Dataset& before, const Info& info);
-// The keys that RESTORE and MIGRATE have written since `before`.
-double RestoredKeys(const Dataset& before, const Info& info);
+// The growth of a counter since `before`. Each process counts from its own start, so it is 0 for another one.
+double CountSince(const Dataset& before, const Info& info, Info::Number Info::*counter);
 // The further keys in these databases, if a file or another server has replaced the data since `before`.
 double LoadedKeys(const Dataset& before, const Info& info, const DatabaseNumbers& numbers);
 // Whether it has replaced them with much larger data. The keys of a queue may have been there, but not its jobs.

@@ -9,6 +9,8 @@
 namespace {
 
 constexpr int kDefaultDatabases = 16;
+// Workers, expiry and UNLINK remove so many keys in a moment.
+constexpr double kFewKeys = 100;
 
 // The keys of one database at both polls.
 struct KeyChange {
@@ -44,21 +46,14 @@ DatabaseNumbers NumbersIn(const KeyChanges& changes) {
   return numbers;
 }
 
-// CONFIG RESETSTAT starts the count again.
-long long CallsSince(Info::Number calls_before, Info::Number calls) {
-  if (!calls_before || !calls) return 0;
-  return calls < calls_before ? *calls : *calls - *calls_before;
-}
-
 // Redis counts a change for each key that is flushed or written. Returns the changes beyond those that the numbers of
 // keys show. They are unknown after a snapshot or a restart.
 std::optional<double> SpareChanges(const Dataset& before, const Info& info) {
-  if (before.run_id != info.run_id || before.rdb_last_save_unix != info.rdb_last_save_unix || !before.unsaved_changes ||
-      info.unsaved_changes < before.unsaved_changes)
-    return {};
-  double spare = static_cast<double>(*info.unsaved_changes - *before.unsaved_changes) +
-                 static_cast<double>(CallsSince(before.expired_keys_total, info.expired_keys_total)) +
-                 static_cast<double>(EvictedKeys(before, info));
+  const bool is_comparable = before.run_id == info.run_id && before.rdb_last_save_unix == info.rdb_last_save_unix;
+  if (!is_comparable || !before.unsaved_changes || info.unsaved_changes < before.unsaved_changes) return {};
+  double spare = 0;
+  for (const auto counter : {&Info::unsaved_changes, &Info::expired_keys_total, &Info::evicted_keys_total})
+    spare += CountSince(before, info, counter);
   DatabaseNumbers numbers = NumbersOf(*before.databases);
   numbers.merge(NumbersOf(info.databases.value()));
   for (const int number : numbers) {
@@ -70,13 +65,12 @@ std::optional<double> SpareChanges(const Dataset& before, const Info& info) {
 
 // Since 7.4, Redis counts a flush only once its keys are freed, and never if the client has left by then.
 bool IsFreeingDatabase(const Info& info, double emptied_keys) {
-  constexpr double kMaxUnlinkedKeys = 100;  // UNLINK frees large keys in the same way.
   const auto to_free = static_cast<double>(info.objects_to_free.value_or(0));
-  return to_free > kMaxUnlinkedKeys && to_free >= emptied_keys / 2;
+  return to_free > kFewKeys && to_free >= emptied_keys / 2;
 }
 
 // Decides which of the databases that must last were hit by so many calls of FLUSHDB.
-Flush AttributeCalls(long long calls, const KeyChanges& lasting, const KeyChanges& caches, const Dataset& before,
+Flush AttributeCalls(double calls, const KeyChanges& lasting, const KeyChanges& caches, const Dataset& before,
                      const Info& info) {
   constexpr double kMaxDrainedPerFlushedKey = 10;
   constexpr double kMemoryNoiseBytes = 100'000;
@@ -129,20 +123,22 @@ Flush FindFlush(const Dataset& before, const Info& info, const std::vector<std::
     if (IsTransient(transient, std::to_string(number))) caches.push_back(ChangeOf(number, before, info));
   const KeyChanges emptied = Those(lasting, IsHalved);
 
-  // The calls that another server has counted may be old ones, unless it has only just started.
   const bool is_new = HasStartedSince(before, info, now_unix_seconds);
-  const bool are_calls_recent = is_new || before.run_id == info.run_id;
-  if (CallsSince(is_new ? 0 : before.full_flushes_total, info.full_flushes_total) > 0)
-    return {.databases = NumbersIn(are_calls_recent ? lasting : emptied), .is_of_all = true};
-
-  const long long calls = CallsSince(is_new ? 0 : before.flushes_total, info.flushes_total);
-  if (calls > 0)
-    return are_calls_recent || !emptied.empty() ? AttributeCalls(calls, lasting, caches, before, info) : Flush();
+  const auto calls_of = [&](Info::Number Info::*counter) {
+    return is_new ? static_cast<double>((info.*counter).value_or(0)) : CountSince(before, info, counter);
+  };
+  if (calls_of(&Info::full_flushes_total) > 0) return {.databases = NumbersIn(lasting), .is_of_all = true};
+  if (const double calls = calls_of(&Info::flushes_total); calls > 0)
+    return AttributeCalls(calls, lasting, caches, before, info);
 
   const double emptied_keys = SumOf(emptied).before + SumOf(Those(caches, IsHalved)).before;
   Flush flush;
   if (!emptied.empty() && IsFreeingDatabase(info, emptied_keys))
     flush = AttributeCalls(1, lasting, caches, before, info);
+  // The calls that another server has counted may be of any age.
+  const bool lacks_much = SumOf(emptied).before > kFewKeys || HasShrunk(before.memory_bytes, MemoryBytes(info));
+  if (flush.databases.empty() && before.run_id != info.run_id && info.flushes_total > 0 && lacks_much)
+    flush = {.databases = NumbersIn(emptied), .is_doubtful = true};
   flush.may_follow = flush.databases.empty() && emptied_keys > 0 && info.objects_to_free > 0;
   return flush;
 }

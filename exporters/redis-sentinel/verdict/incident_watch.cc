@@ -135,7 +135,7 @@ void IncidentWatch::CompareWithServed(const NodeLook& look, const DatasetWatch& 
   const std::vector<Database> databases = WithoutTransient(info.databases.value(), transient_);
   const std::vector<Database> former_databases = WithoutTransient(*before.databases, transient_);
   DataLoss loss{.removal = Removal::kEviction, .node = look.node, .noticed = now.unix_seconds};
-  const auto evicted = static_cast<double>(EvictedKeys(before, info));
+  const double evicted = CountSince(before, info, &Info::evicted_keys_total);
   // Redis does not say from which database it has evicted.
   const double transient_keys = CountKeys(*info.databases).all - CountKeys(databases).all;
   const double former_transient_keys = CountKeys(*before.databases).all - CountKeys(former_databases).all;

@@ -42,7 +42,7 @@ bool HasFormerSize(const DataLoss& loss, const Info& master) {
 double ReturnedKeys(const DataLoss& loss, const Dataset& before, const Info& master) {
   if (HasLoadedLargerData(before, master)) return LostKeys(loss);
   const double loaded = HasEnoughKeys(loss, *before.databases) ? 0 : LoadedKeys(before, master, loss.databases);
-  return loaded + RestoredKeys(before, master);
+  return loaded + CountSince(before, master, &Info::restored_keys_total);
 }
 
 std::vector<std::string> NamesOf(const DatabaseNumbers& numbers) {

@@ -630,6 +630,24 @@ TEST(Durability, FreedMemoryShowsAFlushThatATransientCacheCouldExplain) {
   }
 }
 
+TEST(Durability, AnotherServersFlushesAreNoProof) {
+  for (const auto& [former_calls, calls] : {std::pair(2, 1), {1, 2}, {0, 3}, {2, 2}})
+    for (const bool flushes_all : {false, true})
+      for (const long long keys : {1, 2000}) {
+        SingleServer server("aof");
+        server.info.databases = {{0, keys, 0}};
+        server.info.flushes_total = former_calls;
+        server.info.full_flushes_total = flushes_all ? former_calls : 0;
+        server.Run(5);
+        server.PromoteReplica();
+        server.info.databases.emplace();
+        server.info.flushes_total = calls;
+        server.info.full_flushes_total = flushes_all ? calls : 0;
+        server.Run(50);
+        EXPECT_EQ(server.Faults(), keys == 1 ? "" : kFlushTicket) << former_calls << " " << calls;
+      }
+}
+
 TEST(Durability, EvictionsCountOnlyForTheKeysThatThePolicyMayEvict) {
   for (const bool jobs_expire : {false, true}) {
     SingleServer server("aof");

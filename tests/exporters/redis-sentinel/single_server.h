@@ -73,6 +73,18 @@ struct SingleServer : Replay {
     info.replication_id += "'";
     info.databases.emplace();
   }
+  // The address now leads to a server that has been running for a day.
+  void SwitchServer() {
+    info.run_id += "'";
+    info.replication_id += "'";
+    info.uptime = std::chrono::hours(24);
+  }
+  void PromoteReplica() {
+    info.second_replication_id = info.replication_id;
+    info.second_offset_bytes = info.offset_bytes.value() + 1;
+    info.replication_input_bytes_total = 1;
+    SwitchServer();
+  }
   // As MIGRATE does from another server.
   void RestoreKeys(const std::vector<Database>& databases) {
     info.databases = databases;
