@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <functional>
 #include <optional>
 
 #include "common/verdict/lost_data.h"
@@ -11,134 +12,130 @@ namespace {
 constexpr int kDefaultDatabases = 16;
 // Workers, expiry and UNLINK remove so many keys in a moment.
 constexpr double kFewKeys = 100;
+constexpr double kMemoryNoiseBytes = 100'000;
+// A cache that has lost less of the keys was not flushed, or has too few to explain what is missing.
+constexpr double kTenth = 0.1;
 
-// The keys of one database at both polls.
+// The keys of one database at both polls, or the sum of several.
 struct KeyChange {
-  int number = 0;
+  DatabaseNumbers numbers = {};
   double before = 0, after = 0;
 };
 using KeyChanges = std::vector<KeyChange>;
 
-KeyChange ChangeOf(int number, const Dataset& before, const Info& info) {
-  return {number, CountKeys(*before.databases, {number}).all, CountKeys(info.databases.value(), {number}).all};
-}
-
 bool IsHalved(const KeyChange& change) { return change.before > 0 && change.after <= change.before / 2; }
 
-template <class Predicate>
-KeyChanges Those(KeyChanges changes, Predicate is_wanted) {
-  std::erase_if(changes, [&](const KeyChange& change) { return !is_wanted(change); });
-  return changes;
-}
-
-KeyChange SumOf(const KeyChanges& changes) {
+KeyChange SumOf(const KeyChanges& changes, const std::function<bool(const KeyChange&)>& is_wanted = {}) {
   KeyChange sum;
   for (const KeyChange& change : changes) {
+    if (is_wanted && !is_wanted(change)) continue;
+    sum.numbers.insert(change.numbers.begin(), change.numbers.end());
     sum.before += change.before;
     sum.after += change.after;
   }
   return sum;
 }
 
-DatabaseNumbers NumbersIn(const KeyChanges& changes) {
-  DatabaseNumbers numbers;
-  for (const KeyChange& change : changes) numbers.insert(change.number);
-  return numbers;
+struct Keyspace {
+  KeyChanges all, lasting, caches;  // Only those that were in use count as lasting.
+};
+
+Keyspace KeyspaceOf(const Dataset& before, const Info& info, const std::vector<std::string>& transient) {
+  DatabaseNumbers known = before.used;
+  for (int number = 0; number < kDefaultDatabases; ++number) known.insert(number);  // A cache may never have had a key.
+  known.merge(NumbersOf(*before.databases));
+  known.merge(NumbersOf(info.databases.value()));
+  Keyspace keys;
+  for (const int number : known) {
+    keys.all.push_back(
+        {{number}, CountKeys(*before.databases, {number}).all, CountKeys(*info.databases, {number}).all});
+    const auto was_in_use = [&](const Database& one) { return one.number == number && IsInUse(one); };
+    if (IsTransient(transient, std::to_string(number)))
+      keys.caches.push_back(keys.all.back());
+    else if (std::ranges::any_of(*before.databases, was_in_use))
+      keys.lasting.push_back(keys.all.back());
+  }
+  return keys;
 }
 
 // Redis counts a change for each key that is flushed or written. Returns the changes beyond those that the numbers of
 // keys show. They are unknown after a snapshot or a restart.
-std::optional<double> SpareChanges(const Dataset& before, const Info& info) {
+std::optional<double> SpareChanges(const KeyChanges& all, const Dataset& before, const Info& info) {
   const bool is_comparable = before.run_id == info.run_id && before.rdb_last_save_unix == info.rdb_last_save_unix;
   if (!is_comparable || !before.unsaved_changes || info.unsaved_changes < before.unsaved_changes) return {};
   double spare = 0;
   for (const auto counter : {&Info::unsaved_changes, &Info::expired_keys_total, &Info::evicted_keys_total})
     spare += CountSince(before, info, counter);
-  DatabaseNumbers numbers = NumbersOf(*before.databases);
-  numbers.merge(NumbersOf(info.databases.value()));
-  for (const int number : numbers) {
-    const KeyChange change = ChangeOf(number, before, info);
-    spare -= std::abs(change.after - change.before);
-  }
+  for (const KeyChange& change : all) spare -= std::abs(change.after - change.before);
   return std::max(0.0, spare);
 }
 
-// Since 7.4, Redis counts a flush only once its keys are freed, and never if the client has left by then.
-bool IsFreeingDatabase(const Info& info, double emptied_keys) {
-  const auto to_free = static_cast<double>(info.objects_to_free.value_or(0));
-  return to_free > kFewKeys && to_free >= emptied_keys / 2;
+// The memory that the server has freed beyond the share that the caches' missing keys may explain.
+enum class Freed { kNothing, kSome, kMuch };
+Freed FreedMemory(double missing_share, const Dataset& before, const Info& info) {
+  const double expected_bytes = before.memory_bytes * (1 - missing_share);
+  const bool has_shrunk = HasShrunk(expected_bytes, MemoryBytes(info));
+  const bool is_previous_poll = before.run_id == info.run_id && !before.is_from_state_file;
+  if (!is_previous_poll) return has_shrunk ? Freed::kSome : Freed::kNothing;  // Workers have had time to free much.
+  if (MemoryBytes(info) >= expected_bytes - kMemoryNoiseBytes) return Freed::kNothing;
+  return has_shrunk ? Freed::kMuch : Freed::kSome;
 }
 
-// Decides which of the databases that must last were hit by so many calls of FLUSHDB.
-Flush AttributeCalls(double calls, const KeyChanges& lasting, const KeyChanges& caches, const Dataset& before,
-                     const Info& info) {
-  constexpr double kMaxDrainedPerFlushedKey = 10;
-  constexpr double kMemoryNoiseBytes = 100'000;
-  constexpr double kIntactCacheShare = 0.9;
-  const std::optional<double> spare = SpareChanges(before, info);
-  const auto may_be_flushed = [&](const KeyChange& change) {
-    return IsHalved(change) || !spare || *spare >= 2 * std::min(change.before, change.after);
-  };
-  const KeyChanges emptied_caches = Those(caches, IsHalved);
-  // If clients write enough to refill any of the databases, only the memory shows that a long queue is gone.
-  const KeyChange cached = SumOf(caches);
-  const double kept_share = cached.after < cached.before ? cached.after / cached.before : 1;
-  const bool is_previous_poll = before.run_id == info.run_id && !before.is_from_state_file;
-  const double expected_bytes = before.memory_bytes * kept_share;
-  const bool has_shrunk = HasShrunk(expected_bytes, MemoryBytes(info));
-  const bool has_freed = is_previous_poll ? MemoryBytes(info) < expected_bytes - kMemoryNoiseBytes : has_shrunk;
-  const bool has_lost_memory = emptied_caches.empty() && has_freed;
+// Decides what so many calls of FLUSHDB did to the databases that must last. METHOD.md has the same steps.
+Flush AttributeCalls(double calls, const Keyspace& keys, const Dataset& before, const Info& info) {
+  // 1. Blame those that were emptied, or else those that may be full again. That takes two changes for each key.
+  const std::optional<double> spare = SpareChanges(keys.all, before, info);
+  const auto looks_flushed = [&](auto& one) { return IsHalved(one) || spare >= 2 * std::min(one.before, one.after); };
+  const auto may_be_flushed = [&](auto& one) { return !spare || looks_flushed(one); };
+  const KeyChange emptied = SumOf(keys.lasting, IsHalved);
+  const bool is_hidden = emptied.numbers.empty();
+  Flush flush{.databases = (is_hidden ? SumOf(keys.lasting, may_be_flushed) : emptied).numbers, .is_hidden = is_hidden};
+  flush.is_doubtful = is_hidden && calls < static_cast<double>(flush.databases.size());
 
-  if (const KeyChanges emptied = Those(lasting, IsHalved); !emptied.empty()) {
-    // Workers may have drained a queue while a cache was flushed.
-    const KeyChanges flushed = spare && !has_lost_memory ? Those(caches, may_be_flushed) : emptied_caches;
-    const bool is_drained = calls <= std::ranges::count_if(flushed, &KeyChange::before) &&
-                            SumOf(emptied).before <= kMaxDrainedPerFlushedKey * SumOf(flushed).before;
-    return is_drained ? Flush() : Flush{.databases = NumbersIn(emptied)};
-  }
-  const KeyChanges refilled = Those(lasting, may_be_flushed);
-  // Workers can free a little memory in a moment, and a cache may have lost only its large keys.
-  const bool proves_loss = has_lost_memory && is_previous_poll && has_shrunk && kept_share > kIntactCacheShare;
-  if (proves_loss || std::ranges::none_of(caches, may_be_flushed))
-    return {.databases = NumbersIn(refilled), .is_hidden = true, .is_doubtful = std::ssize(refilled) > calls};
-  // A further call has either hit the cache again, or the queue beside it.
-  const bool has_further_call = !emptied_caches.empty() && calls > std::ssize(emptied_caches) && is_previous_poll &&
-                                HasShrunk(before.memory_bytes, MemoryBytes(info));
-  if (!has_lost_memory && !has_further_call) return {};
-  return {.databases = NumbersIn(refilled), .is_hidden = true, .is_doubtful = true};
+  // 2. That stands if no cache can have been hit, or if the caches have kept their keys and the memory is gone.
+  if (std::ranges::none_of(keys.caches, may_be_flushed)) return flush;
+  const double many_keys = emptied.before > kFewKeys ? emptied.before : 0;
+  double missing_share = 0;
+  for (const KeyChange& cache : keys.caches)
+    if (cache.after < cache.before) missing_share += (cache.before - cache.after) / (cache.before + many_keys);
+  const bool are_caches_intact = missing_share < kTenth && before.objects_to_free <= 0;
+  const Freed needed = is_hidden ? Freed::kMuch : Freed::kSome;
+  if (are_caches_intact && FreedMemory(missing_share, before, info) >= needed) return flush;
+
+  // 3. It is doubtful if the caches do not explain the freed memory, or all calls.
+  flush.is_doubtful = true;
+  const KeyChange cached = SumOf(keys.caches);
+  const Freed freed = FreedMemory(cached.after < cached.before ? 1 - cached.after / cached.before : 0, before, info);
+  if (freed != Freed::kNothing && std::ranges::none_of(keys.caches, IsHalved)) return flush;
+  const auto explains_call = [&](auto& one) { return looks_flushed(one) && one.before > kTenth * emptied.before; };
+  const bool has_further_call = calls > static_cast<double>(std::ranges::count_if(keys.caches, explains_call));
+  return has_further_call && (!is_hidden || HasShrunk(before.memory_bytes, MemoryBytes(info))) ? flush : Flush();
 }
 
 }  // namespace
 
 Flush FindFlush(const Dataset& before, const Info& info, const std::vector<std::string>& transient,
                 double now_unix_seconds) {
-  KeyChanges lasting, caches;
-  for (const Database& database : WithoutTransient(*before.databases, transient))
-    if (IsInUse(database)) lasting.push_back(ChangeOf(database.number, before, info));
-  DatabaseNumbers known = before.used;
-  for (int number = 0; number < kDefaultDatabases; ++number) known.insert(number);  // A cache may never have had a key.
-  known.merge(NumbersOf(*before.databases));
-  known.merge(NumbersOf(info.databases.value()));
-  for (const int number : known)
-    if (IsTransient(transient, std::to_string(number))) caches.push_back(ChangeOf(number, before, info));
-  const KeyChanges emptied = Those(lasting, IsHalved);
-
+  const Keyspace keys = KeyspaceOf(before, info, transient);
   const bool is_new = HasStartedSince(before, info, now_unix_seconds);
   const auto calls_of = [&](Info::Number Info::*counter) {
     return is_new ? static_cast<double>((info.*counter).value_or(0)) : CountSince(before, info, counter);
   };
-  if (calls_of(&Info::full_flushes_total) > 0) return {.databases = NumbersIn(lasting), .is_of_all = true};
-  if (const double calls = calls_of(&Info::flushes_total); calls > 0)
-    return AttributeCalls(calls, lasting, caches, before, info);
+  if (calls_of(&Info::full_flushes_total) > 0) return {.databases = SumOf(keys.lasting).numbers, .is_of_all = true};
 
-  const double emptied_keys = SumOf(emptied).before + SumOf(Those(caches, IsHalved)).before;
-  Flush flush;
-  if (!emptied.empty() && IsFreeingDatabase(info, emptied_keys))
-    flush = AttributeCalls(1, lasting, caches, before, info);
+  // Since 7.4, Redis counts a flush only once its keys are freed, and never if the client has left by then.
+  const KeyChange emptied = SumOf(keys.lasting, IsHalved);
+  const double emptied_keys = emptied.before + SumOf(keys.caches, IsHalved).before;
+  const auto to_free = static_cast<double>(info.objects_to_free.value_or(0));
+  const bool is_freeing_database = emptied.before > 0 && to_free > kFewKeys && to_free >= emptied_keys / 2;
+  const double calls = std::max(calls_of(&Info::flushes_total), is_freeing_database ? 1.0 : 0.0);
   // The calls that another server has counted may be of any age.
-  const bool lacks_much = SumOf(emptied).before > kFewKeys || HasShrunk(before.memory_bytes, MemoryBytes(info));
-  if (flush.databases.empty() && before.run_id != info.run_id && info.flushes_total > 0 && lacks_much)
-    flush = {.databases = NumbersIn(emptied), .is_doubtful = true};
-  flush.may_follow = flush.databases.empty() && emptied_keys > 0 && info.objects_to_free > 0;
+  const bool lacks_much = emptied.before > kFewKeys || HasShrunk(before.memory_bytes, MemoryBytes(info));
+  Flush flush;
+  if (calls > 0)
+    flush = AttributeCalls(calls, keys, before, info);
+  else if (before.run_id != info.run_id && info.flushes_total > 0 && lacks_much)
+    flush = {.databases = emptied.numbers, .is_doubtful = true};
+  flush.may_follow = flush.databases.empty() && calls_of(&Info::flushes_total) == 0 && emptied_keys > 0 && to_free > 0;
   return flush;
 }

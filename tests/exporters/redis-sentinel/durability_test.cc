@@ -293,12 +293,14 @@ TEST(Durability, AFlushOfFewLargeKeysIsFoundWhenRedisCountsItLate) {
     SingleServer server("aof");
     server.Transient({"1"});
     server.info.databases = {{0, 1, 0}, {1, 5000, 5000}};
+    server.info.memory_used_bytes = 9'000'000;
     server.Run(5);
     server.info.objects_to_free = server.info.databases->at(flushed).keys;
     server.info.databases->resize(0);  // If the cache was flushed, workers have drained the queue.
     if (flushed == 0) server.info.databases = {{1, 5000, 5000}};
     server.Run(2);
     server.info.objects_to_free = 0;
+    server.info.memory_used_bytes = 5'000'000;
     server.info.flushes_total = 1;
     server.Run(50);
     EXPECT_EQ(server.Faults(), flushed == 0 ? kFlushPage : "");
@@ -356,7 +358,9 @@ TEST(Durability, TheAdvisedTransientEndsAFlushForGood) {
   server.Transient({"3"});
   for (int deployment = 1; deployment <= 2; ++deployment) {
     server.info.databases = {{40, 2000, 0}};
+    server.info.memory_used_bytes = 1'200'000;
     server.Run(5);
+    server.info.memory_used_bytes = 1'000'000;
     server.info.databases.emplace();
     server.info.flushes_total = deployment;
     server.Run(50);
@@ -565,9 +569,11 @@ TEST(Durability, AnyFlushCountsExceptThatOfATransientDatabase) {
     server.Transient(c.transient);
     server.info.databases = c.before;
     server.info.unsaved_changes = 0;
+    server.info.memory_used_bytes = 1'000'000 + 200 * KeysOf(server.info).value();
     server.Run(5);
     server.info.unsaved_changes = 50 + static_cast<long long>(CountKeys(c.before).all - CountKeys(c.after).all);
     server.info.databases = c.after;
+    server.info.memory_used_bytes = 1'000'000 + 200 * KeysOf(server.info).value();
     server.info.flushes_total = 1;
     server.info.full_flushes_total = c.flushes_all;
     server.Run(50);
@@ -628,6 +634,63 @@ TEST(Durability, FreedMemoryShowsAFlushThatATransientCacheCouldExplain) {
     server.Run(50);
     EXPECT_EQ(server.Faults(), c.faults) << c.what;
   }
+}
+
+// The lasting database 0 is empty at the second poll. The server uses 30 MB at the first.
+TEST(Durability, BesideACacheThatMayHaveBeenFlushedOnlyTheMemoryPages) {
+  struct Case {
+    std::string what;
+    long long keys = 3, cached_before = 0, cached_after = 0, calls = 1, freed_bytes = 0;
+    bool has_saved = false;
+    std::string faults = kFlushTicket;
+  };
+  const std::vector<Case> cases = {
+      {.what = "a cache is cleared once", .cached_before = 500, .freed_bytes = 20'000'000, .faults = ""},
+      {.what = "twice", .cached_before = 500, .calls = 2, .freed_bytes = 20'000'000},
+      {.what = "again, while it is empty"},
+      {.what = "it has one large key", .keys = 40, .cached_before = 1, .freed_bytes = 900'000},
+      {.what = "its small keys are back", .cached_before = 25, .cached_after = 20, .freed_bytes = 9'000'000},
+      {.what = "it is full again, and a snapshot hides that", .cached_before = 9, .cached_after = 9, .has_saved = true},
+      {.what = "a queue is flushed beside an empty cache", .freed_bytes = 200'000, .faults = kFlushPage},
+      {.what = "sessions are flushed, which starts a snapshot",
+       .keys = 20'000,
+       .cached_before = 9000,
+       .cached_after = 8990,
+       .freed_bytes = 2'000'000,
+       .has_saved = true,
+       .faults = kFlushPage}};
+  for (const Case& c : cases) {
+    SingleServer server("aof");
+    server.Transient({"1"});
+    server.info.databases = {{0, c.keys, 0}, {1, c.cached_before, 0}};
+    server.info.memory_used_bytes = 30'000'000;
+    server.info.unsaved_changes = 0;
+    server.Run(5);
+    server.info.databases = {{1, c.cached_after, 0}};
+    *server.info.memory_used_bytes -= c.freed_bytes;
+    server.info.unsaved_changes = c.keys + c.cached_before + c.cached_after;
+    if (c.has_saved) server.info.rdb_last_save_unix = 1;
+    server.info.flushes_total = c.calls;
+    server.Run(50);
+    EXPECT_EQ(server.Faults(), c.faults) << c.what;
+  }
+}
+
+TEST(Durability, MemoryThatAnEarlierFlushOfTheCacheFreesIsNoLoss) {
+  SingleServer server("aof");
+  server.Transient({"1"});
+  server.info.databases = {{0, 3, 0}, {1, 900'000, 0}};
+  server.info.memory_used_bytes = 200'000'000;
+  server.Run(5);
+  server.info.databases = {{0, 3, 0}};
+  server.info.objects_to_free = 900'000;
+  server.info.flushes_total = 1;
+  server.Run(1);
+  server.info.objects_to_free = 0;
+  server.info.memory_used_bytes = 1'000'000;
+  server.info.flushes_total = 2;
+  server.Run(50);
+  EXPECT_EQ(server.Faults(), kFlushTicket);
 }
 
 TEST(Durability, AnotherServersFlushesAreNoProof) {
