@@ -11,6 +11,7 @@ using namespace std::chrono_literals;
 namespace {
 
 constexpr Duration kAwayAtMost = 2min;
+constexpr double kEmptyBaseBytes = 1024;
 constexpr std::size_t kMaxSavedDatabases = 16;  // As many as a server has by default.
 constexpr std::pair<const char*, Info::Number Info::*> kSavedNumbers[] = {
     {"offset_bytes", &Info::offset_bytes}, {"aof_size", &Info::aof_size_bytes}, {"aof_base", &Info::aof_base_bytes},
@@ -41,7 +42,6 @@ bool HasFileOfPolledSize(const Dataset& before, const Info& info) {
 // A copy from before a rewrite is often larger than the file, but it has another base. Until a restart, Redis adds the
 // writes during the last rewrite to the base. Before the first rewrite, it reports 0.
 bool SeemsToContinueFile(const Dataset& before, const Info& info) {
-  constexpr double kEmptyBaseBytes = 1024;
   const double base = AsDouble(info.aof_base_bytes), former_base = AsDouble(before.aof_base_bytes);
   const bool has_same_base =
       before.aof_base_bytes == 0 ? base < kEmptyBaseBytes : base <= former_base && base >= 0.9 * former_base;
@@ -55,6 +55,15 @@ bool HasLoadedNothing(const Dataset& before, const Info& info) {
   // With aof-use-rdb-preamble no, a file that was never rewritten has an empty base, too.
   const bool may_be_former_file = before.aof_base_bytes <= 0 && HasLoadedNoSmallerFile(before, info);
   return info.aof_base_bytes == 0 && !may_be_former_file;
+}
+
+// A server that is older than the last poll may have been prepared by copying the keys, but it then has their memory.
+bool HasStartedEmpty(const Dataset& before, const Info& info, double now_unix_seconds) {
+  if (HasStartedSince(before, info, now_unix_seconds)) return HasLoadedNothing(before, info);
+  const bool has_empty_base = info.aof_base_bytes > 0 && info.aof_base_bytes < kEmptyBaseBytes;
+  const bool may_have_data = info.run_id == before.run_id || info.role != Role::kMaster ||
+                       !info.second_replication_id.empty() || info.restored_keys_total > 0;
+  return !may_have_data && (has_empty_base || HasLoadedNothing(before, info)) && HasShrunk(before.memory_bytes, MemoryBytes(info));
 }
 
 // An ordinary restart loads what was there before.
@@ -203,8 +212,7 @@ bool DatasetWatch::Step(const Info& info, bool in_use, const Now& at, const std:
   last_at_ = at.at;
   if (!before || before->keys == 0 || (was_away && info.role == Role::kReplica)) return false;
   if (Continues(*before, info) || SeemsToContinueFile(*before, info)) return false;
-  // A server that is older than the last poll may have been prepared by copying the keys.
-  started_empty_ = HasStartedSince(*before, info, at.unix_seconds) && HasLoadedNothing(*before, info);
+  started_empty_ = HasStartedEmpty(*before, info, at.unix_seconds);
   // Workers may drain a queue between the restart and this poll. Of an append-only file, Redis counts only the base.
   const long long loaded = info.run_id == before->run_id || info.aof_enabled == true ? 0 : info.loaded_keys.value_or(0);
   const long long kept = started_empty_ ? 0 : std::max(*keys, loaded);

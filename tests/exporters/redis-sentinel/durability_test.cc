@@ -235,6 +235,32 @@ TEST(Durability, TheAppendOnlyFileShowsWhatARestartHasKept) {
     }
 }
 
+// Producers have written the queue's three keys on the other server by the time of its first poll.
+TEST(Durability, ARunningServerIsEmptyIfItHasLoadedNothingAndLacksTheMemory) {
+  const std::vector<std::tuple<std::string, std::function<void(Info&)>, std::string>> cases = {
+      {"a new pod", [](Info&) {}, kPage},
+      {"it has been restarted while it was empty", [](Info& info) { info.aof_base_bytes = 89; }, kPage},
+      {"it has only snapshots", [](Info& info) { info.aof_enabled = false; }, kPage},
+      {"a script has copied the jobs", [](Info& info) { info.memory_used_bytes = 6'500'000; }, ""},
+      {"MIGRATE has copied them, but no bloat", [](Info& info) { info.restored_keys_total = 3; }, ""},
+      {"it has loaded a compact file", [](Info& info) { info.aof_base_bytes = 500'000; }, ""},
+      {"it was a replica, and lagged", [](Info& info) { info.second_replication_id = "a"; }, ""}};
+  for (const auto& [what, prepare, faults] : cases) {
+    SingleServer server("any");
+    server.info.databases = {{0, 3, 0}};
+    server.info.memory_used_bytes = 7'000'000;
+    server.info.aof_size_bytes = 6'000'000;
+    server.info.aof_base_bytes = server.info.loaded_keys = server.info.expired_keys_at_load = 0;
+    server.Run(5);
+    server.SwitchServer();
+    server.info.memory_used_bytes = 1'000'000;
+    server.info.aof_size_bytes = 900;
+    prepare(server.info);
+    server.Run(50);
+    EXPECT_EQ(server.Faults(), faults) << what;
+  }
+}
+
 TEST(Durability, AFileWithoutAPreambleIsNotTakenForANewOne) {
   SingleServer server("aof");
   server.info.aof_base_bytes = 0;
