@@ -20,6 +20,8 @@ constexpr std::pair<const char*, Info::Number Info::*> kSavedNumbers[] = {
 
 // Whether the node has all writes up to `before`, so that only clients and expiry can have removed keys.
 bool Continues(const Dataset& before, const Info& info) {
+  // A master's history gets a new ID when its first replica connects.
+  if (info.run_id == before.run_id && info.replication_input_bytes_total == 0) return true;
   if (before.replication_id.empty()) return info.run_id == before.run_id;
   if (info.replication_id == before.replication_id) return info.offset_bytes >= before.offset_bytes;
   return info.second_replication_id == before.replication_id && info.second_offset_bytes > before.offset_bytes;

@@ -791,6 +791,16 @@ TEST(Durability, TheMaskOfDatabasesInAStateFileOfVersion06IsRead) {
   EXPECT_TRUE(losses.Causes("a", 2000).empty());
 }
 
+TEST(Durability, AQueueMayDrainWhileTheFirstReplicaConnects) {
+  SingleServer server("aof");
+  server.info.replication_input_bytes_total = 0;
+  server.Run(5);
+  server.info.replication_id += "'";
+  server.info.databases.emplace();
+  server.Run(50);
+  EXPECT_EQ(server.Faults(), "");
+}
+
 TEST(Durability, AQueueThatWorkersDrainIsNoLoss) {
   SingleServer server("aof");
   server.info.flushes_total = 3;
