@@ -90,7 +90,9 @@ Flush AttributeCalls(double calls, const Keyspace& keys, const Dataset& before, 
   const KeyChange emptied = SumOf(keys.lasting, IsHalved);
   const bool is_hidden = emptied.numbers.empty();
   Flush flush{.databases = (is_hidden ? SumOf(keys.lasting, may_be_flushed) : emptied).numbers, .is_hidden = is_hidden};
-  flush.is_doubtful = is_hidden && calls < static_cast<double>(flush.databases.size());
+  const bool are_too_many = static_cast<double>(flush.databases.size()) > calls;
+  flush.is_doubtful = is_hidden && are_too_many;
+  flush.is_inferred = emptied.before <= kFewKeys || are_too_many;
 
   // 2. That stands if no cache can have been hit, or if the caches have kept their keys and the memory is gone.
   if (std::ranges::none_of(keys.caches, may_be_flushed)) return flush;

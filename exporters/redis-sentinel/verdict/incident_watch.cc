@@ -161,7 +161,8 @@ void IncidentWatch::CompareWithServed(const NodeLook& look, const DatasetWatch& 
     } else if (shows_in_keys) {
       if (CountKeys(former_databases).all == before.baseline.all) loss.databases = NumbersOf(former_databases);
       loss.had = before.baseline;
-      if (!watch.started_empty()) loss.left = CountKeys(databases, loss.databases);
+      loss.left = CountKeys(databases, loss.databases);
+      loss.is_inferred = reset == Removal::kMassEviction && former_transient_keys > 0;
       loss.memory_bytes = before.memory_bytes;
     }
     if (reset != Removal::kOlderData) before.removed_keys = 0;
@@ -181,8 +182,10 @@ void IncidentWatch::DetectFlush(const NodeLook& look, const Now& now) {
   if (flush.may_follow) before_freeing_ = before;
   if (flush.is_of_all)
     for (const int known : losses_.ExtendRecentFlush(now.unix_seconds)) flush.databases.erase(known);
-  // The call may be the late count of a flush that is already known, or may have repeated it.
-  if (flush.databases.empty() || (flush.is_hidden && losses_.HasRecentFlush(now.unix_seconds))) return;
+  // The call may be the late count of a flush that is already known, or may have repeated it. But a mere
+  // doubt must not hide a proof.
+  if (flush.databases.empty() || (flush.is_hidden && losses_.HasRecentFlush(now.unix_seconds, flush.is_doubtful)))
+    return;
   DatabaseNumbers& used = served_->used;
   std::erase_if(used, [&](int number) { return flush.databases.contains(number); });
   const bool is_other_in_use =
@@ -194,6 +197,7 @@ void IncidentWatch::DetectFlush(const NodeLook& look, const Now& now) {
               .databases = flush.databases,
               .had = CountKeys(*before.databases, flush.databases),
               .left = CountKeys(info.databases.value(), flush.databases),
+              .is_inferred = flush.is_inferred || flush.is_doubtful,
               .memory_bytes = before.memory_bytes},
              now);
   incidents_.Happened("flush", look.node, now.unix_seconds);
@@ -214,8 +218,6 @@ void IncidentWatch::ObserveCanary(const WriteLook& look, const Now& now) {
 
 void IncidentWatch::RecordLoss(DataLoss loss, const Now& now) {
   if (observed_) loss.observed = *observed_;
-  // Clients have recreated these keys.
-  if (loss.removal != Removal::kOlderData && loss.left.all > loss.had.all / 2) loss.left = {};
   losses_.Add(loss, now.unix_seconds);
 }
 

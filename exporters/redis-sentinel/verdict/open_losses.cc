@@ -6,6 +6,7 @@
 #include <tuple>
 
 #include "absl/strings/str_format.h"
+#include "common/text/strings.h"
 #include "exporters/redis-sentinel/causes.h"
 
 namespace {
@@ -15,7 +16,12 @@ constexpr double kSameIncidentSeconds = 60;
 
 bool IsSameIncident(double one, double other) { return std::abs(one - other) < kSameIncidentSeconds; }
 
-double LostKeys(const DataLoss& loss) { return loss.had.all - loss.left.all; }
+// If most keys are there after a loss, clients have written them again.
+KeyCount KeptKeys(const DataLoss& loss) {
+  return loss.removal != Removal::kOlderData && loss.left.all > loss.had.all / 2 ? KeyCount() : loss.left;
+}
+
+double LostKeys(const DataLoss& loss) { return loss.had.all - KeptKeys(loss).all; }
 
 bool IsEvent(const DataLoss& loss) { return LostKeys(loss) <= 0 || loss.removal == Removal::kOlderData; }
 
@@ -29,9 +35,9 @@ bool IsRecentFlush(const DataLoss& loss, double now) {
 
 // A cache that fills again does not replace the keys without an expiry.
 bool HasEnoughKeys(const DataLoss& loss, const std::vector<Database>& databases) {
-  const KeyCount keys = CountKeys(databases, loss.databases);
-  return LostKeys(loss) > 0 && IsBack(keys.all - loss.left.all, LostKeys(loss)) &&
-         IsBack(keys.permanent - loss.left.permanent, loss.had.permanent - loss.left.permanent);
+  const KeyCount keys = CountKeys(databases, loss.databases), kept = KeptKeys(loss);
+  return LostKeys(loss) > 0 && IsBack(keys.all - kept.all, LostKeys(loss)) &&
+         IsBack(keys.permanent - kept.permanent, loss.had.permanent - kept.permanent);
 }
 
 bool HasFormerSize(const DataLoss& loss, const Info& master) {
@@ -62,7 +68,11 @@ DatabaseNumbers NumbersOfMask(long long mask) {
 std::string ObservationOf(const DataLoss& loss) {
   const std::string_view occasion = RuleOf(loss.removal).occasion;
   if (LostKeys(loss) <= 0) return absl::StrFormat("data was missing after %s within the last hour", occasion);
-  return absl::StrFormat("%.0f of %.0f keys were left after %s", loss.left.all, loss.had.all, occasion);
+  const std::string doubt = loss.is_inferred ? "; database " + Join(NamesOf(loss.databases), ",") + " is inferred" : "";
+  const double had = loss.had.all, left = loss.left.all;
+  if (KeptKeys(loss).all == left)
+    return absl::StrFormat("%.0f of %.0f keys were left after %s%s", left, had, occasion, doubt);
+  return absl::StrFormat("keys: %.0f before, and %.0f, possibly new, after %s%s", had, left, occasion, doubt);
 }
 
 }  // namespace
@@ -148,14 +158,17 @@ void OpenLosses::Add(const DataLoss& loss, double now) {
   ++revision_;
 }
 
-bool OpenLosses::HasRecentFlush(double now) const {
-  return std::ranges::any_of(losses_, [&](const DataLoss& loss) { return IsRecentFlush(loss, now); });
+bool OpenLosses::HasRecentFlush(double now, bool counts_doubtful) const {
+  return std::ranges::any_of(losses_, [&](const DataLoss& loss) {
+    return IsRecentFlush(loss, now) && (counts_doubtful || loss.removal == Removal::kFlush || !loss.is_inferred);
+  });
 }
 
 DatabaseNumbers OpenLosses::ExtendRecentFlush(double now) {
   const auto flush = std::ranges::find_if(losses_, [&](const DataLoss& loss) { return IsRecentFlush(loss, now); });
   if (flush == losses_.end()) return {};
   flush->removal = Removal::kFlush;
+  flush->is_inferred = false;
   ++revision_;
   return flush->databases;
 }
@@ -172,7 +185,8 @@ std::vector<Found> OpenLosses::Causes(const std::string& master, double now) con
     if (cause == &kEvicted || cause == &kWritesLost) continue;
     if (found->wording.empty()) found->wording = ObservationOf(loss);
     found->detail = AcceptanceAdvice("accept_data_loss", loss.noticed);
-    if (MayBeTransient(loss)) found->detail += "; " + TransientAdvice(transient_, NamesOf(loss.databases));
+    if (MayBeTransient(loss) && !loss.is_inferred)
+      found->detail += "; " + TransientAdvice(transient_, NamesOf(loss.databases));
   }
   if (acceptance_.IsAhead(now) && !master.empty()) causes.push_back({.cause = &kAcceptanceAhead, .who = master});
   return causes;
@@ -193,6 +207,7 @@ void OpenLosses::SaveTo(JsonObject& saved) const {
                                 {"databases", ToJson(loss.databases)},
                                 {"had", ToJson(loss.had)},
                                 {"left", ToJson(loss.left)},
+                                {"inferred", loss.is_inferred},
                                 {"writes", loss.writes},
                                 {"memory", loss.memory_bytes},
                                 {"loaded", loss.loaded_keys}});
@@ -219,6 +234,7 @@ void OpenLosses::Restore(JsonView saved) {
                        .databases = mask ? NumbersOfMask(*mask) : ReadDatabaseNumbers(entry["databases"]),
                        .had = ReadKeyCount(entry["had"]),
                        .left = ReadKeyCount(entry["left"]),
+                       .is_inferred = entry["inferred"].Bool().value_or(false),
                        .writes = entry["writes"].Number().value_or(0),
                        .memory_bytes = entry["memory"].Number().value_or(0),
                        .loaded_keys = entry["loaded"].Number().value_or(0)});

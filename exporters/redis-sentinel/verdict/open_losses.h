@@ -15,7 +15,8 @@ struct DataLoss {
   double noticed = 0;
   Durability observed = Durability::kPresumed;  // Before the loss, which may take the configuration with it.
   DatabaseNumbers databases = {};               // Empty for all.
-  KeyCount had = {}, left = {};  // In these databases. Both are 0 unless the number of keys shows the loss.
+  KeyCount had = {}, left = {};  // In these databases. `had` is 0 unless the number of keys shows the loss.
+  bool is_inferred = false;      // Other databases may have been hit instead.
   double writes = 0;
   double memory_bytes = 0;  // Of the whole server before the loss.
   double loaded_keys = 0;   // Those that a file or another server has added since.
@@ -36,7 +37,7 @@ class OpenLosses {
   // A further event replaces the last one of its kind.
   void Add(const DataLoss& loss, double now);
 
-  bool HasRecentFlush(double now) const;
+  bool HasRecentFlush(double now, bool counts_doubtful) const;
   // Redis may count a FLUSHALL some seconds after its keys have gone. Returns the databases of such a flush.
   DatabaseNumbers ExtendRecentFlush(double now);
 

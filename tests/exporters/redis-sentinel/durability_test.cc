@@ -399,6 +399,39 @@ TEST(Durability, TheAdvisedTransientEndsAFlushForGood) {
   }
 }
 
+TEST(Durability, AnInferredDatabaseIsShownWithItsRealCountAndWithoutAdviceToMakeItTransient) {
+  for (const long long keys_after : {0, 4}) {
+    SingleServer server("aof");
+    server.info.databases = {{0, 3, 0}};
+    server.Run(5);
+    server.info.databases = {{0, keys_after, 0}};
+    server.info.flushes_total = 1;
+    server.Run(5);
+    server.RestartExporter();
+    server.Run(45);
+    EXPECT_EQ(server.Faults(), kFlushPage);
+    const std::string why = RowOf(server.Status().now, "Why");
+    EXPECT_THAT(why, HasSubstr(keys_after == 0 ? "0 of 3" : "3 before, and 4"));
+    EXPECT_THAT(why, HasSubstr("inferred"));
+    EXPECT_THAT(why, testing::Not(HasSubstr("transient")));
+  }
+}
+
+TEST(Durability, ATicketForADoubtfulFlushHidesNoRealOne) {
+  SingleServer server("aof");
+  server.Transient({"1"});
+  server.info.memory_used_bytes = 9'000'000;
+  for (const long long keys : {3, 0, 3}) {
+    server.info.databases = {{0, keys, 0}};
+    *server.info.flushes_total += keys == 0;
+    server.Run(5);
+  }
+  server.info.memory_used_bytes = 1'000'000;
+  ++*server.info.flushes_total;
+  server.Run(50);
+  EXPECT_EQ(server.Faults(), kFlushPage + "," + kFlushTicket);
+}
+
 TEST(Durability, ATransientQueueStillPagesIfTheServerReturnsEmpty) {
   struct Case {
     std::string persistence, transient;
