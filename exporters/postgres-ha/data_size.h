@@ -2,6 +2,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <vector>
 
 // The objects that initdb creates have lower OIDs.
 inline constexpr long long kFirstUserOid = 16384;
@@ -12,8 +13,9 @@ struct DatabaseSize {
   std::optional<double> bytes = {};  // Beyond an empty database. Absent if the exporter's role may not measure it.
   // These are known only to a session in that database. The rows are the server's estimate.
   std::optional<double> tables = {}, rows = {};
-  // A reset may spare a few tables, such as that of the migrations, so the median shows whether the others are new.
-  long long median_table_oid = 0, newest_table_oid = 0;
+  // A reset may spare a few tables, such as that of the migrations. The OIDs of the oldest show how many are left.
+  std::vector<long long> oldest_table_oids = {};
+  long long newest_table_oid = 0;
   // What its indexes would take if they were empty. It is not part of `bytes` once it is known.
   double index_bytes = 0;
   bool is_used = false;  // The server's statistics show that rows were added, if only to its catalogs.

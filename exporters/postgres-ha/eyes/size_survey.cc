@@ -27,13 +27,13 @@ constexpr Statement kServerStart = {"server_start", "select extract(epoch from p
 constexpr char kSizesQuery[] =
     "select oid, datname, case when has_database_privilege(oid, 'connect') or pg_has_role('pg_read_all_stats', 'usage')"
     " then pg_database_size(oid) - 8192 * coalesce(indexes, 0) end, tables, tuples, 8192 * indexes,"
-    " pg_stat_get_db_tuples_inserted(oid) > pg_stat_get_db_tuples_deleted(oid), datistemplate, median, newest"
+    " pg_stat_get_db_tuples_inserted(oid) > pg_stat_get_db_tuples_deleted(oid), datistemplate, oldest, newest"
     " from (select oid, datname, datistemplate from pg_catalog.pg_database"
     "   where oid > '%d' and (%s) order by oid limit %d) as step"
     " left join lateral (select count(*) filter (where relkind = 'i') as indexes,"
     "   count(*) filter (where relkind = 'r') as tables,"
-    "   percentile_disc(0.5) within group (order by oid) filter (where relkind in ('r', 'p')) as median,"
-    "   max(oid) filter (where relkind in ('r', 'p')) as newest,"
+    "   array_to_string((array_agg(oid order by oid) filter (where relkind = 'r'))[1:1000], ' ') as oldest,"
+    "   max(oid) filter (where relkind = 'r') as newest,"
     "   coalesce(sum(greatest(reltuples, pg_stat_get_live_tuples(oid))) filter (where relkind = 'r' and oid not in"
     "     (select objid from pg_catalog.pg_depend where refclassid = 'pg_catalog.pg_extension'::regclass"
     "       and classid = 'pg_catalog.pg_class'::regclass)), 0) as tuples"
@@ -85,7 +85,7 @@ std::optional<DataSize> SizeSurvey::Record(const absl::StatusOr<Rows>& response,
                                        .bytes = ToNumber(row[2]),
                                        .tables = ToNumber(row[3]),
                                        .rows = ToNumber(row[4]),
-                                       .median_table_oid = ToInteger(row[8]).value_or(0),
+                                       .oldest_table_oids = ToIntegers(row[8].value_or("")),
                                        .newest_table_oid = ToInteger(row[9]).value_or(0),
                                        .index_bytes = ToNumber(row[5]).value_or(0),
                                        .is_used = row[6] == "t",

@@ -31,7 +31,6 @@ JsonValue SaveSize(const std::optional<DatabaseSize>& size) {
   if (!size) return nullptr;
   JsonObject saved = {{"oid", size->oid}, {"bytes", size->bytes}, {"tables", size->tables}, {"rows", size->rows}};
   // A thousand databases must fit into the file, so the defaults are left out.
-  if (size->median_table_oid > 0) saved.emplace_back("median_table", size->median_table_oid);
   if (size->newest_table_oid > 0) saved.emplace_back("newest_table", size->newest_table_oid);
   if (size->index_bytes > 0) saved.emplace_back("index_bytes", size->index_bytes);
   if (size->is_used) saved.emplace_back("used", true);
@@ -44,7 +43,6 @@ DatabaseSize RestoreSize(JsonView saved) {
           .bytes = saved["bytes"].Number(),
           .tables = saved["tables"].Number(),
           .rows = saved["rows"].Number(),
-          .median_table_oid = saved["median_table"].Integer().value_or(0),
           .newest_table_oid = saved["newest_table"].Integer().value_or(0),
           .index_bytes = saved["index_bytes"].Number().value_or(0),
           .is_used = saved["used"].Bool().value_or(false),
@@ -142,7 +140,8 @@ JsonValue DatabaseWatch::Save() const {
                                    {"may_be_reload", history.may_be_reload},
                                    {"dropped", history.was_dropped},
                                    {"last", history.was_last},
-                                   {"new_tables", history.has_new_tables}});
+                                   {"new_tables", history.has_new_tables},
+                                   {"rotation", history.may_be_rotation}});
   JsonArray aliases;
   for (auto& [alias, name] : aliases_) aliases.push_back(JsonObject{{"alias", alias}, {"name", name}});
   return JsonObject{
@@ -166,7 +165,8 @@ void DatabaseWatch::Restore(JsonView saved) {
         .may_be_reload = entry["may_be_reload"].Bool().value_or(false),
         .was_dropped = entry["dropped"].Bool().value_or(entry["lost_since"].Number() && !entry["present"].IsObject()),
         .was_last = entry["last"].Bool().value_or(false),
-        .has_new_tables = entry["new_tables"].Bool().value_or(false)};
+        .has_new_tables = entry["new_tables"].Bool().value_or(false),
+        .may_be_rotation = entry["rotation"].Bool().value_or(false)};
 }
 
 void DatabaseWatch::RestoreSum(double bytes, std::optional<double> lost_since) {

@@ -184,7 +184,14 @@ void DatabaseWatch::Record(const std::string& name, History& history, std::optio
   if (!last || last->oid == 0) return;
   if (measured && measured->oid == last->oid) {
     history.present->is_used |= last->is_used;  // A crash or a failover resets the statistics.
-    history.has_new_tables |= last->newest_table_oid > 0 && measured->median_table_oid > last->newest_table_oid;
+    const auto& oids = measured->oldest_table_oids;
+    const auto old_tables = static_cast<double>(std::ranges::upper_bound(oids, last->newest_table_oid) - oids.begin());
+    const bool are_counted = (last->newest_table_oid > 0 || last->tables == 0) && old_tables < std::ssize(oids);
+    const bool are_most_gone = 2 * old_tables <= std::max(last->tables, history.usual.tables);
+    if (are_counted && are_most_gone && 2 * old_tables < measured->tables) {
+      history.may_be_rotation = 2 * old_tables > last->tables && (history.may_be_rotation || !history.lost_since);
+      history.has_new_tables = true;
+    }
   }
   if (is_kept) return;
   history.was_dropped = true;
@@ -208,6 +215,7 @@ void DatabaseWatch::Judge(const std::string& name, History& history, double now)
   history.lost_since = is_lost ? std::optional(history.lost_since.value_or(now)) : std::nullopt;
   history.was_dropped &= is_lost;
   history.has_new_tables &= is_lost;
+  history.may_be_rotation &= is_lost && !is_gone && !history.was_dropped;
   history.was_last &= is_lost && !history.may_be_reload;
   history.may_be_reload = is_lost && now - *history.lost_since < kReloadSeconds;
   if (!is_lost && history.present) UpdateUsualSize(history, now);

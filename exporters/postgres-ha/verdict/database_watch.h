@@ -18,10 +18,11 @@ struct DatabaseHistory {
   double lowest_since = 0;
   std::optional<DatabaseSize> present = {};  // Absent if it does not exist.
   std::optional<double> lost_since = {};
-  bool may_be_reload = false;   // It has not yet been seen missing for kReloadSeconds.
-  bool was_dropped = false;     // It may have been created again.
-  bool was_last = false;        // No other database with data was left.
-  bool has_new_tables = false;  // Most are new, as after a reset.
+  bool may_be_reload = false;    // It has not yet been seen missing for kReloadSeconds.
+  bool was_dropped = false;      // It may have been created again.
+  bool was_last = false;         // No other database with data was left.
+  bool has_new_tables = false;   // Most are new, as after a reset.
+  bool may_be_rotation = false;  // The old ones had gone before the new ones came, as partitions do.
   bool operator==(const DatabaseHistory&) const = default;
 };
 
@@ -32,7 +33,7 @@ struct LostDatabase : DatabaseHistory {
   bool is_declared = false;
   std::string transient_advice;
 
-  bool pages() const { return is_declared || was_last; }
+  bool pages() const { return (is_declared && !may_be_rotation) || was_last; }
 };
 
 // Compares each database with the highest size of its own that has lasted. METHOD.md has the rules. Times are Unix

@@ -23,8 +23,8 @@ NO_FACTS = ("boot_id", "saved_boot_seconds", "saved_unix_seconds", "reader", "fi
 GROWING = (".episodes[].begin_ago", ".episodes[].failed_seconds", ".episodes[].outages")
 # The value of each of these keys is now somewhere below another key of the same object.
 MOVED = {"lost_unix_seconds": "losses"}
-# No observation, but a conclusion from the sizes beside it, which no rule draws any more.
-OBSOLETE = ".databases.histories[].nearly_all"
+# No rule draws the first conclusion any more. Only the median of a new survey ever decided anything, never a saved one.
+OBSOLETE = (".databases.histories[].nearly_all", ".median_table")
 MASK = ".losses[].databases"  # Its bits are now a list of numbers.
 ROUNDED = ".seen_unix_seconds"  # Each save rounds it down to a whole second.
 TOLERANCE = 0.01

@@ -213,28 +213,38 @@ TEST_F(LastDatabase, RenamedOwnOneEndsItsPageOnceTheExporterFollows) {
   EXPECT_THAT(After(1), ElementsAre(kTicket));
 }
 
-TEST_F(LastDatabase, DeclaredOneWithOnlyNewTablesIsLostAlthoughClientsWriteAtOnce) {
+// The database had ten tables with 1,000 rows. Its size shows nothing, because the catalogs grow.
+TEST_F(LastDatabase, DeclaredOneIsLostIfMostTablesAndRowsAreReplaced) {
+  struct Step {
+    int kept_tables, new_tables;
+    double rows;
+  };
+  const std::tuple<const char*, std::vector<Step>, std::set<std::string>> cases[] = {
+      {"a reset, and clients write at once", {{0, 10, 100}}, {kPage}},
+      {"it spares two tables, and adds many", {{2, 40, 100}}, {kPage}},
+      {"the rows move to new tables", {{0, 10, 600}}, {}},
+      {"empty partitions after a clean-up", {{10, 0, 300}, {10, 12, 300}}, {}},
+      {"a few old partitions go with them", {{8, 9, 300}}, {}},
+      {"most have gone before, as in a slow reset", {{2, 0, 100}, {2, 8, 100}}, {kTicket}},
+      {"that reset leaves no table", {{0, 0, 0}, {0, 10, 100}}, {kPage}}};
   Declare("shop");
-  const std::tuple<long long, double, bool> cases[] = {{30'100, 100, true}, {30'100, 600, false}, {30'000, 100, false}};
-  for (const auto& [median_table_oid, rows, is_lost] : cases) {
+  for (const auto& [what, steps, causes] : cases) {
     Begin();
     databases().erase("postgres");
     DatabaseSize& shop = databases()["shop"];
-    shop = {.oid = shop.oid,
-            .bytes = 1e6,
-            .tables = 9,
-            .rows = 1000,
-            .median_table_oid = 30'000,
-            .newest_table_oid = 30'050};
-    EXPECT_THAT(After(1), IsEmpty());
-    shop = {.oid = shop.oid,
-            .bytes = 1.2e6,  // The catalogs have grown.
-
-            .tables = 9,
-            .rows = rows,
-            .median_table_oid = median_table_oid,
-            .newest_table_oid = 30'150};
-    EXPECT_EQ(After(46).contains(kPage), is_lost) << median_table_oid << " " << rows;
+    const auto take = [&](const Step& step) {
+      std::vector<long long>& oids = shop.oldest_table_oids;
+      oids.resize(step.kept_tables);
+      for (int table = 0; table < step.new_tables; ++table) oids.push_back(next_oid++);
+      shop.newest_table_oid = oids.empty() ? 0 : oids.back();
+      shop.tables = static_cast<double>(oids.size());
+      shop.rows = step.rows;
+      shop.bytes = 1e6;
+      After(1);
+    };
+    take({0, 10, 1000});
+    std::ranges::for_each(steps, take);
+    EXPECT_EQ(After(46), causes) << what;
   }
 }
 
