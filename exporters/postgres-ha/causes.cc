@@ -210,6 +210,7 @@ const Cause kDatabaseGone{"size_collapsed", "no longer exists", kKeepBackups, kD
 const Cause kTablesGone{"size_collapsed", "has lost all its tables", kKeepBackups, kDataLost, FaultLevel::kDanger};
 const Cause kCollapsed{"size_collapsed", "has lost nearly all of its data", kKeepBackups, kDataLost,
                        FaultLevel::kDanger};
+const Cause kHalved{"size_collapsed", "has less than half of its data", kKeepBackups, kDataLost, FaultLevel::kDanger};
 const Cause kMoreDatabasesLost{"size_collapsed", "more than three databases are gone or nearly empty", kKeepBackups,
                                kDataLost, FaultLevel::kDanger};
 const Cause kWritesLost{"writes_lost", "WAL was lost in a change of leader within the last hour", "", kDataLost,

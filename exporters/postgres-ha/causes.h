@@ -48,7 +48,7 @@ extern const Cause kForeign, kAmbiguousIdentity;
 
 // The leader lacks data that the cluster had: see DataStatus. Or pages of it are damaged.
 extern const Cause kNewCluster, kOlderCopy, kArriving, kUpgradeEmpty, kRestoreUnproven, kRestored, kDatabaseGone,
-    kTablesGone, kCollapsed, kMoreDatabasesLost, kWritesLost, kAcceptanceAhead, kChecksumFailures;
+    kTablesGone, kCollapsed, kHalved, kMoreDatabasesLost, kWritesLost, kAcceptanceAhead, kChecksumFailures;
 // The leader rejects a login that has worked.
 extern const Cause kLoginLost;
 // Nothing else explains why the state is unknown.

@@ -29,7 +29,8 @@ const Cause& CauseOfCluster(const MissingData& missing) {
 
 const Cause& CauseOfDatabase(const LostDatabase& lost) {
   if (!lost.present) return cause::kDatabaseGone;
-  return lost.present->tables == 0 ? cause::kTablesGone : cause::kCollapsed;
+  if (lost.present->tables == 0) return cause::kTablesGone;
+  return HasCollapsed(*lost.present, lost.usual) ? cause::kCollapsed : cause::kHalved;
 }
 
 }  // namespace

@@ -44,13 +44,6 @@ bool HasNothing(const std::optional<DatabaseSize>& present, const DatabaseSize& 
   return !present || (usual.tables > 0 && present->tables == 0);
 }
 
-// VACUUM FULL keeps the rows, and a reset of the statistics keeps the bytes. A loss takes most of both.
-bool HasCollapsed(const DatabaseSize& present, const DatabaseSize& usual) {
-  const double bytes = RatioOfBytes(present, usual).value_or(1);
-  const double rows = RatioOf(present.rows, usual.rows).value_or(bytes);
-  return std::min(bytes, rows) < kCollapsedRatio && !IsBack(std::max(bytes, rows), 1);
-}
-
 // Empty tables may take much of the size of a small database, so the rows decide where they are known. The size makes
 // up for statistics that were reset. But those of new tables are sound, and creating them has bloated the catalogs.
 bool IsRepaired(const DatabaseSize& present, const DatabaseSize& usual, bool has_new_tables) {
@@ -61,6 +54,12 @@ bool IsRepaired(const DatabaseSize& present, const DatabaseSize& usual, bool has
 }
 
 }  // namespace
+
+bool HasCollapsed(const DatabaseSize& present, const DatabaseSize& usual) {
+  const double bytes = RatioOfBytes(present, usual).value_or(1);
+  const double rows = RatioOf(present.rows, usual.rows).value_or(bytes);
+  return std::min(bytes, rows) < kCollapsedRatio && !IsBack(std::max(bytes, rows), 1);
+}
 
 void DatabaseWatch::Configure(const DataSetOptions& options) {
   declared_ = options.DeclaredDatabases();

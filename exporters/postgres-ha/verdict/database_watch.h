@@ -9,6 +9,9 @@
 #include "exporters/postgres-ha/config.h"
 #include "exporters/postgres-ha/data_size.h"
 
+// VACUUM FULL keeps the rows, and a reset of the statistics keeps the bytes. A loss takes most of both.
+bool HasCollapsed(const DatabaseSize& present, const DatabaseSize& usual);
+
 // What is known of one database. Times are Unix seconds.
 struct DatabaseHistory {
   DatabaseSize usual = {};

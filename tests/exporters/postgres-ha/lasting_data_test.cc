@@ -276,6 +276,8 @@ TEST_F(CountedDatabase, ResetPagesAlthoughTheEmptyTablesRemain) {
   for (const double rows : {10, 70, 130, 190}) Count(3e6, rows);
   EXPECT_THAT(After(200), ElementsAre(kPage));
   EXPECT_THAT(RowOf(Page().now, "Why"), HasSubstr("190 of 30000 rows"));
+  Count(14e6, 12'000);
+  EXPECT_THAT(RowOf(Page().now, "Why"), testing::Not(HasSubstr("nearly all")));
   Count(17e6, 15'000);
   EXPECT_THAT(After(1), IsEmpty());
 }
