@@ -6,6 +6,8 @@
 #include <utility>
 
 #include "tests/exporters/redis-sentinel/single_server.h"
+#include "tests/support/report.h"
+#include "tests/support/simulation_stride.h"
 
 namespace lost_data_property_test {
 
@@ -161,6 +163,120 @@ TEST(RedisLostData, FlushesOfTheCacheAndCleanRestartsRaiseNothing) {
     }
     server.Work(46);
     EXPECT_EQ(server.Faults(), "") << "seed " << seed;
+  }
+}
+
+// Workers empty the queue in database 0 again and again. Deployments clear the transient caches, if there are any.
+class OrdinaryWork : public SingleServer {
+ public:
+  explicit OrdinaryWork(unsigned seed) : SingleServer("aof"), random_(seed) {
+    caches_ = Below(3);
+    if (caches_ > 0) Transient({caches_ == 1 ? "1" : "[12]"});
+    has_key_per_job_ = Below(2) == 0;
+    for (long long number = 1; number <= caches_; ++number) {
+      full_keys_[number] = std::array{0, 2, 40, 5000}[Below(4)];
+      value_bytes_[number] = Below(2) == 0 ? kValueBytes : 300'000;
+    }
+    info.aof_size_bytes = info.aof_base_bytes = kEmptyBaseBytes;
+    CountAsAnotherProcess(Below(4));
+  }
+
+  // Clients work for a second, in which one more thing may happen.
+  void Step() {
+    const long long event = Below(16);
+    if (event == 0) Restart();
+    if (event == 1) ChangeMaster();
+    if (event == 2) info.replication_id += info.replication_input_bytes_total == 0 ? " with a first replica" : "";
+    if (event == 3) RestartExporter(static_cast<double>(Below(600)));
+    unjudged_polls_ = event == 3 ? 2 : unjudged_polls_ - 1;
+    if (Below(8) == 0) {
+      info.rdb_last_save_unix = static_cast<long long>(end);
+      info.unsaved_changes = 0;
+    }
+    const long long calls = caches_ > 0 && Below(3) == 0 ? 1 + Below(3) : 0;
+    for (long long call = 0; call < calls; ++call) Clear(1 + Below(caches_));
+    for (long long number = 1; number <= caches_; ++number) UseCache(number);
+    UseQueue(/*is_calm=*/calls > 0 || (caches_ > 0 && unjudged_polls_ > 0));
+    Poll();
+  }
+
+ private:
+  long long Below(long long limit) { return static_cast<long long>(random_() % static_cast<unsigned>(limit)); }
+
+  void CountAsAnotherProcess(long long old_flushes) {
+    info.flushes_total = old_flushes;
+    info.full_flushes_total = Below(old_flushes + 1);
+    info.expired_keys_total = old_flushes * Below(5000);
+    info.evicted_keys_total = old_flushes * Below(5000);
+    info.unsaved_changes = Below(1000);
+    info.replication_input_bytes_total = info.net_input_bytes_total = 0;
+  }
+  void Restart() {
+    RestartEmpty();
+    CountAsAnotherProcess(0);
+    info.second_replication_id.clear();
+    started_ = end;
+  }
+  void ChangeMaster() {
+    CountAsAnotherProcess(Below(4));
+    PromoteReplica();
+    info.aof_size_bytes = kEmptyBaseBytes + Below(1'000'000);
+    started_ = end - 86'400;
+  }
+  void Change(long long number, long long keys) {
+    *info.unsaved_changes += std::abs(keys - std::exchange(keys_[number], keys));
+  }
+  void Clear(long long number) {
+    ++*info.flushes_total;
+    if (keys_[number] > 0 && Below(3) == 0) {  // FLUSHDB ASYNC frees the memory after the poll.
+      info.objects_to_free = info.objects_to_free.value_or(0) + keys_[number];
+      unfreed_bytes_ += keys_[number] * value_bytes_[number];
+    }
+    Change(number, 0);
+  }
+  void UseCache(long long number) {
+    const long long expired = Below(keys_[number] / 20 + 1);
+    keys_[number] -= expired;
+    *info.expired_keys_total += expired;
+    if (Below(2) == 0) Change(number, std::min(full_keys_[number], keys_[number] + Below(2 * full_keys_[number] + 1)));
+  }
+  // The manual names the false page for workers that take over 100 keys or 100 kB as a cache is flushed.
+  void UseQueue(bool is_calm) {
+    const long long calm_jobs = has_key_per_job_ ? 20 : 100;
+    const long long arriving = Below(6) == 0 ? Below(3000) : Below(3);
+    const long long done = std::min(jobs_ + arriving, Below(2) == 0 ? 0 : is_calm ? calm_jobs : 10'000);
+    jobs_ += arriving - done;
+    keys_[kQueue] = has_key_per_job_ ? jobs_ : std::min(jobs_, 3LL);
+    *info.unsaved_changes += arriving + done;
+    *info.aof_size_bytes += (arriving + done) * kValueBytes;
+  }
+  void Poll() {
+    info.databases.emplace();
+    info.memory_used_bytes = kEmptyServerBytes + jobs_ * kValueBytes + std::exchange(unfreed_bytes_, 0);
+    for (int number = 0; number <= caches_; ++number) {
+      if (keys_[number] > 0) info.databases->push_back({number, keys_[number], number == kQueue ? 0 : keys_[number]});
+      *info.memory_used_bytes += keys_[number] * value_bytes_[number];
+    }
+    info.uptime = std::chrono::seconds(static_cast<int>(end - started_));
+    Run(1);
+    info.objects_to_free = 0;
+  }
+
+  std::mt19937 random_;
+  long long caches_ = 0, jobs_ = 0, unfreed_bytes_ = 0;
+  std::array<long long, 3> keys_ = {}, full_keys_ = {}, value_bytes_ = {};
+  bool has_key_per_job_ = false;
+  int unjudged_polls_ = 0;  // The exporter compares the second poll after its start with its state file.
+  double started_ = -86'400;
+};
+
+TEST(RedisLostData, OrdinaryWorkNeverPages) {
+  for (unsigned seed = 0; seed < 500; seed += SimulationStride()) {
+    OrdinaryWork server(seed);
+    for (int second = 0; second < 60; ++second) server.Step();
+    server.Run(46);
+    EXPECT_EQ(server.Faults().find("RedisDatasetReset"), std::string::npos)
+        << "seed " << seed << ": " << RowOf(server.Status().now, "Why");
   }
 }
 
