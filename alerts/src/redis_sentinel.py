@@ -654,9 +654,9 @@ RULES: list[Rule] = [
         summary="{{ $labels.master_name }}/{{ $labels.node }}: lost data" + _observed("RedisDatasetReset"),
         description="""
             Copy each node's data directory now, before a snapshot or a rewrite replaces the old files. If a node still has
-            the data, run SAVE there and copy its dump.rdb elsewhere. Do not stop or restart it. If the loss was intended, set
-            accept_data_loss (SENTINEL_ACCEPT_DATA_LOSS) to the time on the status page. If a database may be flushed at any time,
-            list its number under transient (SENTINEL_TRANSIENT).""",
+            the data, run SAVE there and copy its dump.rdb elsewhere. Do not stop or restart it. If the loss was intended, the
+            status page gives accept_data_loss and, unless the database is inferred, transient. If the whole server is a cache, set
+            persistence: none (SENTINEL_PERSISTENCE=none).""",
         dashboard=FAILOVER, of="master_name"),
     alert(
         "RedisDataMayBeLost", P2, keep="1m",
@@ -665,7 +665,7 @@ RULES: list[Rule] = [
         summary="{{ $labels.master_name }}/{{ $labels.node }}: lost data that may have been a cache" + _observed("RedisDataMayBeLost"),
         description="""
             Unless that is intended, copy its data directory now, before a snapshot or a rewrite replaces the old files. Otherwise the
-            status page has the values for accept_data_loss (this time) and transient (for good). If the whole server is a cache, set
+            status page gives accept_data_loss and, unless the database is inferred, transient. If the whole server is a cache, set
             persistence: none (SENTINEL_PERSISTENCE=none).""",
         dashboard=FAILOVER, of="master_name"),
 
