@@ -1542,9 +1542,9 @@ groups:
           description: >-
             Copy each node's data directory now, before a snapshot or a rewrite replaces the old files. If a node still has
             the data, run SAVE there and copy its dump.rdb elsewhere. Do not stop or restart it. If the loss was intended,
-            set accept_data_loss (SENTINEL_ACCEPT_DATA_LOSS) to the time on the status page. If a database may be flushed at
-            any time, list its number under transient (SENTINEL_TRANSIENT).{{ with query "sentinel:links{runbooks!=''}" }} {{
-            first . | label "runbooks" }}runbooks/RedisDatasetReset.md{{ end }}
+            the status page gives accept_data_loss and, unless the database is inferred, transient. If the whole server is a
+            cache, set persistence: none (SENTINEL_PERSISTENCE=none).{{ with query "sentinel:links{runbooks!=''}" }} {{ first
+            . | label "runbooks" }}runbooks/RedisDatasetReset.md{{ end }}
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisDatasetReset.md{{ end }}
           dashboard_url: >-
@@ -1584,7 +1584,7 @@ groups:
             (deployment {{ .Labels.deployment }}){{ end }}
           description: >-
             Unless that is intended, copy its data directory now, before a snapshot or a rewrite replaces the old files.
-            Otherwise the status page has the values for accept_data_loss (this time) and transient (for good). If the whole
+            Otherwise the status page gives accept_data_loss and, unless the database is inferred, transient. If the whole
             server is a cache, set persistence: none (SENTINEL_PERSISTENCE=none).
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisDataMayBeLost.md{{ end }}
