@@ -12,7 +12,7 @@ from typing import Any, Sequence
 import yaml
 
 from rig.postgres import Postgres
-from rig.waiting import repeat
+from rig.waiting import repeat, until
 from table import ANY_TIME, Store, Table
 from trial import Trial
 
@@ -432,3 +432,44 @@ def accepted_for_all_folders(trial: Trial) -> None:
     dumps.names = names[1:]
     dumps.back_up()
     trial.expect_quiet(60)
+
+
+# The rest of the manual's table.
+
+@TABLE.add
+def manual_smaller_part_lost(trial: Trial) -> None:
+    dumps = Dumps(trial)
+    dumps.sql(f"delete from orders where n <= {ROWS * 2 // 5}")
+    dumps.back_up(SETTLED)
+    trial.expect_quiet()
+
+
+@TABLE.add
+def manual_standby_has_stopped_replaying(trial: Trial) -> None:
+    """It has its own servers, because it dumps from a standby."""
+    primary = Postgres(trial.machine("primary", "postgres"))
+    primary.sql(f"insert into writes select generate_series(1, {ROWS})")
+    standby = Postgres(trial.machine("standby", "postgres"), follows=primary)
+    standby.sql("select pg_wal_replay_pause()")
+    until("the replay has paused", lambda: standby.sql("select pg_get_wal_replay_pause_state()") == [("paused",)])
+    folder = standby.host.path("dumps")
+    for days_ago in (3, 2, 1, SETTLED):
+        primary.sql(f"insert into writes select max(number) + generate_series(1, {ROWS}) from writes")
+        start = int(time.time() - days_ago * DAY_SECONDS)
+        path = f"{folder}/orders_{start}.sql"
+        standby.host.run("sh", "-ec", f"mkdir -p {folder}; pg_dump -h {standby.address} -U postgres -f {path}; touch -d @{start} {path}")
+    assert standby.sql("select count(*) from writes") == [(ROWS,)]
+    trial.watch(None, [f"BACKUP_DIRECTORY={folder}", "BACKUP_FILES=**"])
+    trial.expect_quiet()
+
+
+@TABLE.add
+def manual_second_loss(trial: Trial) -> None:
+    job = ServerDumps(trial, "orders", "wiki")
+    job.watch()
+    job.sql("orders", "delete from data")
+    job.run(int(time.time()) - 10)
+    trial.expect_page(Dumps.PAGE, Dumps.OBSERVATION)
+    job.sql("wiki", "delete from data")
+    job.run(int(time.time()))
+    trial.expect_once(Dumps.PAGE, 130)

@@ -434,6 +434,227 @@ def busy_queue_beside_full_cache(trial: Trial) -> None:
     assert "RedisMemoryNearLimit" not in trial.alerts("pending")
 
 
+# The rest of the manual's table.
+
+def enqueue(server: Machine, jobs: int) -> None:
+    ask(server, "EVAL", f"for i = 1, {jobs} do redis.call('RPUSH', 'jobs', '{JOB}') end", 0)
+
+
+def queue_beside_cache(trial: Trial, jobs: int, cached_keys: int, transient: str = str(CACHE)) -> Machine:
+    trial.transient = transient
+    server = start(trial.machine("a"), AOF, 'save ""')
+    enqueue(server, jobs)
+    fill(server, CACHE, cached_keys, expires=True)
+    watch(trial, server, "aof")
+    return server
+
+
+def in_one_moment(server: Machine, *commands: str) -> None:
+    """No poll comes between them."""
+    connection = connect(server.address)
+    for command in ("MULTI", *commands, "EXEC"):
+        connection.ask(*command.split())
+
+
+def expect_inference(trial: Trial) -> None:
+    trial.advice(f"database {QUEUE} is inferred")
+    assert "SENTINEL_TRANSIENT" not in trial.status()
+
+
+@TABLE.add
+def manual_queue_flushed_beside_unused_cache(trial: Trial) -> None:
+    """The queue has less than a quarter of the memory, and its key stays away."""
+    ask(queue_beside_cache(trial, 5000, KEYS, transient="1,2"), "FLUSHDB")
+    trial.expect_page(PAGE, "0 of 1 keys")
+
+
+@TABLE.add
+def manual_busy_queue_flushed_beside_unused_cache(trial: Trial) -> None:
+    in_one_moment(queue_beside_cache(trial, 5000, KEYS, transient="1,2"), "FLUSHDB", "RPUSH jobs new")
+    trial.expect_ticket(TICKET, "1 before, and 1")
+    expect_inference(trial)
+
+
+@TABLE.add
+def manual_queue_flushed_with_cache(trial: Trial) -> None:
+    in_one_moment(queue_beside_cache(trial, JOBS, KEYS), "FLUSHDB", f"SELECT {CACHE}", "FLUSHDB")
+    trial.expect_ticket(TICKET, "0 of 1 keys")
+
+
+@TABLE.add
+def manual_cache_cleared_twice_while_queue_drains(trial: Trial) -> None:
+    in_one_moment(queue_beside_cache(trial, 3, KEYS), "LPOP jobs 3", f"SELECT {CACHE}", "FLUSHDB", "FLUSHDB")
+    trial.expect_ticket(TICKET, "0 of 1 keys")
+    expect_inference(trial)
+    trial.tolerate(30)
+
+
+@TABLE.add
+def manual_short_queue_flushed_beside_empty_cache(trial: Trial) -> None:
+    in_one_moment(queue_beside_cache(trial, 100, 0), "FLUSHDB", "RPUSH jobs new")
+    trial.expect_quiet()
+
+
+@TABLE.add
+def manual_keys_deleted(trial: Trial) -> None:
+    ask(single(trial, AOF, persistence="aof"), "DEL", *(f"key {number + 1}" for number in range(KEYS)))
+    trial.expect_quiet()
+
+
+@TABLE.add
+def manual_some_keys_evicted(trial: Trial) -> None:
+    server = single(trial, AOF, *EVICTING, persistence="aof")
+    ask(server, "CONFIG", "SET", "maxmemory", "5mb")
+    trial.expect_ticket("RedisMemoryNearLimit", seconds=500)
+
+
+@TABLE.add
+def manual_crash_loses_latest_jobs(trial: Trial) -> None:
+    server = start(trial.machine("a"))
+    enqueue(server, 1)
+    ask(server, "SAVE")
+    enqueue(server, 5000)
+    watch(trial, server, "rdb")
+    server.kill("redis")
+    assert ask(start(server), "LLEN", "jobs") == 1
+    trial.expect_quiet()
+
+
+@TABLE.add
+def manual_file_cut_off(trial: Trial) -> None:
+    server = start(trial.machine("a"), AOF)
+    for _ in range(5):
+        ask(server, "RPUSH", "jobs", *[JOB] * 1000)
+    watch(trial, server, "aof")
+    server.stop("redis")
+    server.run("sh", "-c", "truncate -s 300K data/appendonlydir/*.incr.aof")
+    assert ask(start(server, AOF), "LLEN", "jobs") == 1000
+    trial.expect_quiet()
+
+
+@TABLE.add
+def manual_second_loss(trial: Trial) -> None:
+    server = single(trial, AOF, persistence="aof")
+    ask(server, "FLUSHALL")
+    trial.expect_page(PAGE, ALL_GONE)
+    fill(server)
+    trial.exporter.scrape()
+    start(server, AOF, volume="new")
+    trial.expect_once(PAGE, 130)
+
+
+def watch_behind_name(trial: Trial, server: Machine) -> None:
+    address = f"{trial.point_name('redis', server)}:{NODE_PORT}"
+    transient = [trial.transient] if trial.transient else []
+    trial.watch({"deployments": [{"name": "shop", "servers": [address], "persistence": "aof", "transient": transient}]})
+
+
+def roll_over(trial: Trial, jobs: int, jobs_on_new_server: int, cached_keys: int = 0) -> None:
+    """The new server has been running since before the exporter's first poll."""
+    old, new = (start(trial.machine(name), AOF) for name in "ab")
+    enqueue(old, jobs)
+    fill(old, CACHE, cached_keys, expires=True)
+    enqueue(new, jobs_on_new_server)
+    watch_behind_name(trial, old)
+    until("the new server is older than a poll", lambda: int(re.search(r"uptime_in_seconds:(\d+)", ask(new, "INFO"))[1]) > 20)
+    trial.point_name("redis", new)
+    old.stop("redis")
+
+
+@TABLE.add
+def manual_switch_to_empty_server(trial: Trial) -> None:
+    roll_over(trial, JOBS, 1)
+    trial.expect_page(PAGE, "1 before, and 1")
+
+
+@TABLE.add
+def manual_switch_to_copy(trial: Trial) -> None:
+    roll_over(trial, JOBS, JOBS)
+    trial.expect_quiet()
+
+
+@TABLE.add
+def manual_switch_loses_short_queue(trial: Trial) -> None:
+    roll_over(trial, 100, 1)
+    trial.expect_quiet()
+
+
+def change_master_unseen(trial: Trial, jobs: int, *command: object) -> None:
+    """The two servers have counted different numbers of flushes. The new master runs the command before its first poll."""
+    old = start(trial.machine("a"), AOF, NO_DELAY)
+    for _ in range(2):
+        ask(old, "FLUSHDB")
+    new = start(trial.machine("b"), AOF, f"replicaof {old.address} {NODE_PORT}")
+    until("the replica is connected", lambda: "state=online" in ask(old, "INFO", "replication"))
+    ask(old, "FLUSHDB")
+    enqueue(old, jobs)
+    watch_behind_name(trial, old)
+    with trial.exporter_stopped():
+        ask(old, "FAILOVER")
+        until("the replica is the master", lambda: ask(new, "ROLE")[0] == "master")
+        ask(new, *command)
+        trial.point_name("redis", new)
+
+
+@TABLE.add
+def manual_queue_drains_on_new_master(trial: Trial) -> None:
+    change_master_unseen(trial, 20, "LPOP", "jobs", 20)
+    trial.expect_quiet()
+
+
+@TABLE.add
+def manual_queue_flushed_on_new_master(trial: Trial) -> None:
+    change_master_unseen(trial, JOBS, "FLUSHALL")
+    trial.expect_ticket(TICKET, "0 of 1 keys")
+
+
+@TABLE.add
+def manual_queue_drains_as_first_replica_connects(trial: Trial) -> None:
+    server = start(trial.machine("a"), AOF, NO_DELAY)
+    enqueue(server, 20)
+    watch_behind_name(trial, server)
+    with trial.exporter_stopped():
+        start(trial.machine("b"), AOF, f"replicaof {server.address} {NODE_PORT}")
+        until("the replica is connected", lambda: "state=online" in ask(server, "INFO", "replication"))
+        ask(server, "LPOP", "jobs", 20)
+    trial.expect_quiet()
+
+
+@TABLE.ordinary("15", expects=PAGE)
+def manual_unused_database_flushed(trial: Trial) -> None:
+    server = queue_beside_cache(trial, JOBS, 0, transient=trial.transient)
+    in_one_moment(server, "RPUSH jobs new new", "LPOP jobs", "SELECT 15", "FLUSHDB")
+
+
+@TABLE.ordinary("", expects=PAGE)
+def manual_backlog_drains_as_empty_cache_is_flushed(trial: Trial) -> None:
+    in_one_moment(queue_beside_cache(trial, 2000, 0), "LPOP jobs 2000", f"SELECT {CACHE}", "FLUSHDB")
+
+
+@TABLE.ordinary("", expects=PAGE)
+def manual_switch_to_copy_without_cache(trial: Trial) -> None:
+    trial.transient = str(CACHE)
+    roll_over(trial, JOBS, JOBS, cached_keys=KEYS)
+
+
+@TABLE.ordinary("", expects=PAGE)
+def manual_queue_drains_around_flush_while_exporter_is_stopped(trial: Trial) -> None:
+    server = queue_beside_cache(trial, JOBS, 0)
+    with trial.exporter_stopped():
+        ask_in(server, CACHE, "FLUSHDB")
+        ask(server, "LPOP", "jobs", JOBS)
+
+
+@TABLE.ordinary("", expects=PAGE)
+def manual_restart_just_after_last_job(trial: Trial) -> None:
+    server = start(trial.machine("a"))
+    enqueue(server, 1)
+    watch(trial, server, "rdb")
+    with trial.exporter_stopped():
+        ask(server, "LPOP", "jobs")
+        start(server)
+
+
 @TABLE.ordinary("0")
 def restart_while_queue_drains(trial: Trial) -> None:
     server = single(trial, AOF, persistence="aof")

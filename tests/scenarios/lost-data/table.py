@@ -93,7 +93,9 @@ class Table:
         self.cases[f"{self.prefix}-{name or case.__name__}".replace("_", "-")] = case
 
     def ordinary(self, transient: str, expects: str = "") -> Callable[[Case], None]:
-        """Adds two cases for ordinary work. Without the key `transient` it raises the alert `expects`, if any, and with it nothing."""
+        """Adds two cases for ordinary work. Without the key `transient` it raises the alert `expects`, if any, and with it nothing.
+
+        If `transient` is empty, the key is no way out, and there is only the first case."""
         def add_both(work: Case) -> None:
             def play(trial: Trial, transient: str, expects: str) -> None:
                 trial.transient = transient
@@ -105,5 +107,6 @@ class Table:
                     trial.expect_quiet()
 
             self.add(lambda trial: play(trial, "", expects), work.__name__)
-            self.add(lambda trial: play(trial, transient, ""), work.__name__ + "_transient")
+            if transient:
+                self.add(lambda trial: play(trial, transient, ""), work.__name__ + "_transient")
         return add_both
