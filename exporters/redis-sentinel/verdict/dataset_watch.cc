@@ -44,9 +44,8 @@ bool HasFileOfPolledSize(const Dataset& before, const Info& info) {
 // A copy from before a rewrite is often larger than the file, but it has another base. Until a restart, Redis adds the
 // writes during the last rewrite to the base. Before the first rewrite, it reports 0.
 bool SeemsToContinueFile(const Dataset& before, const Info& info) {
-  const double base = AsDouble(info.aof_base_bytes), former_base = AsDouble(before.aof_base_bytes);
-  const bool has_same_base =
-      before.aof_base_bytes == 0 ? base < kEmptyBaseBytes : base <= former_base && base >= 0.9 * former_base;
+  const double base = AsDouble(info.aof_base_bytes), former = AsDouble(before.aof_base_bytes);
+  const bool has_same_base = before.aof_base_bytes == 0 ? base < kEmptyBaseBytes : base <= former && base >= 0.9 * former;
   return base > 0 && ((has_same_base && HasLoadedNoSmallerFile(before, info)) || HasFileOfPolledSize(before, info));
 }
 
@@ -59,13 +58,13 @@ bool HasLoadedNothing(const Dataset& before, const Info& info) {
   return info.aof_base_bytes == 0 && !may_be_former_file;
 }
 
-// A server that is older than the last poll may have been prepared by copying the keys, but it then has their memory.
-bool HasStartedEmpty(const Dataset& before, const Info& info, double now_unix_seconds) {
-  if (HasStartedSince(before, info, now_unix_seconds)) return HasLoadedNothing(before, info);
-  const bool has_empty_base = info.aof_base_bytes > 0 && info.aof_base_bytes < kEmptyBaseBytes;
-  const bool may_have_data = info.run_id == before.run_id || info.role != Role::kMaster ||
-                       !info.second_replication_id.empty() || info.restored_keys_total > 0;
-  return !may_have_data && (has_empty_base || HasLoadedNothing(before, info)) && HasShrunk(before.memory_bytes, MemoryBytes(info));
+// A server that was prepared by copying the keys has their memory, except for that of the caches' missing keys.
+bool HoldsNoCopy(const Dataset& before, const Info& info, double cached_keys) {
+  double missing = 0;
+  for (auto& one : *before.databases) missing += std::max(0.0, AsDouble(one.keys) - CountKeys(*info.databases, {one.number}).all);
+  const double expected_bytes = before.memory_bytes * (cached_keys > 0 ? 1 - missing / cached_keys : 1);
+  const bool is_blank = (info.aof_base_bytes > 0 && info.aof_base_bytes < kEmptyBaseBytes) || HasLoadedNothing(before, info);
+  return is_blank && info.restored_keys_total <= 0 && HasShrunk(expected_bytes, MemoryBytes(info));
 }
 
 // An ordinary restart loads what was there before.
@@ -198,15 +197,12 @@ bool HasLoadedLargerData(const Dataset& before, const Info& info) {
 bool DatasetWatch::Step(const Info& info, bool in_use, const Now& at, const std::optional<Dataset>& last_served) {
   missing_keys_ = 0;
   started_empty_ = false;
-  bool loads = info.loading.value_or(false) || info.async_loading.value_or(false) ||
-               info.sync_in_progress.value_or(false);
+  const bool loads = info.loading == true || info.async_loading == true || info.sync_in_progress == true;
   const auto keys = KeysOf(info);
   if (!in_use || loads || !keys || !info.offset_bytes) return false;
   const bool was_away = !last_ || at.at - last_at_ > kAwayAtMost;
   const std::optional<Dataset> before = was_away ? last_served : last_;
-  last_ = Dataset{info, *keys};
-  last_->memory_bytes = MemoryBytes(info);
-  last_->polled_unix_seconds = at.unix_seconds;
+  last_ = Dataset{info, *keys, 0, 0, MemoryBytes(info), at.unix_seconds};
   for (auto& database : *info.databases) {
     last_->expiring_keys += std::min(database.expires, database.keys);
     last_->keys_with_expiring_fields += std::min(database.with_expiring_fields, database.keys);
@@ -214,7 +210,11 @@ bool DatasetWatch::Step(const Info& info, bool in_use, const Now& at, const std:
   last_at_ = at.at;
   if (!before || before->keys == 0 || (was_away && info.role == Role::kReplica)) return false;
   if (Continues(*before, info) || SeemsToContinueFile(*before, info)) return false;
-  started_empty_ = HasStartedEmpty(*before, info, at.unix_seconds);
+  const bool is_new = HasStartedSince(*before, info, at.unix_seconds);
+  const bool may_be_copy = !is_new && info.run_id != before->run_id && info.role == Role::kMaster && info.second_replication_id.empty();
+  const double lasting = may_be_copy && last_served ? last_served->baseline.all : 0;
+  const double cached = lasting > 0 ? std::max(0.0, AsDouble(last_served->keys) - lasting) : 0;  // A copy may lack them.
+  started_empty_ = is_new ? HasLoadedNothing(*before, info) : may_be_copy && HoldsNoCopy(*before, info, cached);
   // Workers may drain a queue between the restart and this poll. Of an append-only file, Redis counts only the base.
   const long long loaded = info.run_id == before->run_id || info.aof_enabled == true ? 0 : info.loaded_keys.value_or(0);
   const long long kept = started_empty_ ? 0 : std::max(*keys, loaded);
@@ -224,5 +224,5 @@ bool DatasetWatch::Step(const Info& info, bool in_use, const Now& at, const std:
   const long long expected = has_new_file ? unexpired : unexpired - std::min(unexpired, before->keys_with_expiring_fields);
   missing_keys_ = expected - std::min(expected, kept);
   // A count from the state file may be a quarter too high.
-  return expected > before->keys / 4 && kept <= expected / 2;
+  return expected > before->keys / 4 && AsDouble(kept) <= std::max(0.0, AsDouble(expected) - cached) / 2;
 }

@@ -43,8 +43,7 @@ struct Keyspace {
 Keyspace KeyspaceOf(const Dataset& before, const Info& info, const std::vector<std::string>& transient) {
   DatabaseNumbers known = before.used;
   for (int number = 0; number < kDefaultDatabases; ++number) known.insert(number);  // A cache may never have had a key.
-  known.merge(NumbersOf(*before.databases));
-  known.merge(NumbersOf(info.databases.value()));
+  for (const auto* databases : {&before.databases, &info.databases}) known.merge(NumbersOf(databases->value()));
   Keyspace keys;
   for (const int number : known) {
     keys.all.push_back(
@@ -63,9 +62,8 @@ Keyspace KeyspaceOf(const Dataset& before, const Info& info, const std::vector<s
 std::optional<double> SpareChanges(const KeyChanges& all, const Dataset& before, const Info& info) {
   const bool is_comparable = before.run_id == info.run_id && before.rdb_last_save_unix == info.rdb_last_save_unix;
   if (!is_comparable || !before.unsaved_changes || info.unsaved_changes < before.unsaved_changes) return {};
-  double spare = 0;
-  for (const auto counter : {&Info::unsaved_changes, &Info::expired_keys_total, &Info::evicted_keys_total})
-    spare += CountSince(before, info, counter);
+  const auto count = [&](Info::Number Info::*counter) { return CountSince(before, info, counter); };
+  double spare = count(&Info::unsaved_changes) + count(&Info::expired_keys_total) + count(&Info::evicted_keys_total);
   for (const KeyChange& change : all) spare -= std::abs(change.after - change.before);
   return std::max(0.0, spare);
 }
@@ -94,15 +92,17 @@ Flush AttributeCalls(double calls, const Keyspace& keys, const Dataset& before, 
   flush.is_doubtful = is_hidden && are_too_many;
   flush.is_inferred = emptied.before <= kFewKeys || are_too_many;
 
-  // 2. That stands if no cache can have been hit, or if the caches have kept their keys and the memory is gone.
+  // 2. That stands if no cache can have been hit, or if the memory is gone. A refilled cache may have smaller values.
   if (std::ranges::none_of(keys.caches, may_be_flushed)) return flush;
   const double many_keys = emptied.before > kFewKeys ? emptied.before : 0;
   double missing_share = 0;
-  for (const KeyChange& cache : keys.caches)
-    if (cache.after < cache.before) missing_share += (cache.before - cache.after) / (cache.before + many_keys);
-  const bool are_caches_intact = missing_share < kTenth && before.objects_to_free <= 0;
-  const Freed needed = is_hidden ? Freed::kMuch : Freed::kSome;
-  if (are_caches_intact && FreedMemory(missing_share, before, info) >= needed) return flush;
+  Freed needed = is_hidden ? Freed::kMuch : Freed::kSome;
+  for (const KeyChange& cache : keys.caches) {
+    missing_share = std::max(missing_share, (cache.before - cache.after) / std::max(1.0, cache.before + many_keys));
+    if (missing_share >= kTenth || (many_keys == 0 && cache.before > 0 && looks_flushed(cache))) needed = Freed::kMuch;
+  }
+  const bool are_caches_there = missing_share < (is_hidden ? kTenth : 0.5) && before.objects_to_free <= 0;
+  if (are_caches_there && FreedMemory(missing_share, before, info) >= needed) return flush;
 
   // 3. It is doubtful if the caches do not explain the freed memory, or all calls.
   flush.is_doubtful = true;
@@ -123,21 +123,21 @@ Flush FindFlush(const Dataset& before, const Info& info, const std::vector<std::
   const auto calls_of = [&](Info::Number Info::*counter) {
     return is_new ? static_cast<double>((info.*counter).value_or(0)) : CountSince(before, info, counter);
   };
-  if (calls_of(&Info::full_flushes_total) > 0) return {.databases = SumOf(keys.lasting).numbers, .is_of_all = true};
+  const KeyChange lasting = SumOf(keys.lasting), emptied = SumOf(keys.lasting, IsHalved);
+  if (calls_of(&Info::full_flushes_total) > 0) return {.databases = lasting.numbers, .is_of_all = true};
 
   // Since 7.4, Redis counts a flush only once its keys are freed, and never if the client has left by then.
-  const KeyChange emptied = SumOf(keys.lasting, IsHalved);
   const double emptied_keys = emptied.before + SumOf(keys.caches, IsHalved).before;
   const auto to_free = static_cast<double>(info.objects_to_free.value_or(0));
   const bool is_freeing_database = emptied.before > 0 && to_free > kFewKeys && to_free >= emptied_keys / 2;
   const double calls = std::max(calls_of(&Info::flushes_total), is_freeing_database ? 1.0 : 0.0);
-  // The calls that another server has counted may be of any age.
-  const bool lacks_much = emptied.before > kFewKeys || HasShrunk(before.memory_bytes, MemoryBytes(info));
-  Flush flush;
-  if (calls > 0)
-    flush = AttributeCalls(calls, keys, before, info);
-  else if (before.run_id != info.run_id && info.flushes_total > 0 && lacks_much)
-    flush = {.databases = emptied.numbers, .is_doubtful = true};
+  Flush flush = calls > 0 ? AttributeCalls(calls, keys, before, info) : Flush{.is_doubtful = true};
+  // Another server's calls may be of any age. If it is empty, it looks like a copy of a queue without its cache.
+  const bool may_be_empty = !is_new && info.second_replication_id.empty() && info.restored_keys_total <= 0 &&
+                            SumOf(keys.caches).before > 0 && lasting.after <= kFewKeys &&
+                            HasShrunk(before.memory_bytes, MemoryBytes(info));
+  if (calls == 0 && before.run_id != info.run_id && (may_be_empty || info.flushes_total > 0))
+    flush.databases = (may_be_empty ? lasting : emptied).numbers;
   flush.may_follow = flush.databases.empty() && calls_of(&Info::flushes_total) == 0 && emptied_keys > 0 && to_free > 0;
   return flush;
 }

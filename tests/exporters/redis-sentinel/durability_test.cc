@@ -261,6 +261,51 @@ TEST(Durability, ARunningServerIsEmptyIfItHasLoadedNothingAndLacksTheMemory) {
   }
 }
 
+// The former server has 20 MB, and a transient cache in database 1. The new one has loaded nothing.
+TEST(Durability, ACopyWithoutItsCacheNeverPages) {
+  struct Case {
+    std::string what;
+    std::vector<Database> before, after;
+    long long bytes = 0, migrated_keys = 0;
+    std::string faults = "";
+  };
+  const Database queue{0, 3, 0}, jobs{0, 20'000, 0}, cache{1, 90'000, 90'000}, large_values{1, 25, 25};
+  const std::vector<Case> cases = {
+      {"a key for each job", {jobs, cache}, {jobs}, 6'000'000},
+      {"more jobs have arrived than the cache had keys", {jobs, large_values}, {{0, 20'100, 0}}, 6'000'000},
+      {"MIGRATE has copied a queue", {queue, cache}, {queue}, 6'000'000, 3},
+      {"a script has copied it, or producers have written its keys",
+       {queue, cache},
+       {queue},
+       2'000'000,
+       0,
+       kFlushTicket},
+      {"the queue is missing", {queue, cache}, {}, 1'000'000, 0, kPage},
+      {"the jobs are missing, and the cache is filling",
+       {jobs, cache},
+       {queue, {1, 30'000, 30'000}},
+       4'000'000,
+       0,
+       kPage},
+      {"all keys are back, but not the memory", {queue, large_values}, {queue, large_values}, 2'000'000, 0, kPage}};
+  for (const Case& c : cases)
+    for (const bool exporter_restarts : {false, true}) {
+      SingleServer server("aof");
+      server.Transient({"1"});
+      server.info.databases = c.before;
+      server.info.memory_used_bytes = server.info.aof_size_bytes = 20'000'000;
+      server.info.aof_base_bytes = server.info.expired_keys_at_load = 0;
+      server.Run(5);
+      if (exporter_restarts) server.RestartExporter();
+      server.SwitchServer();
+      server.info.databases = c.after;
+      server.info.memory_used_bytes = server.info.aof_size_bytes = c.bytes;
+      server.info.restored_keys_total = c.migrated_keys;
+      server.Run(50);
+      EXPECT_EQ(server.Faults(), c.faults) << c.what;
+    }
+}
+
 TEST(Durability, AFileWithoutAPreambleIsNotTakenForANewOne) {
   SingleServer server("aof");
   server.info.aof_base_bytes = 0;
@@ -700,7 +745,7 @@ TEST(Durability, BesideACacheThatMayHaveBeenFlushedOnlyTheMemoryPages) {
   struct Case {
     std::string what;
     long long keys = 3, cached_before = 0, cached_after = 0, calls = 1, freed_bytes = 0;
-    bool has_saved = false;
+    bool has_saved = false, is_exporter_stopped = false;
     std::string faults = kFlushTicket;
   };
   const std::vector<Case> cases = {
@@ -710,6 +755,26 @@ TEST(Durability, BesideACacheThatMayHaveBeenFlushedOnlyTheMemoryPages) {
       {.what = "it has one large key", .keys = 40, .cached_before = 1, .freed_bytes = 900'000},
       {.what = "its small keys are back", .cached_before = 25, .cached_after = 20, .freed_bytes = 9'000'000},
       {.what = "it is full again, and a snapshot hides that", .cached_before = 9, .cached_after = 9, .has_saved = true},
+      {.what = "nearly all of its keys are back, with smaller values",
+       .cached_before = 25,
+       .cached_after = 24,
+       .freed_bytes = 5'000'000},
+      {.what = "a queue with most of the memory is flushed as a cached key expires",
+       .cached_before = 8,
+       .cached_after = 7,
+       .freed_bytes = 25'000'000,
+       .faults = kFlushPage},
+      {.what = "a queue is flushed beside a full cache, and a snapshot is saved",
+       .cached_before = 9000,
+       .cached_after = 9000,
+       .freed_bytes = 1'000'000,
+       .has_saved = true,
+       .faults = kFlushPage},
+      {.what = "it is flushed while the exporter is stopped, which looks like a drained one beside a refilled cache",
+       .cached_before = 9000,
+       .cached_after = 9000,
+       .freed_bytes = 1'000'000,
+       .is_exporter_stopped = true},
       {.what = "a queue is flushed beside an empty cache", .freed_bytes = 200'000, .faults = kFlushPage},
       {.what = "sessions are flushed, which starts a snapshot",
        .keys = 20'000,
@@ -725,6 +790,7 @@ TEST(Durability, BesideACacheThatMayHaveBeenFlushedOnlyTheMemoryPages) {
     server.info.memory_used_bytes = 30'000'000;
     server.info.unsaved_changes = 0;
     server.Run(5);
+    if (c.is_exporter_stopped) server.RestartExporter();
     server.info.databases = {{1, c.cached_after, 0}};
     *server.info.memory_used_bytes -= c.freed_bytes;
     server.info.unsaved_changes = c.keys + c.cached_before + c.cached_after;
@@ -733,6 +799,19 @@ TEST(Durability, BesideACacheThatMayHaveBeenFlushedOnlyTheMemoryPages) {
     server.Run(50);
     EXPECT_EQ(server.Faults(), c.faults) << c.what;
   }
+}
+
+TEST(Durability, SmallCachesThatLoseAKeyHideNoFlushOfALongQueue) {
+  SingleServer server("aof");
+  server.Transient({"[123]"});
+  server.info.databases = {{0, 1, 0}, {1, 9000, 9000}, {2, 5, 5}, {3, 3, 3}};
+  server.info.memory_used_bytes = 30'000'000;
+  server.Run(5);
+  server.info.databases = {{1, 9000, 9000}, {2, 4, 4}, {3, 2, 2}};
+  server.info.memory_used_bytes = 5'000'000;
+  server.info.flushes_total = 1;
+  server.Run(50);
+  EXPECT_EQ(server.Faults(), kFlushPage);
 }
 
 TEST(Durability, MemoryThatAnEarlierFlushOfTheCacheFreesIsNoLoss) {
@@ -766,7 +845,7 @@ TEST(Durability, AnotherServersFlushesAreNoProof) {
         server.info.flushes_total = calls;
         server.info.full_flushes_total = flushes_all ? calls : 0;
         server.Run(50);
-        EXPECT_EQ(server.Faults(), keys == 1 ? "" : kFlushTicket) << former_calls << " " << calls;
+        EXPECT_EQ(server.Faults(), kFlushTicket) << former_calls << " " << calls;
       }
 }
 

@@ -175,7 +175,7 @@ class OrdinaryWork : public SingleServer {
     has_key_per_job_ = Below(2) == 0;
     for (long long number = 1; number <= caches_; ++number) {
       full_keys_[number] = std::array{0, 2, 40, 5000}[Below(4)];
-      value_bytes_[number] = Below(2) == 0 ? kValueBytes : 300'000;
+      value_bytes_[number] = largest_value_bytes_[number] = Below(2) == 0 ? kValueBytes : 300'000;
     }
     info.aof_size_bytes = info.aof_base_bytes = kEmptyBaseBytes;
     CountAsAnotherProcess(Below(4));
@@ -189,12 +189,14 @@ class OrdinaryWork : public SingleServer {
     if (event == 2) info.replication_id += info.replication_input_bytes_total == 0 ? " with a first replica" : "";
     if (event == 3) RestartExporter(static_cast<double>(Below(600)));
     unjudged_polls_ = event == 3 ? 2 : unjudged_polls_ - 1;
-    if (Below(8) == 0) {
+    const bool saves = Below(8) == 0;
+    if (saves) {
       info.rdb_last_save_unix = static_cast<long long>(end);
       info.unsaved_changes = 0;
     }
     const long long calls = caches_ > 0 && Below(3) == 0 ? 1 + Below(3) : 0;
-    for (long long call = 0; call < calls; ++call) Clear(1 + Below(caches_));
+    const bool are_writes_counted = !saves && event > 1 && unjudged_polls_ <= 0;
+    for (long long call = 0; call < calls; ++call) Clear(1 + Below(caches_), /*changes_values=*/are_writes_counted);
     for (long long number = 1; number <= caches_; ++number) UseCache(number);
     UseQueue(/*is_calm=*/calls > 0 || (caches_ > 0 && unjudged_polls_ > 0));
     Poll();
@@ -226,13 +228,15 @@ class OrdinaryWork : public SingleServer {
   void Change(long long number, long long keys) {
     *info.unsaved_changes += std::abs(keys - std::exchange(keys_[number], keys));
   }
-  void Clear(long long number) {
+  // The manual names the false page for new values that are smaller by a quarter, or whose writes are not counted.
+  void Clear(long long number, bool changes_values) {
     ++*info.flushes_total;
     if (keys_[number] > 0 && Below(3) == 0) {  // FLUSHDB ASYNC frees the memory after the poll.
       info.objects_to_free = info.objects_to_free.value_or(0) + keys_[number];
       unfreed_bytes_ += keys_[number] * value_bytes_[number];
     }
     Change(number, 0);
+    if (changes_values) value_bytes_[number] = largest_value_bytes_[number] * (80 + Below(21)) / 100;
   }
   void UseCache(long long number) {
     const long long expired = Below(keys_[number] / 20 + 1);
@@ -264,7 +268,7 @@ class OrdinaryWork : public SingleServer {
 
   std::mt19937 random_;
   long long caches_ = 0, jobs_ = 0, unfreed_bytes_ = 0;
-  std::array<long long, 3> keys_ = {}, full_keys_ = {}, value_bytes_ = {};
+  std::array<long long, 3> keys_ = {}, full_keys_ = {}, value_bytes_ = {}, largest_value_bytes_ = {};
   bool has_key_per_job_ = false;
   int unjudged_polls_ = 0;  // The exporter compares the second poll after its start with its state file.
   double started_ = -86'400;

@@ -490,6 +490,41 @@ def manual_cache_cleared_twice_while_queue_drains(trial: Trial) -> None:
 
 
 @TABLE.add
+def manual_long_queue_flushed_as_busy_cache_shrinks(trial: Trial) -> None:
+    script = (f"redis.call('FLUSHDB') redis.call('SELECT', {CACHE}) redis.call('DEL', 'key 8') "
+              "for i = 1, 20 do redis.call('APPEND', 'key 1', 'x') end")
+    ask(queue_beside_cache(trial, JOBS, 8), "EVAL", script, 0)
+    trial.expect_page(PAGE, "0 of 1 keys")
+
+
+@TABLE.add
+def manual_queue_flushed_beside_cache_while_exporter_is_stopped(trial: Trial) -> None:
+    server = queue_beside_cache(trial, 5000, KEYS)
+    with trial.exporter_stopped():
+        ask(server, "FLUSHDB")
+    trial.expect_ticket(TICKET, "0 of 1 keys")
+
+
+def refill_cache_as_queue_drains(trial: Trial, value_bytes: int) -> None:
+    """The former values had 1000 bytes."""
+    script = (f"redis.call('LPOP', 'jobs', 3) redis.call('SELECT', {CACHE}) redis.call('FLUSHDB') "
+              f"for i = 1, {KEYS} do redis.call('SET', 'key ' .. i, string.rep('x', {value_bytes}), 'EX', 86400) end")
+    ask(queue_beside_cache(trial, 3, KEYS), "EVAL", script, 0)
+
+
+@TABLE.add
+def manual_cache_refilled_with_smaller_values(trial: Trial) -> None:
+    refill_cache_as_queue_drains(trial, 850)
+    trial.expect_ticket(TICKET, "0 of 1 keys")
+
+
+@TABLE.add
+def manual_cache_refilled_with_tiny_values(trial: Trial) -> None:
+    refill_cache_as_queue_drains(trial, 10)
+    trial.expect_page(PAGE, "0 of 1 keys")
+
+
+@TABLE.add
 def manual_short_queue_flushed_beside_empty_cache(trial: Trial) -> None:
     in_one_moment(queue_beside_cache(trial, 100, 0), "FLUSHDB", "RPUSH jobs new")
     trial.expect_quiet()
@@ -549,9 +584,12 @@ def watch_behind_name(trial: Trial, server: Machine) -> None:
     trial.watch({"deployments": [{"name": "shop", "servers": [address], "persistence": "aof", "transient": transient}]})
 
 
-def roll_over(trial: Trial, jobs: int, jobs_on_new_server: int, cached_keys: int = 0) -> None:
+def roll_over(trial: Trial, jobs: int, jobs_on_new_server: int, cached_keys: int = 0, copied_keys: int = 0) -> None:
     """The new server has been running since before the exporter's first poll."""
+    trial.transient = str(CACHE) if cached_keys else ""
     old, new = (start(trial.machine(name), AOF) for name in "ab")
+    for server in (old, new):
+        fill(server, keys=copied_keys)
     enqueue(old, jobs)
     fill(old, CACHE, cached_keys, expires=True)
     enqueue(new, jobs_on_new_server)
@@ -571,6 +609,24 @@ def manual_switch_to_empty_server(trial: Trial) -> None:
 def manual_switch_to_copy(trial: Trial) -> None:
     roll_over(trial, JOBS, JOBS)
     trial.expect_quiet()
+
+
+@TABLE.add
+def manual_switch_to_copy_without_cache(trial: Trial) -> None:
+    roll_over(trial, JOBS, JOBS, cached_keys=KEYS, copied_keys=1000)
+    trial.expect_quiet()
+
+
+@TABLE.add
+def manual_switch_to_copy_of_few_keys_without_cache(trial: Trial) -> None:
+    roll_over(trial, JOBS, JOBS, cached_keys=KEYS)
+    trial.expect_ticket(TICKET, "1 before, and 1")
+
+
+@TABLE.add
+def manual_switch_to_empty_server_without_cache(trial: Trial) -> None:
+    roll_over(trial, JOBS, 1, cached_keys=KEYS)
+    trial.expect_ticket(TICKET, "1 before, and 1")
 
 
 @TABLE.add
@@ -599,12 +655,12 @@ def change_master_unseen(trial: Trial, jobs: int, *command: object) -> None:
 @TABLE.add
 def manual_queue_drains_on_new_master(trial: Trial) -> None:
     change_master_unseen(trial, 20, "LPOP", "jobs", 20)
-    trial.expect_quiet()
+    trial.expect_ticket(TICKET, "0 of 1 keys")
 
 
 @TABLE.add
 def manual_queue_flushed_on_new_master(trial: Trial) -> None:
-    change_master_unseen(trial, JOBS, "FLUSHALL")
+    change_master_unseen(trial, 20, "FLUSHALL")
     trial.expect_ticket(TICKET, "0 of 1 keys")
 
 
@@ -629,12 +685,6 @@ def manual_unused_database_flushed(trial: Trial) -> None:
 @TABLE.ordinary("", expects=PAGE)
 def manual_backlog_drains_as_empty_cache_is_flushed(trial: Trial) -> None:
     in_one_moment(queue_beside_cache(trial, 2000, 0), "LPOP jobs 2000", f"SELECT {CACHE}", "FLUSHDB")
-
-
-@TABLE.ordinary("", expects=PAGE)
-def manual_switch_to_copy_without_cache(trial: Trial) -> None:
-    trial.transient = str(CACHE)
-    roll_over(trial, JOBS, JOBS, cached_keys=KEYS)
 
 
 @TABLE.ordinary("", expects=PAGE)
