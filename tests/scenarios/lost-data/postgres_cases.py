@@ -203,7 +203,7 @@ def small_database_reset(trial: Trial) -> None:
     with trial.exporter_stopped():
         shop.reset()
         shop.sql("insert into writes select generate_series(1, 50)")
-    trial.expect_page(PAGE, "of its data")
+    trial.expect_page(PAGE, "database shop: has less than half of its data")
 
 
 @TABLE.add
@@ -214,7 +214,7 @@ def reset_spares_other_tables(trial: Trial) -> None:
     shop = BusyShop(trial, rows=3000, first=spared, database="shop")
     shop.await_count()
     shop.reset()
-    trial.expect_page(PAGE, "of its data")
+    trial.expect_page(PAGE, "database shop: has less than half of its data")
 
 
 @TABLE.add
@@ -264,7 +264,7 @@ def last_database_created_again(trial: Trial) -> None:
     with trial.exporter_stopped():
         shop.drop()
         shop.create_again()
-    trial.expect_page(PAGE, "of its data")
+    trial.expect_page(PAGE, "database shop: has less than half of its data")
 
 
 @TABLE.add
