@@ -213,7 +213,9 @@ bool DatasetWatch::Step(const Info& info, bool in_use, const Now& at, const std:
   const bool is_new = HasStartedSince(*before, info, at.unix_seconds);
   const bool may_be_copy = !is_new && info.run_id != before->run_id && info.role == Role::kMaster && info.second_replication_id.empty();
   const double lasting = may_be_copy && last_served ? last_served->baseline.all : 0;
-  const double cached = lasting > 0 ? std::max(0.0, AsDouble(last_served->keys) - lasting) : 0;  // A copy may lack them.
+  // A copy may lack the cached keys. A few lasting ones prove no copy, because producers write those at once.
+  const bool shows_copy = lasting > kFewKeys || (lasting > 0 && info.restored_keys_total > 0);
+  const double cached = shows_copy ? std::max(0.0, AsDouble(last_served->keys) - lasting) : 0;
   started_empty_ = is_new ? HasLoadedNothing(*before, info) : may_be_copy && HoldsNoCopy(*before, info, cached);
   // Workers may drain a queue between the restart and this poll. Of an append-only file, Redis counts only the base.
   const long long loaded = info.run_id == before->run_id || info.aof_enabled == true ? 0 : info.loaded_keys.value_or(0);

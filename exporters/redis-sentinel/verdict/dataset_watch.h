@@ -53,6 +53,7 @@ bool HasLoadedLargerData(const Dataset& before, const Info& info);
 double MemoryBytes(const Info& info);
 // An empty server uses about 1 MB, so a quarter is more than the buffers of a few clients.
 constexpr bool HasShrunk(double earlier_bytes, double bytes) { return bytes < 0.75 * earlier_bytes; }
+constexpr double kFewKeys = 100;  // Clients and expiry add or remove so many keys in a moment.
 
 JsonValue ToJson(const Dataset& dataset);
 std::optional<Dataset> ReadDataset(JsonView saved);

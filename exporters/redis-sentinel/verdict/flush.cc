@@ -10,8 +10,6 @@
 namespace {
 
 constexpr int kDefaultDatabases = 16;
-// Workers, expiry and UNLINK remove so many keys in a moment.
-constexpr double kFewKeys = 100;
 constexpr double kMemoryNoiseBytes = 100'000;
 // A cache that has lost less of the keys was not flushed, or has too few to explain what is missing.
 constexpr double kTenth = 0.1;
@@ -132,12 +130,8 @@ Flush FindFlush(const Dataset& before, const Info& info, const std::vector<std::
   const bool is_freeing_database = emptied.before > 0 && to_free > kFewKeys && to_free >= emptied_keys / 2;
   const double calls = std::max(calls_of(&Info::flushes_total), is_freeing_database ? 1.0 : 0.0);
   Flush flush = calls > 0 ? AttributeCalls(calls, keys, before, info) : Flush{.is_doubtful = true};
-  // Another server's calls may be of any age. If it is empty, it looks like a copy of a queue without its cache.
-  const bool may_be_empty = !is_new && info.second_replication_id.empty() && info.restored_keys_total <= 0 &&
-                            SumOf(keys.caches).before > 0 && lasting.after <= kFewKeys &&
-                            HasShrunk(before.memory_bytes, MemoryBytes(info));
-  if (calls == 0 && before.run_id != info.run_id && (may_be_empty || info.flushes_total > 0))
-    flush.databases = (may_be_empty ? lasting : emptied).numbers;
+  // Another server's calls may be of any age.
+  if (calls == 0 && before.run_id != info.run_id && info.flushes_total > 0) flush.databases = emptied.numbers;
   flush.may_follow = flush.databases.empty() && calls_of(&Info::flushes_total) == 0 && emptied_keys > 0 && to_free > 0;
   return flush;
 }

@@ -262,7 +262,7 @@ TEST(Durability, ARunningServerIsEmptyIfItHasLoadedNothingAndLacksTheMemory) {
 }
 
 // The former server has 20 MB, and a transient cache in database 1. The new one has loaded nothing.
-TEST(Durability, ACopyWithoutItsCacheNeverPages) {
+TEST(Durability, ACopyWithoutItsCacheIsQuietUnlessItLooksLikeAnEmptyServer) {
   struct Case {
     std::string what;
     std::vector<Database> before, after;
@@ -274,12 +274,7 @@ TEST(Durability, ACopyWithoutItsCacheNeverPages) {
       {"a key for each job", {jobs, cache}, {jobs}, 6'000'000},
       {"more jobs have arrived than the cache had keys", {jobs, large_values}, {{0, 20'100, 0}}, 6'000'000},
       {"MIGRATE has copied a queue", {queue, cache}, {queue}, 6'000'000, 3},
-      {"a script has copied it, or producers have written its keys",
-       {queue, cache},
-       {queue},
-       2'000'000,
-       0,
-       kFlushTicket},
+      {"a script has copied it, or producers have written its keys", {queue, cache}, {queue}, 2'000'000, 0, kPage},
       {"the queue is missing", {queue, cache}, {}, 1'000'000, 0, kPage},
       {"the jobs are missing, and the cache is filling",
        {jobs, cache},

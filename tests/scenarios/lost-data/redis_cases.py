@@ -619,14 +619,15 @@ def manual_switch_to_copy_without_cache(trial: Trial) -> None:
 
 @TABLE.add
 def manual_switch_to_copy_of_few_keys_without_cache(trial: Trial) -> None:
+    """This false page is the price of the next case, which looks the same."""
     roll_over(trial, JOBS, JOBS, cached_keys=KEYS)
-    trial.expect_ticket(TICKET, "1 before, and 1")
+    trial.expect_page(PAGE)
 
 
 @TABLE.add
 def manual_switch_to_empty_server_without_cache(trial: Trial) -> None:
     roll_over(trial, JOBS, 1, cached_keys=KEYS)
-    trial.expect_ticket(TICKET, "1 before, and 1")
+    trial.expect_page(PAGE)
 
 
 @TABLE.add
