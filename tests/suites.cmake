@@ -240,6 +240,8 @@ checks(sites_ended_pages servers packaging/compose alerts/src/wiring.py tests/pa
   COMMAND ${tests}/packaging/compose/two-sites/ended-pages)
 checks(sites_returning_link servers packaging/compose alerts/src/wiring.py tests/packaging/compose/two-sites
   COMMAND ${tests}/packaging/compose/two-sites/returning-link)
+checks(sites_restarts servers packaging/compose alerts/src/wiring.py tests/packaging/compose/two-sites
+  COMMAND ${tests}/packaging/compose/two-sites/restarts)
 checks(compose_example programs COMMAND ${tests}/packaging/compose/reference-design/example_test ${PROJECT_BINARY_DIR})
 
 # The release gate leaves these out, because lint_all, alerts_all, alerts_mistakes, alerts_clauses, incidents_everywhere,

@@ -99,6 +99,25 @@ services:
     depends_on: {setup: {condition: service_completed_successfully}}
     network_mode: host
     env_file: .env    # so that `up` restarts it after a change
+    # A restart makes Alertmanager forget its alerts. If it still knew that it had sent one, it would take the next such outage for
+    # the old one, and send nothing. So it deletes its log of notifications, and keeps only the silences. A running peer hands its
+    # own log over, so the peer's alerts are copied, too.
+    entrypoint:
+      - sh
+      - -c
+      - |
+        rm -f /alertmanager/nflog
+        request="timeout 3 wget -q -Y off" api=9093/api/v2/alerts copy=/alertmanager/peer-alerts.json
+        for host in ${ON_PREMISE_ADDRESS} ${CLOUD_ADDRESS:-}; do
+          $$request -O $$copy http://$$host:$$api 2>/dev/null || continue
+          for attempt in $$(seq 60); do
+            sleep 1
+            $$request -O /dev/null --header Content-Type:application/json --post-file $$copy http://${LISTEN_ADDRESS}:$$api && break
+          done &
+          break
+        done
+        exec alertmanager "$$@"
+      - sh
     command:
       - --config.file=/etc/alertmanager/alertmanager.yml
       - --storage.path=/alertmanager

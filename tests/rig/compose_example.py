@@ -64,6 +64,16 @@ class Example:
         environment = self.service("setup")["environment"] | {"SETUP_ETC": str(etc), "PATH": "/usr/bin:/bin"}
         return execute([str(self.folder / "setup/run"), *arguments], environment=environment)
 
+    def alertmanager_command(self, etc: pathlib.Path, without_flag: str = "") -> list[str]:
+        """Starts that service without a container, in the folder of `run_setup`. As in the official image, it finds only BusyBox."""
+        programs = etc / "bin"
+        programs.mkdir()
+        execute(["busybox", "--install", "-s", str(programs)])
+        (programs / "alertmanager").symlink_to(str(shutil.which("prometheus-alertmanager")))
+        service = self.service("alertmanager")
+        words = [word for word in service.get("entrypoint", ["alertmanager"]) + service["command"] if word.partition("=")[0] != without_flag]
+        return ["env", f"PATH={programs}", *(re.sub("(?<=[ =])(/etc)?/(?=alertmanager)", "", word) for word in words)]
+
     def check_config(self, service: dict[str, Any], build: pathlib.Path) -> "subprocess.CompletedProcess[str]":
         """Runs the check of an exporter's service, with its host name, by which it finds its own machine."""
         program, *flags = (word.replace("/etc/sentinel", "config") for word in service["entrypoint"])
@@ -80,7 +90,7 @@ class Example:
         return dict(yaml.safe_load((self.folder / self._include()["path"]).read_text())["services"])
 
     def _interpolated(self, value: Any) -> Any:
-        text = yaml.safe_dump(value, default_style="'", width=1000)
+        text = yaml.safe_dump(value, default_style="'", width=1000).replace("$$", r"\$")
         # The included variables may use those of .env, which also take precedence.
         reads = "".join(f'. "./{name}"\n' for name in (".env", *self._include()["env_file"], ".env"))
         return yaml.safe_load(execute(["bash", "-e"], f"cd '{self.folder}'\n{reads}cat <<END\n{text}END\n", {}))

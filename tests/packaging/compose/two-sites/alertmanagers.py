@@ -2,27 +2,24 @@
 import datetime
 import json
 import pathlib
-import re
 import urllib.request
 
 from rig.compose_example import ADDRESSES, Example
 from rig.waiting import http, without_proxy
 
 
-def start_cluster(network, name, hosts, without_flag=None):
-    """Returns the machines. They notify the path `name` at port 9999 of the observer."""
+def start_cluster(network, name, hosts, without_flag=""):
+    """Returns the machines of one or two hosts. They notify the path `name` at port 9999 of the observer."""
     webhook = f"http://observer:9999/{name}"
-    on_premise, cloud = hosts
+    on_premise, cloud = [*hosts, None][:2]
     machines = []
     for site, address in zip(ADDRESSES, hosts):
         machine = network.machine(f"{name}-{site}", address=address)
         home = pathlib.Path(machine.directory)
         example = Example(home / "clone", site, PAGE_URL=webhook, TICKET_URL=webhook, ON_PREMISE_ADDRESS=on_premise, CLOUD_ADDRESS=cloud,
-                          POSTGRES_EXPORTER_PASSWORD="not-a-real-one")
+                          POSTGRES_EXPORTER_PASSWORD="not-a-real-one", **({} if cloud else {"CLOUD_PUBLIC_ADDRESS": None}))
         example.run_setup(home)
-        flags = [re.sub("=(/etc)?/", "=", flag) for flag in example.service("alertmanager")["command"]
-                 if flag.partition("=")[0] != without_flag]
-        machine.add_service("alertmanager", ["prometheus-alertmanager", *flags])
+        machine.add_service("alertmanager", example.alertmanager_command(home, without_flag))
         machines.append(machine)
     return machines
 
