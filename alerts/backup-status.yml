@@ -89,7 +89,7 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # There is nothing to restore, whatever the schedule says. BackupFailed and BackupNeverSucceeded take precedence.
+      # There is nothing to restore, so it pages beside BackupFailed. BackupNeverSucceeded takes precedence.
       - alert: BackupNoneLeft
         expr: >-
           max by (namespace, env, environment, team, backup) (backup_restorable) == 0
@@ -99,7 +99,6 @@ groups:
               backup_last_success_timestamp_seconds or backup_last_run_timestamp_seconds
             )
           )
-          unless backup:last_run_success == 0
         for: 1m
         keep_firing_for: 2m
         labels:
@@ -142,8 +141,10 @@ groups:
           summary: "{{ $labels.backup }}: the backup is overdue by {{ $value | humanizeDuration }}"
           description: >-
             A backup was due, and its grace period is over. The run did not start, is still running, writes its file to
-            another place, or has copied old data. Unless it is running, start it manually.{{ with query
-            "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks" }}runbooks/BackupMissed.md{{ end }}
+            another place, has copied old data, or dumps no database with data. Check that the database has its data. If it
+            does not, stop the backup job, because new backups would expire the good ones. Otherwise start the job, unless it
+            is running.{{ with query "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks"
+            }}runbooks/BackupMissed.md{{ end }}
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/BackupMissed.md{{ end }}
           dashboard_url: >-

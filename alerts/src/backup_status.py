@@ -76,11 +76,8 @@ RULES: list[Rule] = [
     alert(
         "BackupNoneLeft", P1, for_="1m",
         when="no restorable backup is left",
-        why="There is nothing to restore, whatever the schedule says. BackupFailed and BackupNeverSucceeded take precedence.",
-        expr="""
-            max by (backup) (backup_restorable) == 0
-            unless on (backup) backup:first_overdue_seconds
-            unless on (backup) backup:last_run_success == 0""",
+        why="There is nothing to restore, so it pages beside BackupFailed. BackupNeverSucceeded takes precedence.",
+        expr="max by (backup) (backup_restorable) == 0 unless on (backup) backup:first_overdue_seconds",
         summary="{{ $labels.backup }}: no valid backup is left in any place",
         description="""
             No storage location has a backup that would restore. None was made yet, the disk is not mounted, or the backups
@@ -100,8 +97,9 @@ RULES: list[Rule] = [
             unless on (backup) max by (backup) (backup_restorable) == 0""",
         summary="{{ $labels.backup }}: the backup is overdue by {{ $value | humanizeDuration }}",
         description="""
-            A backup was due, and its grace period is over. The run did not start, is still running, writes its
-            file to another place, or has copied old data. Unless it is running, start it manually.""",
+            A backup was due, and its grace period is over. The run did not start, is still running, writes its file to another
+            place, has copied old data, or dumps no database with data. Check that the database has its data. If it does not, stop
+            the backup job, because new backups would expire the good ones. Otherwise start the job, unless it is running.""",
         dashboard=OVERVIEW),
 
     alert(

@@ -339,8 +339,8 @@ tests:
               summary: "a: the exporter rejected its new configuration"
       - {eval_time: 8m, alertname: BackupReloadFailed}
 
-  - name: "BackupNoneLeft: a fires after a minute; b that another observer finds, d that failed, e missing, g whose
-      first is overdue are quiet; c that never had one and f that nobody could check fire, too; resolves"
+  - name: "BackupNoneLeft: a fires after a minute; b that another observer finds, e missing, g whose
+      first is overdue are quiet; c that never had one, d whose job fails and f that nobody could check fire, too; resolves"
     interval: 15s
     input_series:
       - {series: 'backup_restorable{backup="a"}', values: 1x3 0x40 1x40}
@@ -356,7 +356,7 @@ tests:
       - {series: 'backup_deadline_timestamp_seconds{backup="c"}', values: 9000x84}
       - {series: 'backup_restorable{backup="g"}', values: 0x12 1x71}
       - {series: 'backup_deadline_timestamp_seconds{backup="g"}', values: 1x12 9000x71}
-      - {series: 'backup_restorable{backup="d"}', values: 0x84}
+      - {series: 'backup_restorable{backup="d"}', values: 1x3 0x40 1x40}
       - {series: 'backup_last_success_timestamp_seconds{backup="d"}', values: 1x84}
       - {series: 'backup_last_run_success{backup="d"}', values: 0x84}
       - {series: 'backup_last_success_timestamp_seconds{backup="e"}', values: 1x84}
@@ -371,6 +371,9 @@ tests:
           - exp_labels: {backup: c, severity: critical, priority: P1, component: backup, site: all}
             exp_annotations:
               summary: "c: no valid backup is left in any place"
+          - exp_labels: {backup: d, severity: critical, priority: P1, component: backup, site: all}
+            exp_annotations:
+              summary: "d: no valid backup is left in any place"
           - exp_labels: {backup: f, severity: critical, priority: P1, component: backup, site: all}
             exp_annotations:
               summary: "f: no valid backup is left in any place"

@@ -80,7 +80,7 @@ def backup_empty_database(scene: Scene) -> None:
         store(scene, night)
 
 
-@setup(pages="BackupFailed", cause="too_small", seconds=30)
+@setup(pages="BackupFailed BackupNoneLeft", cause="too_small", seconds=30)
 def backup_rotated_away(scene: Scene) -> None:
     """The database is empty, and the rotation has deleted every full dump."""
     server = start_server(scene)

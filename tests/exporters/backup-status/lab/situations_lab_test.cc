@@ -1,4 +1,5 @@
 // One real exporter watches many situations, and the real rules evaluate its page.
+#include <absl/strings/str_split.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 #include <sys/stat.h>
@@ -22,10 +23,10 @@ namespace situations_lab_test {
 constexpr double kHours = 3600, kDays = 24 * kHours;
 
 struct Situation {
-  std::string name, alert;  // Empty if no alert may fire.
-  std::string options;      // besides its place
-  double age = 0;           // of the newest run
-  int runs = 1;             // one a day
+  std::string name, alerts;  // All that must fire, separated by spaces.
+  std::string options;       // besides its place
+  double age = 0;            // of the newest run
+  int runs = 1;              // one a day
   // What each run writes: names, as strftime knows them, and the command that makes the file of a dump in SQL. Another
   // may follow behind "then": in the folder, with the name of the file as $0, and how many days ago it is as $1.
   std::map<std::string, std::string> files;
@@ -57,13 +58,13 @@ std::vector<Situation> Situations() {
        20,
        {{"orders_%Y%m%d.sql.gz", gzip}, {"customers_%Y%m%d.sql.gz", "gzip -c then [ $1 -ge 15 ] || rm $0"}}},
       {"half_in_gzip",
-       "BackupFailed",
+       "BackupFailed BackupNoneLeft",
        Daily() + ", files: {names: 'o_%F.dump.gz'}",
        5 * kHours,
        1,
        {{"o_%F.dump.gz", half}}},
       {"only_an_error",
-       "BackupFailed",
+       "BackupFailed BackupNoneLeft",
        Daily() + names,
        5 * kHours,
        1,
@@ -105,7 +106,7 @@ std::vector<Situation> Situations() {
        {{"o.sql.gz", "{ cat; echo 'GRANT SELECT ON ALL TABLES IN SCHEMA public TO readers;'; } | gzip"}}},
       {"encrypted", "", Daily() + names, 5 * kHours, 3, {{name, "openssl enc -aes-256-cbc -pbkdf2 -pass pass:x"}}},
       {"encrypted_nothing",
-       "BackupFailed",
+       "BackupFailed BackupNoneLeft",
        Daily() + ", files: {min_size: 1kB}",
        5 * kHours,
        1,
@@ -155,9 +156,8 @@ std::string RuleTest(const Page& page, const std::vector<Situation>& situations)
       "    promql_expr_test:\n      - expr: count by (alertname, backup) (ALERTS{alertstate=\"firing\"})\n        "
       "eval_time: 80m\n        exp_samples:\n";
   for (auto& situation : situations)
-    if (!situation.alert.empty())
-      test += "          - {labels: '{alertname=\"" + situation.alert + "\", backup=\"" + situation.name +
-              "\"}', value: 1}\n";
+    for (const std::string& alert : std::vector<std::string>(absl::StrSplit(situation.alerts, ' ', absl::SkipEmpty())))
+      test += "          - {labels: '{alertname=\"" + alert + "\", backup=\"" + situation.name + "\"}', value: 1}\n";
   return test;
 }
 
