@@ -463,8 +463,8 @@ const Cause kClockWrong{"clock_offset", "its clock differs from the exporter's b
 const Cause kNoCandidate = MissingCandidate("no_candidate", "no standby is ready to be promoted");
 const Cause kStandbyGone =
     MissingCandidate("standby_gone", "no longer streams to a standby",
-                     "Check that standby, and read its log. If it was removed on purpose, silence the alert for a day, "
-                     "or set expected_members (SENTINEL_EXPECTED_MEMBERS) to 1.");
+                     "Check that standby, and read its log. If it was removed on purpose, set expected_members "
+                     "(SENTINEL_EXPECTED_MEMBERS) to 1.");
 const Cause kWithoutUpstream =
     Ticket("few_members", kNotConnected.is, "Check that the server which it follows is up, and read the standby's log.",
            "PostgresStandbyMissing");

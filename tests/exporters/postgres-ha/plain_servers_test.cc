@@ -187,7 +187,7 @@ TEST(LonePrimary, IsToldOfTheLossOfItsUnlistedStandbyUntilThatIsForgotten) {
   primary.Run(30);
   EXPECT_EQ(primary.Candidates(), 0);
   EXPECT_THAT(primary.Alerts(), ElementsAre(kNoCandidate));
-  EXPECT_THAT(RowOf(primary.Page().now, "Do now"), HasSubstr("silence the alert"));
+  EXPECT_THAT(RowOf(primary.Page().now, "Do now"), HasSubstr("expected_members"));
   primary.at += 3600;
   primary.Run(20);
   EXPECT_EQ(primary.Candidates(), std::nullopt);
