@@ -230,9 +230,14 @@ groups:
                 time() - (time() - max by (namespace, env, environment, team, backup) (backup_wal_newest_timestamp_seconds))
                 - on (namespace, env, environment, team) group_left () max by (namespace, env, environment, team) (
                   (
-                    min_over_time(ALERTS_FOR_STATE{alertname=~"Postgres(NoLeader|PromoteByHand|ArchiverFailing)"}[1h])
-                    and ignoring (alertstate)
-                      ALERTS{alertname=~"Postgres(NoLeader|PromoteByHand|ArchiverFailing)",alertstate="firing"}
+                    time() - last_over_time(ha_open_outage_seconds{service=~"postgres|postgres_rw",exported_service=""}[3m])
+                    and on (namespace, env, environment, team, scope)
+                      ALERTS{alertname=~"Postgres(NoLeader|PromoteByHand)",alertstate="firing"}
+                  )
+                  or (
+                    postgres_ha_archiver_last_success_timestamp_seconds
+                    and on (namespace, env, environment, team, pg_cluster, member)
+                      ALERTS{alertname="PostgresArchiverFailing",alertstate="firing"}
                   )
                   or (
                     min_over_time(ALERTS_FOR_STATE{alertname="SiteLost",others="unknown"}[10m])

@@ -42,16 +42,10 @@ groups:
           (
             last_over_time(pihole:since_timestamp_seconds:piholes_down[2m])
             and (
-              (
-                count by (namespace, env, environment, team) (
-                  pihole:not_resolving and present_over_time(pihole:not_resolving[89s])
-                ) > 1
-              )
+              count by (namespace, env, environment, team) (pihole:not_resolving) > 1
               or (
                 (
-                  count by (namespace, env, environment, team) (
-                    pihole:not_resolving and present_over_time(pihole:not_resolving[89s])
-                  )
+                  count by (namespace, env, environment, team) (pihole:not_resolving)
                   == count by (namespace, env, environment, team) (
                     max by (namespace, env, environment, team, pihole) (
                       pihole_dns_up and present_over_time(pihole_dns_up[89s])
@@ -60,16 +54,11 @@ groups:
                 )
                 unless max by (namespace, env, environment, team) (pihole_configured) > 1
               )
-              or
-                count by (namespace, env, environment, team) (
-                  pihole:route_down and present_over_time(pihole:route_down[89s])
-                )
+              or count by (namespace, env, environment, team) (pihole:route_down)
               or (
                 (
                   label_replace(
-                    count by (namespace, env, environment, team) (
-                      pihole:not_resolving and present_over_time(pihole:not_resolving[89s])
-                    )
+                    count by (namespace, env, environment, team) (pihole:not_resolving)
                     == count by (namespace, env, environment, team) (
                       max by (namespace, env, environment, team, pihole) (
                         pihole_dns_up and present_over_time(pihole_dns_up[89s])
@@ -77,12 +66,11 @@ groups:
                     ),
                     "further", "all", "", ""
                   )
-                  or label_replace(
-                    count by (namespace, env, environment, team) (
-                      pihole:route_down and present_over_time(pihole:route_down[89s])
-                    ),
-                    "further", "route", "", ""
-                  )
+                  or
+                    label_replace(
+                      count by (namespace, env, environment, team) (pihole:route_down),
+                      "further", "route", "", ""
+                    )
                 )
                 and on (namespace, env, environment, team, further) (
                   ALERTS{alertname="PiholesDown"}
@@ -108,16 +96,10 @@ groups:
             + (
               0
               * (
-                (
-                  count by (namespace, env, environment, team) (
-                    pihole:not_resolving and present_over_time(pihole:not_resolving[89s])
-                  ) > 1
-                )
+                count by (namespace, env, environment, team) (pihole:not_resolving) > 1
                 or (
                   (
-                    count by (namespace, env, environment, team) (
-                      pihole:not_resolving and present_over_time(pihole:not_resolving[89s])
-                    )
+                    count by (namespace, env, environment, team) (pihole:not_resolving)
                     == count by (namespace, env, environment, team) (
                       max by (namespace, env, environment, team, pihole) (
                         pihole_dns_up and present_over_time(pihole_dns_up[89s])
@@ -126,15 +108,11 @@ groups:
                   )
                   unless max by (namespace, env, environment, team) (pihole_configured) > 1
                 )
-                or count by (namespace, env, environment, team) (
-                  pihole:route_down and present_over_time(pihole:route_down[89s])
-                )
+                or count by (namespace, env, environment, team) (pihole:route_down)
                 or (
                   (
                     label_replace(
-                      count by (namespace, env, environment, team) (
-                        pihole:not_resolving and present_over_time(pihole:not_resolving[89s])
-                      )
+                      count by (namespace, env, environment, team) (pihole:not_resolving)
                       == count by (namespace, env, environment, team) (
                         max by (namespace, env, environment, team, pihole) (
                           pihole_dns_up and present_over_time(pihole_dns_up[89s])
@@ -143,9 +121,7 @@ groups:
                       "further", "all", "", ""
                     )
                     or label_replace(
-                      count by (namespace, env, environment, team) (
-                        pihole:route_down and present_over_time(pihole:route_down[89s])
-                      ),
+                      count by (namespace, env, environment, team) (pihole:route_down),
                       "further", "route", "", ""
                     )
                   )
@@ -323,7 +299,12 @@ groups:
                 )
               ) < 240
             )
-            unless on (namespace, env, environment, team) ALERTS{alertname="PiholesOftenDown",alertstate="firing"}
+            unless on (namespace, env, environment, team) (
+              present_over_time(
+                (ALERTS_FOR_STATE{alertname="PiholesDown"} unless on (namespace, env, environment, team) present_over_time(ha_service_up[90s] offset 30s))[10m:15s]
+              )
+              or ALERTS{alertname="PiholesOftenDown",alertstate="firing"}
+            )
           )
         keep_firing_for: 2m
         labels:
@@ -366,8 +347,7 @@ groups:
                     ha_cause_level_info{cause_alert="ServiceFailsOften",exported_service=""}
                 )
                 and on (namespace, env, environment, team, scope) (
-                  (pihole:failing_again and present_over_time(pihole:failing_again[89s])) > 0.025
-                  or ALERTS{alertname="ServiceFailsOften",component="dns"}
+                  pihole:failing_again > 0.025 or ALERTS{alertname="ServiceFailsOften",component="dns"}
                 )
               ),
               "pihole", "", "scope"
@@ -386,8 +366,7 @@ groups:
                       ha_cause_level_info{cause_alert="ServiceFailsOften",exported_service=""}
                   )
                   and on (namespace, env, environment, team, scope) (
-                    (pihole:failing_again and present_over_time(pihole:failing_again[89s])) > 0.025
-                    or ALERTS{alertname="ServiceFailsOften",component="dns"}
+                    pihole:failing_again > 0.025 or ALERTS{alertname="ServiceFailsOften",component="dns"}
                   )
                 ),
                 "pihole", "", "scope"
@@ -614,11 +593,8 @@ groups:
       # When the fault began, also if its alert is held back.
       - record: pihole:since_timestamp_seconds:pihole_nobody_looking
         expr: >-
-          (
-            last_over_time(pihole:since_timestamp_seconds:pihole_nobody_looking[2m])
-            and (pihole:without_verdict and present_over_time(pihole:without_verdict[89s]))
-          )
-          or time() + 0 * (pihole:without_verdict and present_over_time(pihole:without_verdict[89s]))
+          (last_over_time(pihole:since_timestamp_seconds:pihole_nobody_looking[2m]) and pihole:without_verdict)
+          or time() + 0 * pihole:without_verdict
 
       # An outage would go unnoticed. PiholeBlockingUnknown covers a Pi-hole that is known to resolve.
       - alert: PiholeNobodyLooking
@@ -629,18 +605,8 @@ groups:
               abs(
                 pihole:since_timestamp_seconds:pihole_nobody_looking
                 - on (namespace, env, environment, team) group_left () max by (namespace, env, environment, team) (
-                  (
-                    min_over_time(ALERTS_FOR_STATE{alertname="PiholesDown"}[10m])
-                    and ignoring (alertstate) ALERTS{alertname="PiholesDown",alertstate="firing"}
-                  )
-                  or (
-                    ALERTS_FOR_STATE{alertname="PiholesDown"} > time() - 180
-                    unless changes(ALERTS_FOR_STATE{alertname="PiholesDown"}[8m]) > 0
-                  )
-                  or (
-                    min_over_time(ALERTS_FOR_STATE{alertname="SiteLost",others="unknown"}[10m])
-                    and ignoring (alertstate) ALERTS{alertname="SiteLost",others="unknown"}
-                  )
+                  min_over_time(ALERTS_FOR_STATE{alertname="SiteLost",others="unknown"}[10m])
+                  and ignoring (alertstate) ALERTS{alertname="SiteLost",others="unknown"}
                 )
               ) < 240
             )

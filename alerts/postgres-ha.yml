@@ -369,8 +369,8 @@ groups:
                 abs(
                   time() - ha_open_outage_seconds{service="postgres",exported_service=""}
                   - on (namespace, env, environment, team) group_left () max by (namespace, env, environment, team) (
-                    min_over_time(ALERTS_FOR_STATE{alertname="SitesDown"}[10m])
-                    and ignoring (alertstate) ALERTS{alertname="SitesDown",alertstate="firing"}
+                    time() - last_over_time(ha_open_outage_seconds{service="site",exported_service=""}[3m])
+                    and on (namespace, env, environment, team) ALERTS{alertname="SitesDown",alertstate="firing"}
                   )
                 ) < 240
               )
@@ -1426,6 +1426,9 @@ groups:
                 )
               ) < 240
             )
+            unless on (namespace, env, environment, team) present_over_time(
+              (ALERTS_FOR_STATE{alertname=~"Postgres(ReplicationLag|MemberDiverged)"} unless on (namespace, env, environment, team) present_over_time(ha_service_up[90s] offset 30s))[10m:15s]
+            )
             unless on (namespace, env, environment, team, pg_cluster, target_site)
               ALERTS{alertname="PostgresRpoAtRisk",alertstate="firing"}
           )
@@ -1655,14 +1658,12 @@ groups:
                     (postgres_ha_member_writable and present_over_time(postgres_ha_member_writable[89s])) == 1
                   )
                   and on (namespace, env, environment, team, pg_cluster, target_site) (
-                    (postgres:sites_expecting_standby and present_over_time(postgres:sites_expecting_standby[89s]))
+                    postgres:sites_expecting_standby
                     or (
                       postgres_ha_expected_members
                       and on (namespace, env, environment, team, pg_cluster) (
-                        postgres:own_replicas and present_over_time(postgres:own_replicas[89s])
-                        unless on (namespace, env, environment, team, pg_cluster) (
-                          postgres:sites_without_standby and present_over_time(postgres:sites_without_standby[89s])
-                        )
+                        postgres:own_replicas
+                        unless on (namespace, env, environment, team, pg_cluster) postgres:sites_without_standby
                       )
                     )
                   )
@@ -1671,10 +1672,7 @@ groups:
               * on (namespace, env, environment, team, pg_cluster) group_left (failed_machine)
                 topk by (namespace, env, environment, team, pg_cluster) (
                   1,
-                  (
-                    postgres:failed_machine:postgres_no_failover_candidate
-                    and present_over_time(postgres:failed_machine:postgres_no_failover_candidate[89s])
-                  )
+                  postgres:failed_machine:postgres_no_failover_candidate
                   or on (namespace, env, environment, team, pg_cluster)
                     group by (namespace, env, environment, team, pg_cluster) (postgres_ha_expected_members)
                 )
@@ -1695,14 +1693,12 @@ groups:
                       (postgres_ha_member_writable and present_over_time(postgres_ha_member_writable[89s])) == 1
                     )
                     and on (namespace, env, environment, team, pg_cluster, target_site) (
-                      (postgres:sites_expecting_standby and present_over_time(postgres:sites_expecting_standby[89s]))
+                      postgres:sites_expecting_standby
                       or (
                         postgres_ha_expected_members
                         and on (namespace, env, environment, team, pg_cluster) (
-                          postgres:own_replicas and present_over_time(postgres:own_replicas[89s])
-                          unless on (namespace, env, environment, team, pg_cluster) (
-                            postgres:sites_without_standby and present_over_time(postgres:sites_without_standby[89s])
-                          )
+                          postgres:own_replicas
+                          unless on (namespace, env, environment, team, pg_cluster) postgres:sites_without_standby
                         )
                       )
                     )
@@ -1711,10 +1707,7 @@ groups:
                 * on (namespace, env, environment, team, pg_cluster) group_left (failed_machine)
                   topk by (namespace, env, environment, team, pg_cluster) (
                     1,
-                    (
-                      postgres:failed_machine:postgres_no_failover_candidate
-                      and present_over_time(postgres:failed_machine:postgres_no_failover_candidate[89s])
-                    )
+                    postgres:failed_machine:postgres_no_failover_candidate
                     or on (namespace, env, environment, team, pg_cluster)
                       group by (namespace, env, environment, team, pg_cluster) (postgres_ha_expected_members)
                   )
@@ -1767,9 +1760,11 @@ groups:
             (
               abs(
                 postgres:since_timestamp_seconds:postgres_no_failover_candidate
-                - on (namespace, env, environment, team, pg_cluster) group_left ()
-                  max by (namespace, env, environment, team, pg_cluster) (postgres:member_lost_timestamp_seconds)
+                - on (namespace, env, environment, team, pg_cluster) group_left () postgres:member_lost_timestamp_seconds
               ) < 240
+            )
+            unless on (namespace, env, environment, team) present_over_time(
+              ((ALERTS_FOR_STATE{alertname=~"Postgres(MemberDiverged|DataLost)"} or postgres:since_timestamp_seconds:postgres_no_failover_candidate) unless on (namespace, env, environment, team) present_over_time(ha_service_up[90s] offset 30s))[10m:15s]
             )
             unless on (namespace, env, environment, team, pg_cluster)
               ALERTS{alertname="PostgresNoFailoverCandidate",alertstate="firing"}
@@ -1825,7 +1820,7 @@ groups:
           (
             last_over_time(postgres:since_timestamp_seconds:postgres_site_without_standby[2m])
             and (
-              postgres:sites_without_standby and present_over_time(postgres:sites_without_standby[89s])
+              postgres:sites_without_standby
               and on (namespace, env, environment, team, pg_cluster) (
                 max by (namespace, env, environment, team, pg_cluster) (
                   label_join(
@@ -1834,7 +1829,7 @@ groups:
                   )
                 ) == 1
               )
-              unless (postgres:sites_never_polled and present_over_time(postgres:sites_never_polled[89s]))
+              unless postgres:sites_never_polled
             )
           )
           or (
@@ -1842,7 +1837,7 @@ groups:
             + (
               0
               * (
-                postgres:sites_without_standby and present_over_time(postgres:sites_without_standby[89s])
+                postgres:sites_without_standby
                 and on (namespace, env, environment, team, pg_cluster) (
                   max by (namespace, env, environment, team, pg_cluster) (
                     label_join(
@@ -1851,7 +1846,7 @@ groups:
                     )
                   ) == 1
                 )
-                unless (postgres:sites_never_polled and present_over_time(postgres:sites_never_polled[89s]))
+                unless postgres:sites_never_polled
               )
             )
           )
@@ -1895,6 +1890,9 @@ groups:
                     )
                   )
               ) < 240
+            )
+            unless on (namespace, env, environment, team) present_over_time(
+              ((ALERTS_FOR_STATE{alertname="PostgresMemberDiverged"} or postgres:since_timestamp_seconds:postgres_site_without_standby) unless on (namespace, env, environment, team) present_over_time(ha_service_up[90s] offset 30s))[10m:15s]
             )
             unless on (namespace, env, environment, team, pg_cluster, target_site)
               ALERTS{alertname="PostgresSiteWithoutStandby",alertstate="firing"}
@@ -1965,6 +1963,9 @@ groups:
                     and ignoring (alertstate) ALERTS{alertname="PostgresDataLost",kind!="size_collapsed"}
                   )
               ) < 240
+            )
+            unless on (namespace, env, environment, team) present_over_time(
+              ((ALERTS_FOR_STATE{alertname="PostgresDataLost"} or postgres:since_timestamp_seconds:postgres_member_diverged) unless on (namespace, env, environment, team) present_over_time(ha_service_up[90s] offset 30s))[10m:15s]
             )
             unless on (namespace, env, environment, team, pg_cluster)
               ALERTS{alertname="PostgresMemberDiverged",alertstate="firing"}
@@ -2297,7 +2298,7 @@ groups:
           (
             last_over_time(postgres:since_timestamp_seconds:postgres_archiver_failing[2m])
             and (
-              postgres:unarchived_seconds and present_over_time(postgres:unarchived_seconds[89s])
+              postgres:unarchived_seconds
               and on (namespace, env, environment, team, pg_cluster, target_site, member) postgres_ha_archiver_enabled == 1
               and (
                 max by (namespace, env, environment, team, pg_cluster, target_site, member) (
@@ -2311,7 +2312,7 @@ groups:
             + (
               0
               * (
-                postgres:unarchived_seconds and present_over_time(postgres:unarchived_seconds[89s])
+                postgres:unarchived_seconds
                 and on (namespace, env, environment, team, pg_cluster, target_site, member) postgres_ha_archiver_enabled == 1
                 and (
                   max by (namespace, env, environment, team, pg_cluster, target_site, member) (
@@ -2420,9 +2421,7 @@ groups:
           (
             last_over_time(postgres:since_timestamp_seconds:postgres_nobody_looking[2m])
             and (
-              max by (namespace, env, environment, team, scope) (
-                postgres:without_verdict and present_over_time(postgres:without_verdict[89s])
-              )
+              max by (namespace, env, environment, team, scope) (postgres:without_verdict)
               unless on (namespace, env, environment, team, scope) (
                 ha_cause_level_info{cause_alert="PostgresDataLost",cause=~"role_gone|size_collapsed",exported_service=""}
                 and present_over_time(ha_cause_level_info[89s])
@@ -2436,9 +2435,7 @@ groups:
             + (
               0
               * (
-                max by (namespace, env, environment, team, scope) (
-                  postgres:without_verdict and present_over_time(postgres:without_verdict[89s])
-                )
+                max by (namespace, env, environment, team, scope) (postgres:without_verdict)
                 unless on (namespace, env, environment, team, scope) (
                   ha_cause_level_info{cause_alert="PostgresDataLost",cause=~"role_gone|size_collapsed",exported_service=""}
                   and present_over_time(ha_cause_level_info[89s])
@@ -2486,16 +2483,14 @@ groups:
                 postgres:since_timestamp_seconds:postgres_nobody_looking
                 - on (namespace, env, environment, team) group_left () max by (namespace, env, environment, team) (
                   (
-                    min_over_time(ALERTS_FOR_STATE{alertname="SitesDown"}[10m])
-                    and ignoring (alertstate) ALERTS{alertname="SitesDown",alertstate="firing"}
-                  )
-                  or (
-                    min_over_time(ALERTS_FOR_STATE{alertname="SiteFailoverAwaited"}[10m])
-                    and ignoring (alertstate) ALERTS{alertname="SiteFailoverAwaited"}
-                    and on (namespace, env, environment, team) (
-                      ha_open_outage_seconds{service="site",exported_service=""}
-                      < ha_rto_objective_seconds{exported_service=""} - 30
+                    (
+                      time()
+                      - (
+                        ha_open_outage_seconds{service="site",exported_service=""}
+                        < clamp_max(ha_rto_objective_seconds{exported_service=""}, 300) - 30
+                      )
                     )
+                    and on (namespace, env, environment, team) ALERTS{alertname="SiteFailoverAwaited"}
                   )
                   or (
                     min_over_time(ALERTS_FOR_STATE{alertname="SiteLost",others="unknown"}[10m])
@@ -3721,9 +3716,7 @@ groups:
           (
             last_over_time(postgres:since_timestamp_seconds:postgres_weakened[2m])
             and (
-              count by (namespace, env, environment, team, service, scope) (
-                postgres:new_weakness:fresh and present_over_time(postgres:new_weakness:fresh[89s])
-              )
+              count by (namespace, env, environment, team, service, scope) (postgres:new_weakness:fresh)
               and (
                 max by (namespace, env, environment, team, service, scope) (
                   ha_service_up{service=~"postgres.*",exported_service=""} and present_over_time(ha_service_up[89s])
@@ -3736,9 +3729,7 @@ groups:
             + (
               0
               * (
-                count by (namespace, env, environment, team, service, scope) (
-                  postgres:new_weakness:fresh and present_over_time(postgres:new_weakness:fresh[89s])
-                )
+                count by (namespace, env, environment, team, service, scope) (postgres:new_weakness:fresh)
                 and (
                   max by (namespace, env, environment, team, service, scope) (
                     ha_service_up{service=~"postgres.*",exported_service=""} and present_over_time(ha_service_up[89s])
@@ -3769,8 +3760,10 @@ groups:
               abs(
                 postgres:since_timestamp_seconds:postgres_weakened
                 - on (namespace, env, environment, team) group_left () max by (namespace, env, environment, team) (
-                  min_over_time(ALERTS_FOR_STATE{alertname="SiteLinkDown"}[10m])
-                  and ignoring (alertstate) ALERTS{alertname="SiteLinkDown",alertstate="firing"}
+                  (
+                    min_over_time(ALERTS_FOR_STATE{alertname="SiteLinkDown"}[10m])
+                    and ignoring (alertstate) ALERTS{alertname="SiteLinkDown",alertstate="firing"}
+                  ) - 60
                 )
               ) < 240
             )

@@ -302,8 +302,8 @@ groups:
                 abs(
                   time() - ha_open_outage_seconds{service="redis",exported_service=""}
                   - on (namespace, env, environment, team) group_left () max by (namespace, env, environment, team) (
-                    min_over_time(ALERTS_FOR_STATE{alertname="SitesDown"}[10m])
-                    and ignoring (alertstate) ALERTS{alertname="SitesDown",alertstate="firing"}
+                    time() - last_over_time(ha_open_outage_seconds{service="site",exported_service=""}[3m])
+                    and on (namespace, env, environment, team) ALERTS{alertname="SitesDown",alertstate="firing"}
                   )
                 ) < 240
               )
@@ -972,18 +972,13 @@ groups:
                     redis_sentinel_failover_possible and present_over_time(redis_sentinel_failover_possible[89s])
                   ) == 0
                 )
-                unless (redis:alone and present_over_time(redis:alone[89s]))
-                unless on (namespace, env, environment, team, master_name) (
-                  redis:failover_blocked:fresh{reason="pause"} and present_over_time(redis:failover_blocked:fresh[89s])
-                )
+                unless redis:alone
+                unless on (namespace, env, environment, team, master_name) redis:failover_blocked:fresh{reason="pause"}
               )
               * on (namespace, env, environment, team, master_name) group_left (failed_machine)
                 topk by (namespace, env, environment, team, master_name) (
                   1,
-                  (
-                    redis:failed_machine:redis_failover_not_possible
-                    and present_over_time(redis:failed_machine:redis_failover_not_possible[89s])
-                  )
+                  redis:failed_machine:redis_failover_not_possible
                   or on (namespace, env, environment, team, master_name)
                     group by (namespace, env, environment, team, master_name) (redis_sentinel_failover_possible)
                 )
@@ -1000,18 +995,13 @@ groups:
                       redis_sentinel_failover_possible and present_over_time(redis_sentinel_failover_possible[89s])
                     ) == 0
                   )
-                  unless (redis:alone and present_over_time(redis:alone[89s]))
-                  unless on (namespace, env, environment, team, master_name) (
-                    redis:failover_blocked:fresh{reason="pause"} and present_over_time(redis:failover_blocked:fresh[89s])
-                  )
+                  unless redis:alone
+                  unless on (namespace, env, environment, team, master_name) redis:failover_blocked:fresh{reason="pause"}
                 )
                 * on (namespace, env, environment, team, master_name) group_left (failed_machine)
                   topk by (namespace, env, environment, team, master_name) (
                     1,
-                    (
-                      redis:failed_machine:redis_failover_not_possible
-                      and present_over_time(redis:failed_machine:redis_failover_not_possible[89s])
-                    )
+                    redis:failed_machine:redis_failover_not_possible
                     or on (namespace, env, environment, team, master_name)
                       group by (namespace, env, environment, team, master_name) (redis_sentinel_failover_possible)
                   )
@@ -1062,10 +1052,15 @@ groups:
                 redis:since_timestamp_seconds:redis_failover_not_possible
                 - on (namespace, env, environment, team, master_name) group_left ()
                   max by (namespace, env, environment, team, master_name) (
-                    min_over_time(ALERTS_FOR_STATE{alertname=~"SiteLost|RedisBehindLink"}[10m])
-                    and ignoring (alertstate) ALERTS{alertname=~"SiteLost|RedisBehindLink",alertstate="firing"}
+                    (
+                      min_over_time(ALERTS_FOR_STATE{alertname=~"SiteLost|RedisBehindLink"}[10m])
+                      and ignoring (alertstate) ALERTS{alertname=~"SiteLost|RedisBehindLink",alertstate="firing"}
+                    ) - 60
                   )
               ) < 240
+            )
+            unless on (namespace, env, environment, team) present_over_time(
+              ((ALERTS_FOR_STATE{alertname=~"SiteLost|RedisBehindLink"} or redis:since_timestamp_seconds:redis_failover_not_possible or ha_open_outage_seconds{exported_service=""} or site_check_failure_info) unless on (namespace, env, environment, team) present_over_time(ha_service_up[90s] offset 30s))[10m:15s]
             )
             unless on (namespace, env, environment, team, master_name)
               ALERTS{alertname="RedisFailoverNotPossible",alertstate="firing"}
@@ -1762,11 +1757,8 @@ groups:
       # When the fault began, also if its alert is held back.
       - record: redis:since_timestamp_seconds:redis_nobody_looking
         expr: >-
-          (
-            last_over_time(redis:since_timestamp_seconds:redis_nobody_looking[2m])
-            and (redis:without_verdict and present_over_time(redis:without_verdict[89s]))
-          )
-          or time() + 0 * (redis:without_verdict and present_over_time(redis:without_verdict[89s]))
+          (last_over_time(redis:since_timestamp_seconds:redis_nobody_looking[2m]) and redis:without_verdict)
+          or time() + 0 * redis:without_verdict
 
       # An outage would go unnoticed.
       - alert: RedisNobodyLooking
@@ -1786,12 +1778,17 @@ groups:
                 - on (namespace, env, environment, team, scope) group_left ()
                   max by (namespace, env, environment, team, scope) (
                     label_join(
-                      min_over_time(ALERTS_FOR_STATE{alertname="RedisBehindLink"}[10m])
-                      and ignoring (alertstate) ALERTS{alertname="RedisBehindLink",alertstate="firing"},
+                      (
+                        min_over_time(ALERTS_FOR_STATE{alertname="RedisBehindLink"}[10m])
+                        and ignoring (alertstate) ALERTS{alertname="RedisBehindLink",alertstate="firing"}
+                      ) - 60,
                       "scope", "", "master_name"
                     )
                   )
               ) < 240
+            )
+            unless on (namespace, env, environment, team) present_over_time(
+              ((ALERTS_FOR_STATE{alertname="RedisBehindLink"} or redis:since_timestamp_seconds:redis_nobody_looking or ha_open_outage_seconds{exported_service=""} or site_check_failure_info) unless on (namespace, env, environment, team) present_over_time(ha_service_up[90s] offset 30s))[10m:15s]
             )
             unless on (namespace, env, environment, team, scope) ALERTS{alertname="RedisNobodyLooking",alertstate="firing"}
           )
@@ -1801,17 +1798,13 @@ groups:
                 redis:since_timestamp_seconds:redis_nobody_looking
                 - on (namespace, env, environment, team) group_left () max by (namespace, env, environment, team) (
                   (
-                    min_over_time(ALERTS_FOR_STATE{alertname="SitesDown"}[10m])
-                    and ignoring (alertstate) ALERTS{alertname="SitesDown",alertstate="firing"}
-                  )
-                  or (
-                    min_over_time(ALERTS_FOR_STATE{alertname="SiteFailoverAwaited"}[10m])
-                    and ignoring (alertstate) ALERTS{alertname="SiteFailoverAwaited"}
-                    and on (namespace, env, environment, team) (
+                    time()
+                    - (
                       ha_open_outage_seconds{service="site",exported_service=""}
-                      < ha_rto_objective_seconds{exported_service=""} - 30
+                      < clamp_max(ha_rto_objective_seconds{exported_service=""}, 300) - 30
                     )
                   )
+                  and on (namespace, env, environment, team) ALERTS{alertname="SiteFailoverAwaited"}
                 )
               ) < 240
             )
@@ -2055,10 +2048,15 @@ groups:
                 redis:since_timestamp_seconds:redis_no_sentinel_answers
                 - on (namespace, env, environment, team, deployment) group_left ()
                   max by (namespace, env, environment, team, deployment) (
-                    min_over_time(ALERTS_FOR_STATE{alertname=~"Redis(LostWithSite|BehindLink)"}[10m])
-                    and ignoring (alertstate) ALERTS{alertname=~"Redis(LostWithSite|BehindLink)",alertstate="firing"}
+                    (
+                      min_over_time(ALERTS_FOR_STATE{alertname=~"Redis(LostWithSite|BehindLink)"}[10m])
+                      and ignoring (alertstate) ALERTS{alertname=~"Redis(LostWithSite|BehindLink)",alertstate="firing"}
+                    ) - 60
                   )
               ) < 240
+            )
+            unless on (namespace, env, environment, team) present_over_time(
+              ((ALERTS_FOR_STATE{alertname=~"Redis(LostWithSite|BehindLink)"} or redis:since_timestamp_seconds:redis_no_sentinel_answers or ha_open_outage_seconds{exported_service=""} or site_check_failure_info) unless on (namespace, env, environment, team) present_over_time(ha_service_up[90s] offset 30s))[10m:15s]
             )
             unless on (namespace, env, environment, team, deployment)
               ALERTS{alertname="RedisNoSentinelAnswers",alertstate="firing"}
@@ -2068,12 +2066,14 @@ groups:
               abs(
                 redis:since_timestamp_seconds:redis_no_sentinel_answers
                 - on (namespace, env, environment, team) group_left () max by (namespace, env, environment, team) (
-                  min_over_time(ALERTS_FOR_STATE{alertname="SiteFailoverAwaited"}[10m])
-                  and ignoring (alertstate) ALERTS{alertname="SiteFailoverAwaited"}
-                  and on (namespace, env, environment, team) (
-                    ha_open_outage_seconds{service="site",exported_service=""}
-                    < ha_rto_objective_seconds{exported_service=""} - 30
+                  (
+                    time()
+                    - (
+                      ha_open_outage_seconds{service="site",exported_service=""}
+                      < clamp_max(ha_rto_objective_seconds{exported_service=""}, 300) - 30
+                    )
                   )
+                  and on (namespace, env, environment, team) ALERTS{alertname="SiteFailoverAwaited"}
                 )
               ) < 240
             )

@@ -366,10 +366,8 @@ groups:
                   )
                 )
                 or (
-                  min_over_time(
-                    ALERTS_FOR_STATE{alertname=~"Postgres(NoLeader|PromoteByHand|WriteRouteDown|WriteRouteReadOnly)"}[10m]
-                  )
-                  and ignoring (alertstate)
+                  time() - last_over_time(ha_open_outage_seconds{service=~"postgres|postgres_rw",exported_service=""}[3m])
+                  and on (namespace, env, environment, team, scope)
                     ALERTS{alertname=~"Postgres(NoLeader|PromoteByHand|WriteRouteDown|WriteRouteReadOnly)",alertstate="firing"}
                 )
               )
@@ -560,8 +558,8 @@ groups:
                 )
               )
               - on (namespace, env, environment, team) group_left () max by (namespace, env, environment, team) (
-                min_over_time(ALERTS_FOR_STATE{alertname="SitesDown"}[10m])
-                and ignoring (alertstate) ALERTS{alertname="SitesDown",alertstate="firing"}
+                time() - last_over_time(ha_open_outage_seconds{service="site",exported_service=""}[3m])
+                and on (namespace, env, environment, team) ALERTS{alertname="SitesDown",alertstate="firing"}
               )
             ) < 240
           )
@@ -824,62 +822,12 @@ groups:
             and on (namespace, env, environment, team) (site:active:fresh and present_over_time(site:active:fresh[89s]))
           )
 
-      # When the fault began, also if its alert is held back.
-      - record: site:since_timestamp_seconds:site_standby_not_ready
-        expr: >-
-          (
-            last_over_time(site:since_timestamp_seconds:site_standby_not_ready[2m])
-            and (
-              site:unready_sites and present_over_time(site:unready_sites[89s])
-              unless (site:active_down:fresh and present_over_time(site:active_down:fresh[89s]))
-            )
-          )
-          or (
-            time()
-            + (
-              0
-              * (
-                site:unready_sites and present_over_time(site:unready_sites[89s])
-                unless (site:active_down:fresh and present_over_time(site:active_down:fresh[89s]))
-              )
-            )
-          )
-
       # The loss of the active site would then be an outage without a failover.
       - alert: SiteStandbyNotReady
         expr: >-
           site:unready_sites and present_over_time(site:unready_sites[89s]) unless site:active_down:fresh
           unless (
             site:down_with_all
-            unless on (namespace, env, environment, team, target_site)
-              ALERTS{alertname="SiteStandbyNotReady",alertstate="firing"}
-          )
-          unless (
-            (
-              abs(
-                site:since_timestamp_seconds:site_standby_not_ready
-                - on (namespace, env, environment, team) group_left () max by (namespace, env, environment, team) (
-                  min_over_time(
-                    ALERTS_FOR_STATE{alertname=~"Postgres(NoLeader|PromoteByHand|WriteRouteDown|WriteRouteReadOnly)"}[10m]
-                  )
-                  and ignoring (alertstate)
-                    ALERTS{alertname=~"Postgres(NoLeader|PromoteByHand|WriteRouteDown|WriteRouteReadOnly)",alertstate="firing"}
-                )
-              ) < 240
-            )
-            unless on (namespace, env, environment, team) ALERTS{alertname="SiteStandbyNotReady",alertstate="firing"}
-          )
-          unless (
-            (
-              abs(
-                site:since_timestamp_seconds:site_standby_not_ready
-                - on (namespace, env, environment, team, target_site) group_left ()
-                  max by (namespace, env, environment, team, target_site) (
-                    min_over_time(ALERTS_FOR_STATE{alertname="PostgresSiteWithoutStandby"}[10m])
-                    and ignoring (alertstate) ALERTS{alertname="PostgresSiteWithoutStandby",alertstate="firing"}
-                  )
-              ) < 240
-            )
             unless on (namespace, env, environment, team, target_site)
               ALERTS{alertname="SiteStandbyNotReady",alertstate="firing"}
           )
@@ -964,8 +912,8 @@ groups:
               and on (namespace, env, environment, team) (site:up:fresh and present_over_time(site:up:fresh[89s])) == 0
             )
             or (
-              min_over_time(ALERTS_FOR_STATE{alertname="PostgresPromoteByHand"}[10m])
-              and ignoring (alertstate) ALERTS{alertname="PostgresPromoteByHand",alertstate="firing"}
+              time() - last_over_time(ha_open_outage_seconds{service=~"postgres|postgres_rw",exported_service=""}[3m])
+              and on (namespace, env, environment, team, scope) ALERTS{alertname="PostgresPromoteByHand",alertstate="firing"}
               and on (namespace, env, environment, team) ha_cause_info{cause="sent_to_standby",exported_service=""}
             )
           )
@@ -1010,8 +958,8 @@ groups:
                   )
                 - max by (namespace, env, environment, team) (
                   (
-                    min_over_time(ALERTS_FOR_STATE{alertname="SitesDown"}[10m])
-                    and ignoring (alertstate) ALERTS{alertname="SitesDown",alertstate="firing"}
+                    time() - last_over_time(ha_open_outage_seconds{service="site",exported_service=""}[3m])
+                    and on (namespace, env, environment, team) ALERTS{alertname="SitesDown",alertstate="firing"}
                   )
                   or (
                     site:users_wait_since_timestamp_seconds
@@ -1113,10 +1061,8 @@ groups:
                   )
                 )
                 - on (namespace, env, environment, team) group_left () max by (namespace, env, environment, team) (
-                  min_over_time(
-                    ALERTS_FOR_STATE{alertname=~"Postgres(NoLeader|PromoteByHand|WriteRouteDown|WriteRouteReadOnly)"}[10m]
-                  )
-                  and ignoring (alertstate)
+                  time() - last_over_time(ha_open_outage_seconds{service=~"postgres|postgres_rw",exported_service=""}[3m])
+                  and on (namespace, env, environment, team, scope)
                     ALERTS{alertname=~"Postgres(NoLeader|PromoteByHand|WriteRouteDown|WriteRouteReadOnly)",alertstate="firing"}
                 )
               ) < 240
@@ -1235,7 +1181,7 @@ groups:
                 - min by (namespace, env, environment, team, scope) (
                   ha_open_outage_seconds{service="site_path",exported_service=""}
                 )
-                - max by (namespace, env, environment, team, scope) (site:cached_site_down_timestamp_seconds)
+                - site:cached_site_down_timestamp_seconds
               ) < 240
             )
             unless on (namespace, env, environment, team, scope) ALERTS{alertname="SiteClientsNotServed",alertstate="firing"}
@@ -1327,13 +1273,18 @@ groups:
                   )
                 )
                 - on (namespace, env, environment, team) group_left () max by (namespace, env, environment, team) (
-                  min_over_time(
-                    ALERTS_FOR_STATE{alertname=~"SiteDown|SitesDown|SiteUnreachable|Postgres(NoLeader|PromoteByHand|WriteRouteDown|WriteRouteReadOnly)"}[10m]
-                  )
-                  and ignoring (alertstate)
-                    ALERTS{alertname=~"SiteDown|SitesDown|SiteUnreachable|Postgres(NoLeader|PromoteByHand|WriteRouteDown|WriteRouteReadOnly)",alertstate="firing"}
+                  (
+                    min_over_time(
+                      ALERTS_FOR_STATE{alertname=~"SiteDown|SitesDown|SiteUnreachable|Postgres(NoLeader|PromoteByHand|WriteRouteDown|WriteRouteReadOnly)"}[10m]
+                    )
+                    and ignoring (alertstate)
+                      ALERTS{alertname=~"SiteDown|SitesDown|SiteUnreachable|Postgres(NoLeader|PromoteByHand|WriteRouteDown|WriteRouteReadOnly)",alertstate="firing"}
+                  ) - 60
                 )
               ) < 240
+            )
+            unless on (namespace, env, environment, team) present_over_time(
+              ((ALERTS_FOR_STATE{alertname=~"SiteDown|SitesDown|SiteUnreachable|Postgres(NoLeader|PromoteByHand|WriteRouteDown|WriteRouteReadOnly)"} or ha_open_outage_seconds{exported_service=""} or site_check_failure_info) unless on (namespace, env, environment, team) present_over_time(ha_service_up[90s] offset 30s))[10m:15s]
             )
             unless on (namespace, env, environment, team, scope) ALERTS{alertname="SiteOftenDown",alertstate="firing"}
           )
@@ -1567,21 +1518,9 @@ groups:
         expr: >-
           (
             last_over_time(site:since_timestamp_seconds:site_requests_fail[2m])
-            and (
-              (site:single_failures:ratio and present_over_time(site:single_failures:ratio[89s]))
-              or (site:often_down:ratio and present_over_time(site:often_down:ratio[89s]))
-            )
+            and (site:single_failures:ratio or site:often_down:ratio)
           )
-          or (
-            time()
-            + (
-              0
-              * (
-                (site:single_failures:ratio and present_over_time(site:single_failures:ratio[89s]))
-                or (site:often_down:ratio and present_over_time(site:often_down:ratio[89s]))
-              )
-            )
-          )
+          or time() + 0 * (site:single_failures:ratio or site:often_down:ratio)
 
       # Users notice these failures, although each is too short for an alert of its own.
       - alert: SiteRequestsFail
@@ -1606,23 +1545,11 @@ groups:
                   )
               ) < 240
             )
+            unless on (namespace, env, environment, team) present_over_time(
+              ((ALERTS_FOR_STATE{alertname="SiteAddressDown"} or site:since_timestamp_seconds:site_requests_fail) unless on (namespace, env, environment, team) present_over_time(ha_service_up[90s] offset 30s))[10m:15s]
+            )
             unless on (namespace, env, environment, team, target_site)
               ALERTS{alertname="SiteRequestsFail",alertstate="firing"}
-          )
-          unless (
-            (
-              abs(
-                site:since_timestamp_seconds:site_requests_fail
-                - on (namespace, env, environment, team) group_left () max by (namespace, env, environment, team) (
-                  min_over_time(
-                    ALERTS_FOR_STATE{alertname=~"SitesDown|SiteOftenDown|Postgres(NoLeader|PromoteByHand|WriteRouteDown|WriteRouteReadOnly|OftenDown)"}[10m]
-                  )
-                  and ignoring (alertstate)
-                    ALERTS{alertname=~"SitesDown|SiteOftenDown|Postgres(NoLeader|PromoteByHand|WriteRouteDown|WriteRouteReadOnly|OftenDown)",alertstate="firing"}
-                )
-              ) < 240
-            )
-            unless on (namespace, env, environment, team) ALERTS{alertname="SiteRequestsFail",alertstate="firing"}
           )
         for: 1m
         keep_firing_for: 1m
@@ -1665,9 +1592,9 @@ groups:
                 )
                 and on (namespace, env, environment, team, scope) (
                   (
-                    (site:failing_again and present_over_time(site:failing_again[89s])) > 0.025
+                    site:failing_again > 0.025
                     and (
-                      (site:lowest_downtime and present_over_time(site:lowest_downtime[89s])) > 0.05
+                      site:lowest_downtime > 0.05
                       unless on (namespace, env, environment, team, service, scope)
                         ha_open_outage_seconds{exported_service=""}
                     )
@@ -1692,9 +1619,9 @@ groups:
                   )
                   and on (namespace, env, environment, team, scope) (
                     (
-                      (site:failing_again and present_over_time(site:failing_again[89s])) > 0.025
+                      site:failing_again > 0.025
                       and (
-                        (site:lowest_downtime and present_over_time(site:lowest_downtime[89s])) > 0.05
+                        site:lowest_downtime > 0.05
                         unless on (namespace, env, environment, team, service, scope)
                           ha_open_outage_seconds{exported_service=""}
                       )
@@ -1743,11 +1670,13 @@ groups:
                   )
                 )
                 - on (namespace, env, environment, team) group_left () max by (namespace, env, environment, team) (
-                  min_over_time(
-                    ALERTS_FOR_STATE{alertname=~"SiteDown|SitesDown|SiteUnreachable|Postgres(NoLeader|PromoteByHand|WriteRouteDown|WriteRouteReadOnly)|Redis(NoMaster|WriteRouteDown)"}[10m]
-                  )
-                  and ignoring (alertstate)
-                    ALERTS{alertname=~"SiteDown|SitesDown|SiteUnreachable|Postgres(NoLeader|PromoteByHand|WriteRouteDown|WriteRouteReadOnly)|Redis(NoMaster|WriteRouteDown)",alertstate="firing"}
+                  (
+                    min_over_time(
+                      ALERTS_FOR_STATE{alertname=~"SiteDown|SitesDown|SiteUnreachable|Postgres(NoLeader|PromoteByHand|WriteRouteDown|WriteRouteReadOnly)|Redis(NoMaster|WriteRouteDown)"}[10m]
+                    )
+                    and ignoring (alertstate)
+                      ALERTS{alertname=~"SiteDown|SitesDown|SiteUnreachable|Postgres(NoLeader|PromoteByHand|WriteRouteDown|WriteRouteReadOnly)|Redis(NoMaster|WriteRouteDown)",alertstate="firing"}
+                  ) - 60
                 )
               ) < 240
             )
@@ -1843,7 +1772,7 @@ groups:
           (
             last_over_time(site:since_timestamp_seconds:site_check_down[2m])
             and (
-              (site:check_often_down:ratio and present_over_time(site:check_often_down:ratio[89s]))
+              site:check_often_down:ratio
               or (
                 (
                   max by (namespace, env, environment, team, target_site, check) (
@@ -1859,7 +1788,7 @@ groups:
             + (
               0
               * (
-                (site:check_often_down:ratio and present_over_time(site:check_often_down:ratio[89s]))
+                site:check_often_down:ratio
                 or (
                   (
                     max by (namespace, env, environment, team, target_site, check) (
@@ -1897,22 +1826,13 @@ groups:
                 site:since_timestamp_seconds:site_check_down
                 - on (namespace, env, environment, team) group_left () max by (namespace, env, environment, team) (
                   (
-                    min_over_time(
-                      ALERTS_FOR_STATE{alertname=~"Postgres(NoLeader|PromoteByHand|WriteRouteDown|WriteRouteReadOnly)"}[10m]
+                    time()
+                    - (
+                      ha_open_outage_seconds{service=~"postgres|postgres_rw",exported_service=""}
+                      < clamp_max(ha_rto_objective_seconds{exported_service=""}, 240) + 30
                     )
-                    and ignoring (alertstate)
-                      ALERTS{alertname=~"Postgres(NoLeader|PromoteByHand|WriteRouteDown|WriteRouteReadOnly)",alertstate="firing"}
                   )
-                  or (
-                    (
-                      time()
-                      - (
-                        ha_open_outage_seconds{service="postgres",exported_service=""}
-                        < ha_rto_objective_seconds{exported_service=""} + 30
-                      )
-                    )
-                    and on (namespace, env, environment, team, scope) ha_cause_info{cause="shut_down",exported_service=""}
-                  )
+                  unless on (namespace, env, environment, team, service, scope) ha_service_up{exported_service=""} == 1
                 )
               ) < 240
             )
@@ -1963,10 +1883,7 @@ groups:
                               ha_cause_level_info{cause_alert="SiteCheckFailsOften",exported_service=""}
                           )
                           and on (namespace, env, environment, team, scope) (
-                            (
-                              (site:failing_again and present_over_time(site:failing_again[89s])) > 0.025
-                              and (site:lowest_downtime and present_over_time(site:lowest_downtime[89s])) > 0.05
-                            )
+                            (site:failing_again > 0.025 and site:lowest_downtime > 0.05)
                             or label_join(
                               ALERTS{alertname="SiteDependencyDown",alertstate="firing"},
                               "scope", "/", "target_site", "check"
@@ -1976,9 +1893,7 @@ groups:
                                 ALERTS{alertname="SiteDependencyDown",alertstate="pending"},
                                 "scope", "/", "target_site", "check"
                               )
-                              and on (namespace, env, environment, team, scope) (
-                                (site:lowest_downtime and present_over_time(site:lowest_downtime[89s])) > 0.05
-                              )
+                              and on (namespace, env, environment, team, scope) site:lowest_downtime > 0.05
                             )
                           )
                         ),
@@ -2013,9 +1928,7 @@ groups:
               )
               unless on (namespace, env, environment, team, target_site, check)
                 site_check_cause_info{cause=~"tunnel_down|tunnel_mtu"}
-              unless on (namespace, env, environment, team, target_site) (
-                site:not_serving and present_over_time(site:not_serving[89s])
-              )
+              unless on (namespace, env, environment, team, target_site) site:not_serving
             )
           )
           or (
@@ -2036,10 +1949,7 @@ groups:
                                 ha_cause_level_info{cause_alert="SiteCheckFailsOften",exported_service=""}
                             )
                             and on (namespace, env, environment, team, scope) (
-                              (
-                                (site:failing_again and present_over_time(site:failing_again[89s])) > 0.025
-                                and (site:lowest_downtime and present_over_time(site:lowest_downtime[89s])) > 0.05
-                              )
+                              (site:failing_again > 0.025 and site:lowest_downtime > 0.05)
                               or label_join(
                                 ALERTS{alertname="SiteDependencyDown",alertstate="firing"},
                                 "scope", "/", "target_site", "check"
@@ -2049,9 +1959,7 @@ groups:
                                   ALERTS{alertname="SiteDependencyDown",alertstate="pending"},
                                   "scope", "/", "target_site", "check"
                                 )
-                                and on (namespace, env, environment, team, scope) (
-                                  (site:lowest_downtime and present_over_time(site:lowest_downtime[89s])) > 0.05
-                                )
+                                and on (namespace, env, environment, team, scope) site:lowest_downtime > 0.05
                               )
                             )
                           ),
@@ -2087,9 +1995,7 @@ groups:
                 )
                 unless on (namespace, env, environment, team, target_site, check)
                   site_check_cause_info{cause=~"tunnel_down|tunnel_mtu"}
-                unless on (namespace, env, environment, team, target_site) (
-                  site:not_serving and present_over_time(site:not_serving[89s])
-                )
+                unless on (namespace, env, environment, team, target_site) site:not_serving
               )
             )
           )
@@ -2299,9 +2205,7 @@ groups:
                 )
               )
               or label_replace(
-                count by (namespace, env, environment, team) (
-                  site:paging_check_unknown and present_over_time(site:paging_check_unknown[89s])
-                ),
+                count by (namespace, env, environment, team) (site:paging_check_unknown),
                 "scope", "none", "", ""
               )
             )
@@ -2320,9 +2224,7 @@ groups:
                   )
                 )
                 or label_replace(
-                  count by (namespace, env, environment, team) (
-                    site:paging_check_unknown and present_over_time(site:paging_check_unknown[89s])
-                  ),
+                  count by (namespace, env, environment, team) (site:paging_check_unknown),
                   "scope", "none", "", ""
                 )
               )
@@ -2811,11 +2713,16 @@ groups:
               abs(
                 site:since_timestamp_seconds:site_dependency_down
                 - on (namespace, env, environment, team) group_left () max by (namespace, env, environment, team) (
-                  min_over_time(
-                    ALERTS_FOR_STATE{alertname=~"Postgres(NoLeader|PromoteByHand|WriteRouteDown|WriteRouteReadOnly)|Redis(NoMaster|WriteRouteDown)"}[10m]
+                  (
+                    time() - last_over_time(ha_open_outage_seconds{service=~"postgres|postgres_rw",exported_service=""}[3m])
+                    and on (namespace, env, environment, team, scope)
+                      ALERTS{alertname=~"Postgres(NoLeader|PromoteByHand|WriteRouteDown|WriteRouteReadOnly)",alertstate="firing"}
                   )
-                  and ignoring (alertstate)
-                    ALERTS{alertname=~"Postgres(NoLeader|PromoteByHand|WriteRouteDown|WriteRouteReadOnly)|Redis(NoMaster|WriteRouteDown)",alertstate="firing"}
+                  or (
+                    time() - last_over_time(ha_open_outage_seconds{service=~"redis|redis_rw",exported_service=""}[3m])
+                    and on (namespace, env, environment, team, scope)
+                      ALERTS{alertname=~"Redis(NoMaster|WriteRouteDown)",alertstate="firing"}
+                  )
                 )
               ) < 240
             )
@@ -3004,8 +2911,10 @@ groups:
                   )
                 )
                 - on (namespace, env, environment, team) group_left () max by (namespace, env, environment, team) (
-                  min_over_time(ALERTS_FOR_STATE{alertname=~"SiteLost|SiteLinkDown"}[10m])
-                  and ignoring (alertstate) ALERTS{alertname=~"SiteLost|SiteLinkDown",alertstate="firing"}
+                  (
+                    min_over_time(ALERTS_FOR_STATE{alertname=~"SiteLost|SiteLinkDown"}[10m])
+                    and ignoring (alertstate) ALERTS{alertname=~"SiteLost|SiteLinkDown",alertstate="firing"}
+                  ) - 60
                 )
               ) < 240
             )
@@ -3341,8 +3250,10 @@ groups:
               abs(
                 site:since_timestamp_seconds:site_anchor_down
                 - on (namespace, env, environment, team) group_left () max by (namespace, env, environment, team) (
-                  min_over_time(ALERTS_FOR_STATE{alertname=~"SiteLost|SiteLinkDown"}[10m])
-                  and ignoring (alertstate) ALERTS{alertname=~"SiteLost|SiteLinkDown",alertstate="firing"}
+                  (
+                    min_over_time(ALERTS_FOR_STATE{alertname=~"SiteLost|SiteLinkDown"}[10m])
+                    and ignoring (alertstate) ALERTS{alertname=~"SiteLost|SiteLinkDown",alertstate="firing"}
+                  ) - 60
                 )
               ) < 240
             )

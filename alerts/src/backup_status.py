@@ -144,7 +144,7 @@ RULES: list[Rule] = [
             archive_timeout is not set. Look at pg_stat_archiver and the log of the primary.""",
         dashboard=OVERVIEW,
         covered_by={"PostgresNoLeader|PostgresPromoteByHand|PostgresArchiverFailing|backup:cut_off":
-                    Together(age="time() - max by (backup) (backup_wal_newest_timestamp_seconds)", age_by="backup", memory="1h")}),
+                    Together(age="time() - max by (backup) (backup_wal_newest_timestamp_seconds)", age_by="backup")}),
 
     record("backup:silent_sites", f"group by (target_site) {SILENT_SITES}"),
     alert(

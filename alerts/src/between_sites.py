@@ -1,5 +1,5 @@
 """Tells a lost site from a broken link to it, for the rules of all exporters. Only site-probe reaches a site by another path."""
-from holds import firing
+from dates import beginning
 from rule import Named, Rule, define, record, threshold
 
 # An exporter inside a site cannot see whether users reach it. It counts only while no exporter outside has a result.
@@ -131,13 +131,13 @@ def cut_off(prefix: str) -> Named:
 
 
 def failover_awaited(prefix: str) -> Named:
-    """For alerts that wait 90 s, which thus fire when SiteFailoverAwaited ends."""
+    """For alerts that wait 90 s, which thus fire when SiteFailoverAwaited ends, or after six minutes if the objective is longer."""
     return define(
         f"{prefix}:failover_awaited",
         why="All servers that an exporter knows may have been on a lost site, whose failover can still meet its objective.",
         expr="""
-            began(ALERTS{alertname="SiteFailoverAwaited"}[10m])
-            and on () ha_open_outage_seconds{service="site"} < ha_rto_objective_seconds - 30""")
+            time() - (ha_open_outage_seconds{service="site"} < clamp_max(ha_rto_objective_seconds, 300) - 30)
+            and on () ALERTS{alertname="SiteFailoverAwaited"}""")
 
 
 def newly_seen(prefix: str, match: str) -> list[Rule]:
@@ -178,7 +178,7 @@ def page_awaited(service: str, sites: str, servers: str, site_page: str) -> list
                 {overdue}
                 or {RESPONDS_WITH_ERROR} unless on (target_site) ALERTS{{alertname="SiteLost"}})
               or count by (scope) ({servers} and on (target_site) ALERTS{{alertname="SiteLost"}}) == count by (scope) ({servers})
-                and on (scope) together(time() - ha_open_outage_seconds{{service="{service}"}}, began({firing("SitesDown")}[10m]), "")
+                and on (scope) together(time() - ha_open_outage_seconds{{service="{service}"}}, {beginning("SitesDown")}, "")
               or {service}:newly_seen_outage
               or ALERTS{{alertname="{site_page}",target_site!="",alertstate="firing"}})""")]
 

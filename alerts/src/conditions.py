@@ -66,7 +66,7 @@ def _holds(alert: Alert, file: RuleFile, rules: Sequence[Rule]) -> list[str]:
              for reason, names in holds.by_reason(alert).items()]
     expressions = " or ".join(name for name in holders if ":" in name)
     compiler = Compiler(file, list(holds.with_beginnings(rules, file.prefix)), Settings(), has_own_jobs=False)
-    query = one_line(simplified(compiler.rewriter.rewrite(holds.query_of(alert, file.prefix))))
+    query = one_line(simplified(compiler.rewriter.rewrite(holds.query_of(alert, file.prefix, compiler.rewriter.named))))
     return ["These hold the alert back, so that it does not begin while they last:", "\n".join(items),
             *(["The recorded or shared conditions among them are:", "\n".join(_terms(expressions, rules))] if expressions else []),
             _paragraph("""This query shows what holds it back right now, in the label `alertname`. Without a result, no other

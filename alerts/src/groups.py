@@ -60,9 +60,9 @@ class Compiler:
             raise ValueError(f"{rule.name}: {error}") from None
 
     def _expression(self, rule: Named | Alert) -> Node:
-        source = holds.source_of(rule, self.file.prefix) if isinstance(rule, Alert) else rule.expr
+        source = holds.source_of(rule, self.file.prefix, self.rewriter.named) if isinstance(rule, Alert) else rule.expr
         is_patient = isinstance(rule, Alert) and seconds(self.settings.for_.get(rule.name, rule.for_)) >= LOOKBACK_SECONDS
-        if is_patient or self.file.group not in EXPORTERS:
+        if is_patient or holds.SINCE in rule.name or self.file.group not in EXPORTERS:
             return simplified(self.rewriter.rewrite(source))
         may_be_late = isinstance(rule, Alert) and rule.priority != P0
         return simplified(self.rewriter.rewrite(self.rewriter.with_fresh_records(source, rule.name, may_be_late)))

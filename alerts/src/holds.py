@@ -7,22 +7,19 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Mapping, Sequence
 
+from dates import REPORTED, beginning, firing, older_than_data
 from promql import Binary, Call, Node, Selector, Shifted, children, one_line, parse
 from rule import FOR_ALERTMANAGER, P0, P1, Alert, Named, Reason, Rule, Together, record
 
 # It stands in the name of each record that dates a fault for its holds.
 SINCE = ":since_timestamp_seconds:"
+# A host may boot before its router. These holders end by themselves, or when its connection is back.
+ALSO_AT_START = re.compile(r"\w+:cut_off|\w+:failover_awaited|SiteFailoverAwaited")
 
 
 def holders_of(alert: Alert) -> dict[str, Reason]:
     """Each alert or expression that can hold it back."""
     return {name: reason for names, reason in alert.covered_by.items() for name in names.split("|")}
-
-
-def firing(names: str) -> str:
-    """Names of one database that follow each other share their beginning: Redis(NoMaster|SplitBrain)."""
-    names = re.sub(r"\b(Postgres|Redis)\w+(\|\1\w+)+", lambda run: f"{run[1]}({run[0].replace(run[1], '')})", names)
-    return f'ALERTS{{alertname{"=~" if "|" in names else "="}"{names}",alertstate="firing"}}'
 
 
 def _already_firing(alert: Alert) -> str:
@@ -54,43 +51,49 @@ def by_reason(alert: Alert) -> dict[Reason, list[str]]:
     return {reason: [name for name in holders if holders[name] == reason] for reason in holders.values()}
 
 
-def _causes(alert: Alert, reason: Reason, holders: Sequence[str], named: bool = False) -> tuple[str, str]:
-    """Returns the holders' series, and the labels that they must share with the alert. named: each has the label `alertname`."""
+def _causes(alert: Alert, reason: Reason, holders: Sequence[str], with_names: bool = False) -> tuple[str, str]:
+    """Returns the holders' series, and the labels that they must share with the alert. with_names: each has the label `alertname`."""
     alerts = "|".join(name for name in holders if ":" not in name)
-    parts = [f'label_replace({name}, "alertname", "{name}", "", "")' if named else name for name in holders if ":" in name]
+    parts = [f'label_replace({name}, "alertname", "{name}", "", "")' if with_names else name for name in holders if ":" in name]
     if alerts:
-        parts.insert(0, f"began({firing(alerts)}[{reason.memory}])" if isinstance(reason, Together) else firing(alerts))
+        parts.insert(0, beginning(alerts, with_names) if isinstance(reason, Together) else firing(alerts))
     causes, same = " or ".join(parts), reason.same if isinstance(reason, Together) else reason
     if alert.labels.get(same) == "{{ $labels.scope }}":  # The expression has this label under its shared name.
         return f'label_join({causes}, "scope", "", "{same}")', "scope"
     return causes, same
 
 
-def _together(alert: Alert, prefix: str, reason: Together, causes: str, same: str) -> str:
+def _together(alert: Alert, prefix: str, reason: Together, causes: str, same: str, named: Mapping[str, Named]) -> str:
+    """A page is not held back on a date that may be only the start of Prometheus."""
     own = f"time() - ({reason.age})" if reason.age else _since_name(alert, prefix)
-    return f'together({own}, {causes}, "{same}")'
+    together = f'together({own}, {causes}, "{same}")'
+    lasting = [holder for holder in by_reason(alert)[reason] if not ALSO_AT_START.fullmatch(holder)]
+    alerts = list(dict.fromkeys(name for holder in lasting for name in (alerts_behind(holder, named) if ":" in holder else [holder])))
+    if alert.priority not in (P0, P1) or all(any(re.fullmatch(pattern, name) for name in REPORTED) for pattern in alerts):
+        return together
+    return f'({together} unless on () {older_than_data(alerts, "" if reason.age else own)})'
 
 
-def source_of(alert: Alert, prefix: str) -> str:
+def source_of(alert: Alert, prefix: str, named: Mapping[str, Named]) -> str:
     """An alert that already fires continues, so that it is not reported as resolved while its fault lasts."""
     source = alert.expr
     for reason, holders in by_reason(alert).items():
         held, same = _causes(alert, reason, holders)
         matching = f"on ({same})"
         if isinstance(reason, Together):
-            held, matching = _together(alert, prefix, reason, held, same), f"on ({reason.age_by})" if reason.age else ""
+            held, matching = _together(alert, prefix, reason, held, same, named), f"on ({reason.age_by})" if reason.age else ""
             same = reason.age_by or same
         source = f"({source}) unless {matching} (({held}) unless on ({same}) {_already_firing(alert)})"
     return source
 
 
-def query_of(alert: Alert, prefix: str) -> str:
+def query_of(alert: Alert, prefix: str, named: Mapping[str, Named]) -> str:
     """Returns the holders that keep a present fault from raising the alert, by their names in the label `alertname`."""
     def holding(reason: Reason, holders: Sequence[str]) -> str:
-        causes, same = _causes(alert, reason, holders, named=True)
+        causes, same = _causes(alert, reason, holders, with_names=True)
         faults = f"({alert.expr})"
         if isinstance(reason, Together):
-            faults = f"({faults} and {f'on ({reason.age_by})' if reason.age else ''} {_together(alert, prefix, reason, causes, same)})"
+            faults = f"({faults} and {f'on ({reason.age_by})' if reason.age else ''} {_together(alert, prefix, reason, causes, same, named)})"
             causes = f"topk by ({same}) (1, {causes})"
         return f"({causes}) and on ({same}) {faults} unless on ({same}) {_already_firing(alert)}"
 

@@ -1,6 +1,6 @@
 """The rules of alerts/pihole.yml."""
 from between_sites import cut_off
-from common import (about_to_fire, cause_query, certificate_expiring, declared, event_window, exporter_down, exporter_faults,
+from common import (cause_query, certificate_expiring, declared, event_window, exporter_down, exporter_faults,
                     freshness, labels_renamed, last_outage, no_exporter, one_cause, rto_missed, same_event)
 from rule import FAILOVER, HEALTH, OVERVIEW, P1, P2, Rule, RuleFile, Together, alert, define, record, threshold
 from undiagnosed import failing_again, fails_often, needs_attention, often_down, with_latest_outage
@@ -94,7 +94,6 @@ RULES: list[Rule] = [
             }}{{ range query "group by (scope, is) (ha_cause_info{service=~'dns|dns_route',scope!='all'})" | sortByLabel "scope" }} {{
             .Labels.scope }}: {{ .Labels.is }}.{{ end }}""",
         dashboard=OVERVIEW, covered_by=CUT_OFF),
-    about_to_fire("pihole:outage_page_pending", "PiholesDown"),
 
     alert(
         "PiholeDown", P2, for_="90s",
@@ -324,7 +323,7 @@ RULES: list[Rule] = [
         description="""
             The Pi-holes may be healthy, but their failure would raise no alert. The status page says what the exporter has
             observed.""",
-        dashboard=OVERVIEW, covered_by={"PiholesDown|pihole:outage_page_pending": Together()} | CUT_OFF),
+        dashboard=OVERVIEW, covered_by=CUT_OFF),
 
     *no_exporter("Pihole", "pihole", MARKER, "The Pi-holes are"),
 

@@ -1130,7 +1130,7 @@ RULES: list[Rule] = [
             network.{{ end }}""",
         dashboard=OVERVIEW, of="scope",
         covered_by=WITHOUT_LEADER | {"postgres:leader_behind_link": "scope",
-                                     "SitesDown|postgres:failover_awaited|postgres:cut_off": Together()}),
+                                     "postgres:failover_awaited|postgres:cut_off": Together()}),
 
     alert(
         "PostgresSiteNotMonitored", P1, for_="3m", keep="1m", site=TARGET_SITE,

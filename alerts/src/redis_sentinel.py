@@ -813,7 +813,7 @@ RULES: list[Rule] = [
             Redis may be healthy. The exporter's status page shows the reason.""",
         dashboard=OVERVIEW, of="scope",
         covered_by={"RedisNoMaster|RedisSplitBrain|RedisLostWithSite": "master_name", "RedisBehindLink": Together("master_name"),
-                    "SitesDown|redis:failover_awaited": Together()}),
+                    "redis:failover_awaited": Together()}),
 
     alert(
         "RedisNoSentinelAnswers", P1, for_="90s", keep="1m",

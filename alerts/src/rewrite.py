@@ -13,7 +13,7 @@ Expressions may use the following beyond PromQL:
     fresh(SERIES)               the series without samples that are too old to be evidence
     true_time(SERIES)           a timestamp that an exporter took, corrected for the error of its clock
     began(ALERTS{...}[10m])     when each of these alerts began. A restart of Prometheus dates it anew, so the earliest beginning
-                                within the range counts. A fault that it does not explain must be able to fire in that time.
+                                within the range counts. That is not enough after a long pause: see dates.py.
     together(A, B, "LABELS")    those times of A that are within a few minutes of the latest time of B with the same labels
     A or in_other_jobs(B)       B is left out if sentinel-rules wrote the scrape jobs
     scalar(THRESHOLD)           the number
@@ -41,7 +41,7 @@ SAME_EVERYWHERE = {"sentinel:links", "month:number", "month:rest_seconds", "mont
 KEYED = {"global:active_sample_timestamp_seconds", "global:newest_sample_timestamp_seconds"}
 TRUE_TIME = """({series}) - on (job, instance) group_left ()
     (sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)) or {series}"""
-TOGETHER = "abs(({own}) - on ({same}) group_left () max by ({same}) ({others})) < scalar({prefix}:same_event_seconds)"
+TOGETHER = "abs(({own}) - on ({same}) group_left () ({others})) < scalar({prefix}:same_event_seconds)"
 WAS_RENAMED = Matcher("exported_service", "!=", '""')
 LONGEST_FRESHNESS_SECONDS = 86400  # A threshold may be any number, but a range may not.
 
@@ -167,7 +167,8 @@ class Rewriter:
             return _began(node.arguments[0])
         if isinstance(node, Call) and node.function == "together":
             own, others, same = map(one_line, node.arguments)
-            return self.expand(parse(TOGETHER.format(own=own, others=others, same=same[1:-1], prefix=self.prefix)))
+            latest = others if isinstance(node.arguments[1], Selector) else f"max by ({same[1:-1]}) ({others})"
+            return self.expand(parse(TOGETHER.format(own=own, others=latest, same=same[1:-1], prefix=self.prefix)))
         if isinstance(node, Selector) and node.name in self.thresholds:
             return Literal(f"{self.thresholds[node.name]:.12g}")
         if isinstance(node, Selector) and node.name in self.named and self.named[node.name].inlined:

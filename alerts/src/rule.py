@@ -73,7 +73,6 @@ class Together:
     same: str = ""  # Labels that must be equal, too.
     age: str = ""  # How long the held fault has lasted. Without it, the fault began when its condition did.
     age_by: str = ""  # The labels that join `age` to the alert.
-    memory: str = "10m"  # The range of `began(...)`. The held alert must be able to fire within it.
 
 
 # A string is the other reason: these labels are equal, so the fault is part of what has failed.

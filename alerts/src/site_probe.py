@@ -5,7 +5,7 @@ from between_sites import SERVERS_RESPOND, SILENT_SITES, SITE_UP, UNREACHED, cut
 from common import (about_to_fire, cause_query, certificate_expiring, declared, event_window, exporter_down, exporter_faults,
                     first_names, freshness, labels_renamed, name_conflict, no_exporter, nothing_shared, one_cause,
                     reportable_outage, reported_outage, same_event)
-from holds import firing
+from dates import beginning
 from inhibitions import DATABASE_FAILS, POSTGRES_DOWN, SERVICE_DOWN
 from rule import (FAILOVER, FOR_ALERTMANAGER, HEALTH, OVERVIEW, P0, P1, P2, TARGET_SITE,
                   Rule, RuleFile, Together, alert, define, record, threshold)
@@ -344,7 +344,7 @@ RULES: list[Rule] = [
                 < on (scope) group_left () max by (scope) (ha_rto_objective_seconds{{service="postgres"}})
                   + scalar(site:database_margin_seconds))
                 and on () min(site:outage_seconds) < max(ha_rto_objective_seconds{{service="site"}})
-              or began({firing(POSTGRES_DOWN)}[10m]), "")"""),
+              or {beginning(POSTGRES_DOWN)}, "")"""),
     define("site:objective_if_down", "site:down + on () group_left () max(site_down_objective_seconds)"),
     define("site:returning", 'label_join(site:newly_seen_outage, "target_site", "", "scope")',
            why="The site's outage began while this Prometheus could not see it. A host has just returned, and its servers are starting."),
@@ -388,7 +388,7 @@ RULES: list[Rule] = [
         why="All sites have failed together, so SitesDown pages instead. This lasts while one of them returns a moment after another.",
         expr=f"""
             site:down and on () site:all_down
-            or together(time() - site:outage_seconds, began({firing("SitesDown")}[10m]), "")"""),
+            or together(time() - site:outage_seconds, {beginning("SitesDown")}, "")"""),
     alert(
         "SiteDown", P0, site=TARGET_SITE, labels={"answers": "{{ $labels.answers }}"},
         when="""
@@ -451,7 +451,7 @@ RULES: list[Rule] = [
             unaffected. But if the active site failed now, they would be sent to a site that is down, or the provider
             would not fail over. Repair it before any work on the active site.""",
         dashboard=FAILOVER,
-        covered_by={"site:down_with_all": "target_site", POSTGRES_DOWN: Together(), "PostgresSiteWithoutStandby": Together("target_site")}),
+        covered_by={"site:down_with_all": "target_site"}),
 
     define(
         "site:clients_up:fresh",
@@ -476,7 +476,7 @@ RULES: list[Rule] = [
               or time() - ha_open_outage_seconds{{service="postgres"}}
                 and on (scope) max by (scope) (ha_service_up{{service="postgres"}}) == 0
                 and on () site:down
-              or began({firing("PostgresPromoteByHand")}[10m]) and on () {SENT_TO_STANDBY})
+              or {beginning("PostgresPromoteByHand")} and on () {SENT_TO_STANDBY})
             unless on () (site_dns_active{{target_site="foreign"}} == 1 or ha_cause_info{{cause=~"name_gone|name_without_address"}})"""),
     alert(
         "SiteUnreachable", P0, for_="45s",
@@ -597,8 +597,7 @@ RULES: list[Rule] = [
             The site is up, but some users get errors. Check for one broken server behind the load balancer, or for a
             limit that was reached.""",
         dashboard=FAILOVER,
-        covered_by={"SiteDown|SiteLost|SiteStandbyNotReady": "target_site", "SiteAddressDown": Together("target_site"),
-                    f"SitesDown|SiteOftenDown|{POSTGRES_DOWN}|PostgresOftenDown": Together()}),
+        covered_by={"SiteDown|SiteLost|SiteStandbyNotReady": "target_site", "SiteAddressDown": Together("target_site")}),
     # With a record of its own, this P0 does not make the rules on all sites and checks as frequent as itself.
     share_after_failure(FILE, "site:public_name_failing_again", "site", INSIDE_ACTIVE_SITE),
     often_down(FILE, "SiteOftenDown", P0, {f"{OUTAGES}|{POSTGRES_DOWN}": WITH_LATEST_OUTAGE}, subject="The public name",
@@ -720,11 +719,15 @@ RULES: list[Rule] = [
     record("site:check_often_down:ratio", share_of_check("SiteCheckDown", begins=FOR_PAGE),
            why="The share of downtime of a paging check that keeps failing."),
     define(
-        "site:database_restarts",
-        why="A leader was shut down cleanly, and PostgresNoLeader pages if it does not return within its RTO.",
+        "site:database_may_return",
+        why="""
+            PostgreSQL may still return within its RTO, of which four minutes count at most. The checks that have failed with it are
+            released at the same moment, and so make one notification.""",
         expr="""
-            time() - (ha_open_outage_seconds{service="postgres"} < ha_rto_objective_seconds + scalar(site:database_margin_seconds))
-            and on (scope) ha_cause_info{cause="shut_down"}"""),
+            time() - (
+              ha_open_outage_seconds{service=~"postgres|postgres_rw"}
+              < clamp_max(ha_rto_objective_seconds, 240) + scalar(site:database_margin_seconds))
+            unless on (service, scope) ha_service_up == 1"""),
     alert(
         "SiteCheckDown", P1, for_="105s", keep="1m", site=TARGET_SITE,
         when="a check with `page: true` has failed for about 2 minutes, or for about a quarter of the time",
@@ -739,7 +742,7 @@ RULES: list[Rule] = [
             A check that is marked to page fails for every exporter that can judge it.
             Try the target from another network, and look at its last change.""",
         dashboard=HEALTH,
-        covered_by={"SiteLost|SiteLinkDown|site:not_serving": "target_site", f"{POSTGRES_DOWN}|site:database_restarts": Together()}),
+        covered_by={"SiteLost|SiteLinkDown|site:not_serving": "target_site", "site:database_may_return": Together()}),
 
     alert(
         "SiteDependencyDown", P2, for_="2m", site=TARGET_SITE,

@@ -6,7 +6,8 @@
 from collections.abc import Mapping
 
 from common import IS, cause_query, declared, one_cause
-from holds import firing, since
+from dates import firing
+from holds import since
 from inhibitions import EVENTS
 from rule import FAILOVER, OVERVIEW, P2, TUNED_ALERTS, Alert, Reason, Rule, RuleFile, Together, alert, define, record, threshold
 

@@ -48,7 +48,7 @@ def reads(rule):
     """The names in a rule's source, with those in its holds."""
     if isinstance(rule, Threshold):
         return set()
-    return names_in(parse(holds.source_of(rule, "any") if isinstance(rule, Alert) else rule.expr))
+    return names_in(parse(holds.source_of(rule, "any", {}) if isinstance(rule, Alert) else rule.expr))
 
 
 @functools.cache

@@ -48,12 +48,12 @@ tests:
       - {series: 'ha_open_outage_seconds{service="site",scope="s",env="a"}', values: 0+15x15 stale}
       - {series: 'ha_service_up{service="site",scope="s",env="b"}', values: 0x40}
       - {series: 'ha_open_outage_seconds{service="site",scope="s",env="b"}', values: 0+15x40}
-      - {series: 'ALERTS{alertname="PostgresNoLeader",alertstate="firing",pg_cluster="p",env="a"}', values: 1x19 stale}
+      - {series: 'ALERTS{alertname="PostgresNoLeader",alertstate="firing",scope="p",env="a"}', values: 1x19 stale}
       - {series: 'ha_rto_objective_seconds{service="site",scope="all",env="a"}', values: 120x40}
-      - {series: 'ALERTS_FOR_STATE{alertname="PostgresNoLeader",pg_cluster="p",env="a"}', values: 0x19 stale}
+      - {series: 'ha_open_outage_seconds{service="postgres",scope="p",env="a"}', values: 0+15x11 stale}
       - {series: 'ha_rto_objective_seconds{service="site",scope="all",env="b"}', values: 120x40}
-      - {series: 'ALERTS_FOR_STATE{alertname="PostgresNoLeader",pg_cluster="p",env="b"}', values: 0x19 stale}
-      - {series: 'ALERTS{alertname="PostgresNoLeader",alertstate="firing",pg_cluster="p",env="b"}', values: 1x19 stale}
+      - {series: 'ha_open_outage_seconds{service="postgres",scope="p",env="b"}', values: 0+15x11 stale}
+      - {series: 'ALERTS{alertname="PostgresNoLeader",alertstate="firing",scope="p",env="b"}', values: 1x19 stale}
     promql_expr_test:
       - eval_time: 4m
         expr: 'count by (env) (ALERTS{alertname="SiteDown",alertstate="firing"})'
@@ -212,6 +212,7 @@ tests:
       - {series: 'ha_cause_level_info{service="site",scope="s",cause_level="outage",cause_alert="SiteDown",env="b"}', values: 1x15}
       - {series: 'site_dependency_up{target_site="t",check="backend",dependency="database",env="a"}', values: 0x15}
       - {series: 'site_dependency_up{target_site="t",check="backend",dependency="database",env="c"}', values: 0x15}
+      - {series: 'ha_open_outage_seconds{service="postgres",env="a"}', values: 0+60x15}
       - {series: 'ALERTS{alertname="PostgresNoLeader",alertstate="firing",env="a"}', values: 1x15}
       - {series: 'ALERTS_FOR_STATE{alertname="PostgresNoLeader",env="a"}', values: 0x15}
     promql_expr_test:

@@ -161,7 +161,8 @@ tests:
           - {labels: '{alertname="RedisNoMaster",site="all"}', value: 1}
           - {labels: '{alertname="SiteDown",site="home"}', value: 1}
 
-  - name: "SiteCheckDown: fires beside a forgotten Redis in a, and a forgotten PostgreSQL in b; the check of c has failed with its database"
+  - name: "SiteCheckDown: fires beside a forgotten Redis in a, and a forgotten PostgreSQL in b; the check of c has failed with its
+      database, and waits for its RTO"
     interval: 15s
     input_series:
       - {series: 'ha_service_up{service="redis",scope="cache",env="a"}', values: 0x100}
@@ -190,11 +191,44 @@ tests:
         exp_samples:
           - {labels: '{env="a"}', value: 1}
           - {labels: '{env="b"}', value: 1}
-      - eval_time: 24m
+      - eval_time: 690s
         expr: 'count by (env) (ALERTS{alertname=~"SiteCheckDown",alertstate="firing"})'
         exp_samples:
           - {labels: '{env="a"}', value: 1}
           - {labels: '{env="b"}', value: 1}
+          - {labels: '{env="c"}', value: 1}
+
+  - name: "SiteDown: a site responds with errors from the start of Prometheus; the PostgreSQL of a has been down for a day, and that of b
+      has failed with the site"
+    interval: 15s
+    input_series:
+      - {series: 'site_info{target_site="s",role="preferred",env="a"}', values: 1x40}
+      - {series: 'site_down_objective_seconds{env="a"}', values: 15x40}
+      - {series: 'site_http_status_code{target_site="s",check="public",env="a"}', values: 503x40}
+      - {series: 'ha_service_up{service="site",scope="t",env="a"}', values: 1x40}
+      - {series: 'ha_service_up{service="site",scope="s",env="a"}', values: 0x40}
+      - {series: 'ha_open_outage_seconds{service="site",scope="s",env="a"}', values: 0+15x40}
+      - {series: 'ha_service_up{service="postgres",scope="db",env="a"}', values: 0x40}
+      - {series: 'ha_open_outage_seconds{service="postgres",scope="db",env="a"}', values: 86400+15x40}
+      - {series: 'ha_rto_objective_seconds{service="postgres",scope="db",env="a"}', values: 30x40}
+      - {series: 'ha_rto_objective_seconds{service="site",scope="all",env="a"}', values: 300x40}
+      - {series: 'site_info{target_site="s",role="preferred",env="b"}', values: 1x40}
+      - {series: 'site_down_objective_seconds{env="b"}', values: 15x40}
+      - {series: 'site_http_status_code{target_site="s",check="public",env="b"}', values: 503x40}
+      - {series: 'ha_service_up{service="site",scope="t",env="b"}', values: 1x40}
+      - {series: 'ha_service_up{service="site",scope="s",env="b"}', values: 0x40}
+      - {series: 'ha_open_outage_seconds{service="site",scope="s",env="b"}', values: 0+15x40}
+      - {series: 'ha_service_up{service="postgres",scope="db",env="b"}', values: 0x40}
+      - {series: 'ha_open_outage_seconds{service="postgres",scope="db",env="b"}', values: 0+15x40}
+      - {series: 'ha_rto_objective_seconds{service="postgres",scope="db",env="b"}', values: 30x40}
+      - {series: 'ha_rto_objective_seconds{service="site",scope="all",env="b"}', values: 300x40}
+    promql_expr_test:
+      - eval_time: 9m
+        expr: 'count by (env) (ALERTS{alertname="PostgresNoLeader",alertstate="firing"})'
+        exp_samples: [{labels: '{env="a"}', value: 1}, {labels: '{env="b"}', value: 1}]
+      - eval_time: 9m
+        expr: 'count by (env) (ALERTS{alertname="SiteDown",alertstate="firing"})'
+        exp_samples: [{labels: '{env="a"}', value: 1}]
 
   - name: "SiteCheckDown: a restart of Prometheus does not make the page on a forgotten PostgreSQL look new"
     interval: 15s

@@ -222,12 +222,14 @@ tests:
   - name: "RedisFailoverNotPossible: a has lost its failover with the site, and b only later"
     interval: 15s
     input_series:
-      - {series: 'ALERTS{alertname="SiteLost",alertstate="firing",target_site="cloud",master_name="m",env="a"}', values: _ 1x60}
-      - {series: 'ALERTS_FOR_STATE{alertname="SiteLost",target_site="cloud",master_name="m",env="a"}', values: _ 0x60}
-      - {series: 'ALERTS{alertname="SiteLost",alertstate="firing",target_site="cloud",master_name="m",env="b"}', values: _ 1x60}
-      - {series: 'ALERTS_FOR_STATE{alertname="SiteLost",target_site="cloud",master_name="m",env="b"}', values: _ 0x60}
+      - {series: 'ALERTS{alertname="SiteLost",alertstate="firing",target_site="cloud",master_name="m",env="a"}', values: _x3 1x60}
+      - {series: 'ALERTS_FOR_STATE{alertname="SiteLost",target_site="cloud",master_name="m",env="a"}', values: _x3 45x60}
+      - {series: 'ALERTS{alertname="SiteLost",alertstate="firing",target_site="cloud",master_name="m",env="b"}', values: _x3 1x60}
+      - {series: 'ALERTS_FOR_STATE{alertname="SiteLost",target_site="cloud",master_name="m",env="b"}', values: _x3 45x60}
       - {series: 'redis_sentinel_failover_possible{master_name="m",env="a"}', values: 1x2 0x60}
       - {series: 'redis_sentinel_failover_possible{master_name="m",env="b"}', values: 1x19 0x40}
+      - {series: 'ha_service_up{service="redis",scope="m",env="a"}', values: 1x60}
+      - {series: 'ha_service_up{service="redis",scope="m",env="b"}', values: 1x60}
     promql_expr_test:
       - eval_time: 4m
         expr: 'count by (env) (ALERTS{alertname="RedisFailoverNotPossible",alertstate="firing"})'

@@ -21,19 +21,21 @@ tests:
       of data (b); c has no such page"
     interval: 15s
     input_series:
-      - {series: 'postgres_ha_patroni_failover_candidates{pg_cluster="db",target_site="home",env="a"}', values: 0x32}
+      - {series: 'postgres_ha_patroni_failover_candidates{pg_cluster="db",target_site="home",env="a"}', values: 1x1 0x30}
       - {series: 'postgres_ha_member_writable{pg_cluster="db",target_site="home",member="pg1",env="a"}', values: 1x32}
       - {series: 'postgres_ha_expected_members{pg_cluster="db",target_site="home",env="a"}', values: 2x32}
-      - {series: 'postgres_ha_member_ahead_bytes{pg_cluster="db",target_site="home",member="pg2",env="a"}', values: _x4 4096x28}
-      - {series: 'postgres_ha_member_diverged{pg_cluster="db",target_site="home",member="pg2",env="a"}', values: 0x3 1x28}
-      - {series: 'postgres_ha_patroni_failover_candidates{pg_cluster="db",target_site="home",env="b"}', values: 0x32}
+      - {series: 'postgres_ha_member_ahead_bytes{pg_cluster="db",target_site="home",member="pg2",env="a"}', values: _x6 4096x26}
+      - {series: 'postgres_ha_member_diverged{pg_cluster="db",target_site="home",member="pg2",env="a"}', values: 0x5 1x26}
+      - {series: 'postgres_ha_patroni_failover_candidates{pg_cluster="db",target_site="home",env="b"}', values: 1x1 0x30}
       - {series: 'postgres_ha_member_writable{pg_cluster="db",target_site="home",member="pg1",env="b"}', values: 1x32}
       - {series: 'postgres_ha_expected_members{pg_cluster="db",target_site="home",env="b"}', values: 2x32}
-      - {series: 'ALERTS{alertname="PostgresDataLost",alertstate="firing",pg_cluster="db",kind="failover",env="b"}', values: _ 1x31}
-      - {series: 'ALERTS_FOR_STATE{alertname="PostgresDataLost",pg_cluster="db",kind="failover",env="b"}', values: _ 15x31}
-      - {series: 'postgres_ha_patroni_failover_candidates{pg_cluster="db",target_site="home",env="c"}', values: 0x32}
+      - {series: 'ALERTS{alertname="PostgresDataLost",alertstate="firing",pg_cluster="db",kind="failover",env="b"}', values: _x2 1x30}
+      - {series: 'ALERTS_FOR_STATE{alertname="PostgresDataLost",pg_cluster="db",kind="failover",env="b"}', values: _x2 30x30}
+      - {series: 'postgres_ha_patroni_failover_candidates{pg_cluster="db",target_site="home",env="c"}', values: 1x1 0x30}
       - {series: 'postgres_ha_member_writable{pg_cluster="db",target_site="home",member="pg1",env="c"}', values: 1x32}
       - {series: 'postgres_ha_expected_members{pg_cluster="db",target_site="home",env="c"}', values: 2x32}
+      - {series: 'ha_service_up{service="postgres",scope="db",env="a"}', values: 1x32}
+      - {series: 'ha_service_up{service="postgres",scope="db",env="b"}', values: 1x32}
     promql_expr_test:
       - eval_time: 7m
         expr: 'group by (env) (ALERTS{alertname="PostgresMemberDiverged",alertstate="firing"})'
@@ -58,6 +60,7 @@ tests:
       such page"
     interval: 15s
     input_series:
+      - {series: 'ha_service_up{service="dns",scope="all",env="a"}', values: 0x32}
       - {series: 'ha_downtime_ratio{service="dns",scope="all",env="a"}', values: _x24 0.6x8}
       - {series: 'ha_cause_level_info{service="dns",scope="all",cause_level="outage",cause_alert="PiholesOftenDown",env="a"}', values: _x24 1x8}
       - {series: 'ALERTS{alertname="PiholesDown",alertstate="firing",env="a"}', values: _x2 1x30}
@@ -65,6 +68,7 @@ tests:
       - {series: 'ha_open_outage_seconds{service="dns",scope="all",env="a"}', values: 0+15x32}
       - {series: 'ha_since_last_failure_seconds{service="dns",scope="all",env="a"}', values: 0x32}
       - {series: 'ha_last_outage_seconds{service="dns",scope="all",env="a"}', values: 20x32}
+      - {series: 'ha_service_up{service="dns",scope="all",env="b"}', values: 0x32}
       - {series: 'ha_downtime_ratio{service="dns",scope="all",env="b"}', values: _x24 0.6x8}
       - {series: 'ha_cause_level_info{service="dns",scope="all",cause_level="outage",cause_alert="PiholesOftenDown",env="b"}', values: _x24 1x8}
       - {series: 'ALERTS{alertname="PiholesDown",alertstate="firing",env="b"}', values: _x2 1x30}
@@ -85,6 +89,7 @@ tests:
   - name: "PiholesOftenDown: the last failure dates the fault if the exporter reports no length of an outage"
     interval: 15s
     input_series:
+      - {series: 'ha_service_up{service="dns",scope="all",env="a"}', values: 0x32}
       - {series: 'ha_downtime_ratio{service="dns",scope="all",env="a"}', values: _x24 0.6x8}
       - {series: 'ha_cause_level_info{service="dns",scope="all",cause_level="outage",cause_alert="PiholesOftenDown",env="a"}', values: _x24 1x8}
       - {series: 'ALERTS{alertname="PiholesDown",alertstate="firing",env="a"}', values: _x20 1x12}

@@ -148,18 +148,6 @@ tests:
               summary: "pool: 20% of the recent requests have failed, and others were served"
       - {eval_time: 14m, alertname: SiteRequestsFail}
 
-  - name: "SiteRequestsFail: the only site has paged already"
-    interval: 15s
-    input_series:
-      - {series: 'ha_downtime_ratio{service="site",scope="home",instance="x"}', values: 0.3x80}
-      - {series: 'ha_since_last_failure_seconds{service="site",scope="home",instance="x"}', values: 10x80}
-      - series: 'ha_cause_level_info{service="site",scope="home",instance="x",cause_level="defect",cause_alert="SiteRequestsFail"}'
-        values: 1x40 stale
-      - {series: 'ALERTS{alertstate="firing",alertname="SitesDown",answers="no"}', values: 1x80}
-      - {series: 'ALERTS_FOR_STATE{alertname="SitesDown",answers="no"}', values: 0x80}
-    alert_rule_test:
-      - {eval_time: 5m, alertname: SiteRequestsFail}
-
   - name: "SiteNeedsAttention: one broken server also explains the failures of the public name"
     interval: 15s
     input_series:

@@ -179,7 +179,8 @@ FAULTS: dict[str, Fault] = {
     "PostgresDcsAlarm": (always("postgres_ha_etcd_up" + ETCD) + becomes("postgres_ha_etcd_healthy" + ETCD, 1, 0)
                          + becomes("postgres_ha_etcd_alarms" + ETCD, 0, 1)),
     "PostgresArchiverFailing": (always("postgres_ha_member_writable" + MEMBER) + always("postgres_ha_archiver_enabled" + MEMBER)
-                                + appears("postgres_ha_archiver_last_failure_timestamp_seconds" + MEMBER, clock)),
+                                + appears("postgres_ha_archiver_last_failure_timestamp_seconds" + MEMBER, clock)
+                                + becomes("postgres_ha_archiver_last_success_timestamp_seconds" + MEMBER, clock, beginning)),
     "PostgresNobodyLooking": unknown("postgres"),
     "PostgresSiteNotMonitored": cause("postgres", "site_not_monitored", "site @"),
     "PostgresDataLost": declared("postgres", "PostgresDataLost", name="database_gone"),
@@ -224,7 +225,6 @@ FAULTS: dict[str, Fault] = {
     "PiholesOftenDown": often_down("dns", "PiholesOftenDown", "all"),
     "PiholeNobodyLooking": unknown("dns", "$-3"),
     "PiholeNoExporter": exporter_down("pihole"),
-    "pihole:outage_page_pending": PIHOLES_DOWN,
 
     "SiteDown": TAKEOVER,
     "SiteLost": TAKEOVER,
@@ -250,7 +250,7 @@ FAULTS: dict[str, Fault] = {
     "site:returning": (outage("site", "@", lambda began, now: 600 + age(began, now))
                        + appears('site_failover_expected_timestamp_seconds{target_site="@"}', -300)),
     "site:not_serving": SITE_FAILS,
-    "site:database_restarts": NO_LEADER + cause("postgres", "shut_down"),
+    "site:database_may_return": NO_LEADER,
 
     "BackupWalOld": (becomes('backup_wal_newest_timestamp_seconds{backup="$"}', clock, beginning)
                      + always('backup_wal_age_objective_seconds{backup="$"}', 300)),
@@ -268,6 +268,13 @@ FAULTS: dict[str, Fault] = {
        for prefix in ("postgres", "redis")},
     **{f"{prefix}:all_exporters_out_of_reach": TAKEOVER + exporter_down(job)
        for prefix, job in (("postgres", "postgres-ha"), ("redis", "redis-sentinel"), ("pihole", "pihole"), ("site", "site-probe"))}}
+
+# The faults as `pairs` gives them to a page. A database can hold back only the form of SitesDown in which the sites respond.
+OWN_FAULTS = FAULTS | {"SitesDown": ALL_SITES_FAIL + [
+    change for site in ("old", "new", "main") for change in appears(f'site_http_status_code{{target_site="{site}",check="public"}}', 503)]}
+# A holder that ends by itself must not become a lasting one if it keeps coming back.
+RECURRING: dict[str, Fault] = {
+    "site:database_may_return": outage("postgres", seconds=lambda began, now: age(began, now) % 120) + POSTGRES_RTO}
 
 
 def weakness(service: str) -> Fault:

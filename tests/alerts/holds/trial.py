@@ -16,7 +16,7 @@ sys.path.append(str(pathlib.Path(__file__).resolve().parents[1]))
 from rules import FAST_GO, groups_in, records_in  # noqa: E402
 
 STEP_S = 30
-AT_ONCE = 50  # With many more trials, a rule would exceed the samples that promtool allows.
+AT_ONCE = 25  # With many more trials, a rule would exceed the samples that promtool allows.
 
 
 class Event(NamedTuple):
@@ -39,7 +39,7 @@ def _value(value: Value, began: int, now: int) -> Optional[float]:
     return value(began, now) if callable(value) else value
 
 
-def _samples(events: Sequence[Event], times: range) -> dict[str, list[Optional[float]]]:
+def _samples(events: Sequence[Event], times: range, pause: range) -> dict[str, list[Optional[float]]]:
     """A later fault replaces the values of an earlier one, but an outage that is already open keeps its age."""
     samples: dict[str, list[Optional[float]]] = {}
     for fault, service, site, began in (Event(HEALTHY, "", "", 0), *events):
@@ -49,17 +49,17 @@ def _samples(events: Sequence[Event], times: range) -> dict[str, list[Optional[f
             for index, now in enumerate(times):
                 if now >= began and (failed is not age or not values[index]):
                     values[index] = _value(failed, began, now)
-    return samples
+    return {series: [None if now in pause else value for now, value in zip(times, values)] for series, values in samples.items()}
 
 
 def _notation(values: Sequence[Optional[float]]) -> str:
     return " ".join(f"{value:g}" if value is not None else "_" if before is None else "stale" for before, value in zip([None, *values], values))
 
 
-def _input_series(trials: Sequence[Trial], times: range) -> list[dict[str, str]]:
+def _input_series(trials: Sequence[Trial], times: range, pause: range) -> list[dict[str, str]]:
     return [{"series": f'{series[:-1]},env="{number}"}}' if "{" in series else f'{series}{{env="{number}"}}',
              "values": _notation(values)}
-            for number, trial in enumerate(trials) for series, values in _samples(trial.events, times).items()]
+            for number, trial in enumerate(trials) for series, values in _samples(trial.events, times, pause).items()]
 
 
 def _needed(files: Iterable[str], queries: Iterable[str]) -> list[dict]:
@@ -80,15 +80,19 @@ def _needed(files: Iterable[str], queries: Iterable[str]) -> list[dict]:
             for rule in rules if rule.get("alert", rule.get("record")) in names]
 
 
-def _evaluated(files: Sequence[str], trials: Sequence[Trial], end: int) -> list[Results]:
+def _paused(rule: dict, pause: range) -> dict:
+    return rule | {"expr": f"({rule['expr']}) unless on () vector(time()) >= {pause.start} < {pause.stop}"} if pause else rule
+
+
+def _evaluated(files: Sequence[str], trials: Sequence[Trial], end: int, pause: range) -> list[Results]:
     queries = {name: query for trial in trials for name, query in trial.queries.items()}
-    rules = _needed(files, queries.values()) + [
+    rules = [_paused(rule, pause) for rule in _needed(files, queries.values())] + [
         {"record": "trial:first", "labels": {"query": name}, "expr": f"time() * group by (env, alertname) ({query})"}
         for name, query in queries.items()]
     times = range(0, end + 1, STEP_S)
     # The test expects no result, so that promtool prints all.
     test = {"rule_files": ["rules.yml"], "evaluation_interval": f"{STEP_S}s", "tests": [{
-        "interval": f"{STEP_S}s", "input_series": _input_series(trials, times),
+        "interval": f"{STEP_S}s", "input_series": _input_series(trials, times, pause),
         "promql_expr_test": [{"eval_time": f"{times[-1]}s", "expr": f"min_over_time(trial:first[{end}s])"}]}]}
     with tempfile.TemporaryDirectory() as folder:
         for name, content in (("rules.yml", {"groups": [{"name": "all", "rules": rules}]}), ("test.yml", test)):
@@ -105,8 +109,8 @@ def _evaluated(files: Sequence[str], trials: Sequence[Trial], end: int) -> list[
     return results
 
 
-def first_results(files: Sequence[str], trials: Sequence[Trial], end: int) -> list[Results]:
-    """Neighbouring trials should need the same rules, because only those are evaluated."""
+def first_results(files: Sequence[str], trials: Sequence[Trial], end: int, pause: range = range(0)) -> list[Results]:
+    """Neighbouring trials should need the same rules, because only those are evaluated. During the pause, nothing is scraped or recorded."""
     with concurrent.futures.ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
-        parts = pool.map(lambda first: _evaluated(files, trials[first:first + AT_ONCE], end), range(0, len(trials), AT_ONCE))
+        parts = pool.map(lambda first: _evaluated(files, trials[first:first + AT_ONCE], end, pause), range(0, len(trials), AT_ONCE))
         return [results for part in parts for results in part]
