@@ -47,8 +47,8 @@ def _samples(events: Sequence[Event], times: range, pause: range) -> dict[str, l
             series = series.replace("$", service).replace("@", site)
             values = samples.setdefault(series, [_value(healthy, began, now) for now in times])
             for index, now in enumerate(times):
-                if now >= began and (failed is not age or not values[index]):
-                    values[index] = _value(failed, began, now)
+                if now >= began:
+                    values[index] = max(age(began, now), values[index] or 0) if failed is age else _value(failed, began, now)
     return {series: [None if now in pause else value for now, value in zip(times, values)] for series, values in samples.items()}
 
 
