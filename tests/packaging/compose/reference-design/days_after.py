@@ -14,7 +14,8 @@ from worst_day import Day
 # That of SiteDown is for a site that still responds. That of SiteUnreachable begins only when three requests to the silent address
 # have timed out, whereas the others count from the beginning of the outage.
 USUAL_SECONDS = {"SiteUnreachable": 3 * 6 + 45, "SitesDown": DOWN_SECONDS, "SiteDown": DOWN_SECONDS + 75,
-                 "PostgresNoLeader": 30 + 10 + 15, "RedisNoMaster": 10 + 15}
+                 "PostgresNoLeader": 30 + 10 + 15, "RedisNoMaster": 10 + 15, "PostgresPromoteByHand": 30 + 10 + 15,
+                 "PostgresWriteRouteDown": 30}
 DELIVERY_SECONDS = 30
 # Faults that begin within about five minutes may count as one event, which sends one page.
 SECONDS_BETWEEN_EVENTS = 330

@@ -9,12 +9,12 @@ from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from typing import Callable
 
-from installation import blocks_of
 from phases import EVENTS, await_quiet, check_page_on_lost_site, eventually, has_reported_dns_move
 from recording import SECONDS_BEFORE, record
 from rig.client import Client
 from rig.distance import Distance
 from rig.waiting import http, until
+from silences import end_silence, set_silence
 from user import User
 from world import LOGS, SECONDS_OF_DOUBT, log, replace_in
 
@@ -59,7 +59,6 @@ class Episode:
         self.folder = pathlib.Path(LOGS, scenario.name)
         self._first_message = len(world.messages)
         self._first_leader = self._leader()
-        self._silences = []
         self._service_pages = []
 
     @property
@@ -86,14 +85,6 @@ class Episode:
         finally:
             self.ended = log(end)
 
-    def silence(self, alert):
-        """Types the manual's command that names this alert, and waits until both Alertmanagers have the silence."""
-        command, = (block for block in blocks_of("Reboot a host") if "amtool" in block and alert in block)
-        silence = self.home.type(command).split()[-1]
-        self._silences.append(silence)
-        for site in self.world.sites:
-            until("the silence has arrived", lambda: http(f"http://{site.address}:9093/api/v2/silence/{silence}"), 30)
-
     def live(self):
         shutil.rmtree(self.folder, ignore_errors=True)
         self.folder.mkdir(parents=True)
@@ -105,7 +96,7 @@ class Episode:
             reader.stop()
         for site in self.world.sites:
             self._attempt(lambda: record(site, self.folder, self.began, self.ended))
-        for step in (self._expire_silences, self._check_pages, self._check_truth, self._check_service_pages, self._check_writes):
+        for step in (self._check_pages, self._check_truth, self._check_service_pages, self._check_writes):
             self._attempt(step)
 
     def _attempt(self, step):
@@ -169,11 +160,6 @@ class Episode:
 
         eventually("all exporters are up, and no alert is active", lambda: (
             time.time() > self.ended + SECONDS_AFTER_FAULT and all(map(is_quiet, self.world.sites))), 300)
-
-    def _expire_silences(self):
-        """They would hide the pages of the next scenario."""
-        for silence in self._silences:
-            self.home.suite("exec", "alertmanager", "amtool", "silence", "expire", f"--alertmanager.url=http://{self.home.address}:9093", silence)
 
     def _check_pages(self):
         texts = [" | ".join(f"{alert['alertname']}: {alert['summary']}" for alert in page.firing) for page in self.pages()]
@@ -257,8 +243,9 @@ def stack_update(episode):
 
 def cloud_reboot(episode):
     """The cloud host reboots as the manual says, and is off for 45 s."""
-    episode.silence("SiteStandbyNotReady")
+    silence = set_silence(episode.world, "SiteStandbyNotReady")
     switch_off(episode, episode.cloud, 45)
+    end_silence(episode.world, silence)
 
 
 def internet_drop(episode):
@@ -275,8 +262,9 @@ def internet_drop(episode):
 
 def home_reboot(episode):
     """The on-premise host reboots as the manual says, and is off for two minutes."""
-    episode.silence("SiteDown")
+    silence = set_silence(episode.world, "SiteDown")
     switch_off(episode, episode.home, 120)
+    end_silence(episode.world, silence)
 
 
 def monitoring_upgrade(episode):
