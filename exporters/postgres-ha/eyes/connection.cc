@@ -148,17 +148,19 @@ void Connection::Close() {
   Fail(absl::OkStatus()).IgnoreError();
 }
 
+// A login without any response has reached no process, unless other sessions show that.
 void Connection::Abandon() {
-  Descriptor socket(fcntl(fd(), F_DUPFD_CLOEXEC, 0));
   const bool had_response = pq_->has_response && !pq_->ready;
+  if (!had_response && stall_ != LoginStall::kAtServer) return;
+  Descriptor socket(fcntl(fd(), F_DUPFD_CLOEXEC, 0));
   const bool has_predecessor = HasAbandonedLogin() && abandoned_->had_response;
   const int predecessors = has_predecessor ? abandoned_->predecessors + 1 : 0;
   pq_.reset();
   abandoned_ = {AbandonedLogin(std::move(socket)), Clock::now(), had_response, predecessors};
 }
 
-// A login without any response has reached no process, unless other sessions show that. If they show nothing, the
-// address may lead to a working server by now, which only further logins can reveal. Their pauses double.
+// If other sessions show nothing, the address may lead to a working server by now, which only further logins can
+// reveal. Their pauses double.
 bool Connection::MayGiveUp() const {
   constexpr int kMostDoublings = 10;
   if (!HasAbandonedLogin() || stall_ == LoginStall::kMayHaveMoved) return true;

@@ -307,6 +307,7 @@ void PostgresProber::ReadTablesOf(const TableStatistics::Reading& reading, Insta
     allowed = absl::DeadlineExceededError(address_ + ": an earlier login still waits at the server");
   if (!allowed.ok()) return tables_.Record(reading, allowed, begin);
   Connection& connection = table_logins_.try_emplace(reading.database, std::move(login)).first->second;
+  connection.NoteStall(LoginStall::kAtServer);
   const TableStatistics::Results results = ReadTables(connection, reading, probe_.skipped_collectors, deadline);
   if (results.ok()) CountRows(connection, deadline);
   connection.CloseAtServer();
