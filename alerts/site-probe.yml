@@ -284,10 +284,28 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
+      # When PostgreSQL failed, if this Prometheus has seen it up just before. After a power cut the exporters date old
+      # outages anew, so that these seem to have begun together. The ranges are shorter than such a cut.
+      - record: site:database_failed_timestamp_seconds
+        expr: >-
+          (
+            max by (namespace, env, environment, team, service, scope) (
+              time() - last_over_time(ha_open_outage_seconds{service=~"postgres|postgres_rw",exported_service=""}[3m])
+            )
+            and on (namespace, env, environment, team, service, scope) (
+              max_over_time(ha_service_up{service=~"postgres|postgres_rw",exported_service=""}[5m]) == 1
+            )
+          )
+          or (
+            last_over_time(site:database_failed_timestamp_seconds[5m])
+            and on (namespace, env, environment, team, service, scope)
+              last_over_time(ha_open_outage_seconds{service=~"postgres|postgres_rw",exported_service=""}[3m])
+          )
+
       # The site responds with errors, and PostgreSQL failed at the same time, as in a restart or an upgrade. The database
       # then has its own RTO to recover, but no more than the site's RTO. After that, this applies only while a page on the
-      # database fires. The value is the time at which the site failed. The shortest outage that an exporter reports.
-      # Thresholds: site:database_margin_seconds = 30.
+      # database fires. The value is the time at which the site failed. The shortest outage that an exporter reports. When
+      # PostgreSQL failed, while a page on it fires. Thresholds: site:database_margin_seconds = 30.
       - record: site:database_awaited
         expr: >-
           (
@@ -366,7 +384,7 @@ groups:
                   )
                 )
                 or (
-                  time() - last_over_time(ha_open_outage_seconds{service=~"postgres|postgres_rw",exported_service=""}[3m])
+                  site:database_failed_timestamp_seconds and present_over_time(site:database_failed_timestamp_seconds[89s])
                   and on (namespace, env, environment, team, scope)
                     ALERTS{alertname=~"Postgres(NoLeader|PromoteByHand|WriteRouteDown|WriteRouteReadOnly)",alertstate="firing"}
                 )
@@ -904,7 +922,8 @@ groups:
               )
             )
             or (
-              time() - ha_open_outage_seconds{service="postgres",exported_service=""}
+              site:database_failed_timestamp_seconds{service="postgres"}
+              and present_over_time(site:database_failed_timestamp_seconds[89s])
               and on (namespace, env, environment, team, scope) (
                 max by (namespace, env, environment, team, scope) (ha_service_up{service="postgres",exported_service=""})
                 == 0
@@ -1061,7 +1080,7 @@ groups:
                   )
                 )
                 - on (namespace, env, environment, team) group_left () max by (namespace, env, environment, team) (
-                  time() - last_over_time(ha_open_outage_seconds{service=~"postgres|postgres_rw",exported_service=""}[3m])
+                  site:database_failed_timestamp_seconds
                   and on (namespace, env, environment, team, scope)
                     ALERTS{alertname=~"Postgres(NoLeader|PromoteByHand|WriteRouteDown|WriteRouteReadOnly)",alertstate="firing"}
                 )

@@ -5,7 +5,7 @@ from between_sites import SERVERS_RESPOND, SILENT_SITES, SITE_UP, UNREACHED, cut
 from common import (about_to_fire, cause_query, certificate_expiring, declared, event_window, exporter_down, exporter_faults,
                     first_names, freshness, labels_renamed, name_conflict, no_exporter, nothing_shared, one_cause,
                     reportable_outage, reported_outage, same_event)
-from dates import beginning
+from dates import beginning, firing
 from inhibitions import DATABASE_FAILS, POSTGRES_DOWN, SERVICE_DOWN
 from rule import (FAILOVER, FOR_ALERTMANAGER, HEALTH, OVERVIEW, P0, P1, P2, TARGET_SITE,
                   Rule, RuleFile, Together, alert, define, record, threshold)
@@ -114,6 +114,8 @@ EXCUSED_CAUSES = f"""
       and on (job, instance) (
         site_check_cause_info unless on (job, instance, target_site, check) site_check_up
         and on (target_site, check) site_check_up)"""
+POSTGRES_SERVICES = '{service=~"postgres|postgres_rw"}'
+POSTGRES_OUTAGE_SECONDS = f"last_over_time(ha_open_outage_seconds{POSTGRES_SERVICES}[3m])"  # The range covers keep_firing_for.
 
 RULES: list[Rule] = [
     freshness("site"),
@@ -329,6 +331,17 @@ RULES: list[Rule] = [
         dashboard=FAILOVER),
 
     record(
+        "site:database_failed_timestamp_seconds",
+        why="""
+            When PostgreSQL failed, if this Prometheus has seen it up just before. After a power cut the exporters date old outages
+            anew, so that these seem to have begun together. The ranges are shorter than such a cut.""",
+        expr=f"""
+            max by (service, scope) (time() - {POSTGRES_OUTAGE_SECONDS})
+              and on (service, scope) max_over_time(ha_service_up{POSTGRES_SERVICES}[5m]) == 1
+            or last_over_time(site:database_failed_timestamp_seconds[5m]) and on (service, scope) {POSTGRES_OUTAGE_SECONDS}"""),
+    define("site:database_reported", f"site:database_failed_timestamp_seconds and on (scope) {firing(POSTGRES_DOWN)}",
+           why="When PostgreSQL failed, while a page on it fires."),
+    record(
         "site:database_awaited",
         why="""
             The site responds with errors, and PostgreSQL failed at the same time, as in a restart or an upgrade. The database then has
@@ -344,7 +357,7 @@ RULES: list[Rule] = [
                 < on (scope) group_left () max by (scope) (ha_rto_objective_seconds{{service="postgres"}})
                   + scalar(site:database_margin_seconds))
                 and on () min(site:outage_seconds) < max(ha_rto_objective_seconds{{service="site"}})
-              or {beginning(POSTGRES_DOWN)}, "")"""),
+              or site:database_reported, "")"""),
     define("site:objective_if_down", "site:down + on () group_left () max(site_down_objective_seconds)"),
     define("site:returning", 'label_join(site:newly_seen_outage, "target_site", "", "scope")',
            why="The site's outage began while this Prometheus could not see it. A host has just returned, and its servers are starting."),
@@ -473,7 +486,7 @@ RULES: list[Rule] = [
                   ALERTS{{alertname="SiteDown",answers="no"}}
                   and on (target_site) site_http_status_code{{check="public"}}
                   and on (target_site) site_check_up{{check="provider"}} == 1)
-              or time() - ha_open_outage_seconds{{service="postgres"}}
+              or site:database_failed_timestamp_seconds{{service="postgres"}}
                 and on (scope) max by (scope) (ha_service_up{{service="postgres"}}) == 0
                 and on () site:down
               or {beginning("PostgresPromoteByHand")} and on () {SENT_TO_STANDBY})
@@ -671,7 +684,7 @@ RULES: list[Rule] = [
             According to its own settings, the provider should have failed over. Its health check is disabled, is inverted,
             or checks something else. The runbook says when to move DNS manually.""",
         dashboard=FAILOVER,
-        covered_by={"site:returning": "target_site", POSTGRES_DOWN: Together(age="site:outage_seconds", age_by="target_site")}),
+        covered_by={"site:returning": "target_site", "site:database_reported": Together(age="site:outage_seconds", age_by="target_site")}),
 
     define("site:overdue_certificates", "site_certificate_warning_timestamp_seconds < time()"),
     alert(

@@ -50,8 +50,10 @@ tests:
       - {series: 'ha_open_outage_seconds{service="site",scope="s",env="b"}', values: 0+15x40}
       - {series: 'ALERTS{alertname="PostgresNoLeader",alertstate="firing",scope="p",env="a"}', values: 1x19 stale}
       - {series: 'ha_rto_objective_seconds{service="site",scope="all",env="a"}', values: 120x40}
+      - {series: 'ha_service_up{service="postgres",scope="p",env="a"}', values: 1 0x10 1x28}
       - {series: 'ha_open_outage_seconds{service="postgres",scope="p",env="a"}', values: 0+15x11 stale}
       - {series: 'ha_rto_objective_seconds{service="site",scope="all",env="b"}', values: 120x40}
+      - {series: 'ha_service_up{service="postgres",scope="p",env="b"}', values: 1 0x10 1x28}
       - {series: 'ha_open_outage_seconds{service="postgres",scope="p",env="b"}', values: 0+15x11 stale}
       - {series: 'ALERTS{alertname="PostgresNoLeader",alertstate="firing",scope="p",env="b"}', values: 1x19 stale}
     promql_expr_test:

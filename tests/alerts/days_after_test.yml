@@ -198,8 +198,8 @@ tests:
           - {labels: '{env="b"}', value: 1}
           - {labels: '{env="c"}', value: 1}
 
-  - name: "SiteDown: a site responds with errors from the start of Prometheus; the PostgreSQL of a has been down for a day, and that of b
-      has failed with the site"
+  - name: "SiteDown: a site responds with errors from the start of Prometheus; the PostgreSQL of a has been down for a day, that of b
+      has failed with the site, and that of c was never seen up, as after a power cut"
     interval: 15s
     input_series:
       - {series: 'site_info{target_site="s",role="preferred",env="a"}', values: 1x40}
@@ -218,17 +218,27 @@ tests:
       - {series: 'ha_service_up{service="site",scope="t",env="b"}', values: 1x40}
       - {series: 'ha_service_up{service="site",scope="s",env="b"}', values: 0x40}
       - {series: 'ha_open_outage_seconds{service="site",scope="s",env="b"}', values: 0+15x40}
-      - {series: 'ha_service_up{service="postgres",scope="db",env="b"}', values: 0x40}
+      - {series: 'ha_service_up{service="postgres",scope="db",env="b"}', values: 1 0x39}
       - {series: 'ha_open_outage_seconds{service="postgres",scope="db",env="b"}', values: 0+15x40}
       - {series: 'ha_rto_objective_seconds{service="postgres",scope="db",env="b"}', values: 30x40}
       - {series: 'ha_rto_objective_seconds{service="site",scope="all",env="b"}', values: 300x40}
+      - {series: 'site_info{target_site="s",role="preferred",env="c"}', values: 1x40}
+      - {series: 'site_down_objective_seconds{env="c"}', values: 15x40}
+      - {series: 'site_http_status_code{target_site="s",check="public",env="c"}', values: 503x40}
+      - {series: 'ha_service_up{service="site",scope="t",env="c"}', values: 1x40}
+      - {series: 'ha_service_up{service="site",scope="s",env="c"}', values: 0x40}
+      - {series: 'ha_open_outage_seconds{service="site",scope="s",env="c"}', values: 0+15x40}
+      - {series: 'ha_service_up{service="postgres",scope="db",env="c"}', values: 0x40}
+      - {series: 'ha_open_outage_seconds{service="postgres",scope="db",env="c"}', values: 0+15x40}
+      - {series: 'ha_rto_objective_seconds{service="postgres",scope="db",env="c"}', values: 30x40}
+      - {series: 'ha_rto_objective_seconds{service="site",scope="all",env="c"}', values: 300x40}
     promql_expr_test:
       - eval_time: 9m
         expr: 'count by (env) (ALERTS{alertname="PostgresNoLeader",alertstate="firing"})'
-        exp_samples: [{labels: '{env="a"}', value: 1}, {labels: '{env="b"}', value: 1}]
+        exp_samples: [{labels: '{env="a"}', value: 1}, {labels: '{env="b"}', value: 1}, {labels: '{env="c"}', value: 1}]
       - eval_time: 9m
         expr: 'count by (env) (ALERTS{alertname="SiteDown",alertstate="firing"})'
-        exp_samples: [{labels: '{env="a"}', value: 1}]
+        exp_samples: [{labels: '{env="a"}', value: 1}, {labels: '{env="c"}', value: 1}]
 
   - name: "SiteCheckDown: a restart of Prometheus does not make the page on a forgotten PostgreSQL look new"
     interval: 15s
@@ -295,7 +305,7 @@ tests:
     input_series:
       - {series: 'site_down_objective_seconds', values: 15x100}
       - {series: 'ha_rto_objective_seconds{service="site",scope="all"}', values: 300x100}
-      - {series: 'ha_service_up{service="postgres",scope="db"}', values: 0x100}
+      - {series: 'ha_service_up{service="postgres",scope="db"}', values: 1 0x99}
       - {series: 'ha_open_outage_seconds{service="postgres",scope="db"}', values: 0+15x100}
       - {series: 'ha_rto_objective_seconds{service="postgres",scope="db"}', values: 1800x100}
       - {series: 'postgres_ha_member_up{pg_cluster="db",target_site="home",member="h"}', values: 0x100}
@@ -326,7 +336,7 @@ tests:
       - {series: 'ha_service_up{service="site_path",scope="r",env="a"}', values: 0x100}
       - {series: 'ha_open_outage_seconds{service="site_path",scope="r",env="a"}', values: 0+15x100}
       - {series: 'ha_active{service="site",scope="all",holder="home",env="a"}', values: 1x100}
-      - {series: 'ha_service_up{service="postgres",scope="db",env="a"}', values: 0x100}
+      - {series: 'ha_service_up{service="postgres",scope="db",env="a"}', values: 1 0x99}
       - {series: 'ha_open_outage_seconds{service="postgres",scope="db",env="a"}', values: 0+15x100}
       - {series: 'ha_rto_objective_seconds{service="postgres",scope="db",env="a"}', values: 1800x100}
       - {series: 'site_dns_active{resolver="r",target_site="foreign",env="a"}', values: 0x31 1x68}
@@ -337,7 +347,7 @@ tests:
       - {series: 'ha_service_up{service="site_path",scope="r",env="b"}', values: 0x100}
       - {series: 'ha_open_outage_seconds{service="site_path",scope="r",env="b"}', values: 0+15x100}
       - {series: 'ha_active{service="site",scope="all",holder="home",env="b"}', values: 1x100}
-      - {series: 'ha_service_up{service="postgres",scope="db",env="b"}', values: 0x100}
+      - {series: 'ha_service_up{service="postgres",scope="db",env="b"}', values: 1 0x99}
       - {series: 'ha_open_outage_seconds{service="postgres",scope="db",env="b"}', values: 0+15x100}
       - {series: 'ha_rto_objective_seconds{service="postgres",scope="db",env="b"}', values: 1800x100}
       - {series: 'ha_cause_info{service="site",scope="all",who="r",cause="name_gone",env="b"}', values: _x32 1x68}
@@ -355,7 +365,7 @@ tests:
     input_series:
       - {series: 'site_down_objective_seconds', values: 15x100}
       - {series: 'ha_service_up{service="site",scope="cloud"}', values: 1x100}
-      - {series: 'ha_service_up{service="postgres",scope="db"}', values: 0x100}
+      - {series: 'ha_service_up{service="postgres",scope="db"}', values: 1 0x99}
       - {series: 'ha_open_outage_seconds{service="postgres",scope="db"}', values: 0+15x100}
       - {series: 'ha_rto_objective_seconds{service="postgres",scope="db"}', values: 1800x100}
       - {series: 'ha_cause_info{service="postgres",scope="db",cause="shut_down"}', values: 1x100}

@@ -129,7 +129,7 @@ tests:
       - {series: 'ha_service_up{service="site",scope="cloud",env="a"}', values: 1x60}
       - {series: 'ha_service_up{service="site",scope="home",env="a"}', values: 0x60}
       - {series: 'ha_open_outage_seconds{service="site",scope="home",env="a"}', values: 0+15x60}
-      - {series: 'ha_service_up{service="postgres",scope="db",env="a"}', values: 0x60}
+      - {series: 'ha_service_up{service="postgres",scope="db",env="a"}', values: 1 0x59}
       - {series: 'ha_open_outage_seconds{service="postgres",scope="db",env="a"}', values: 0+15x60}
       - {series: 'ha_rto_objective_seconds{service="postgres",scope="db",env="a"}', values: 120x60}
       - {series: 'postgres_ha_member_up{pg_cluster="db",target_site="home",env="a"}', values: 0x60}

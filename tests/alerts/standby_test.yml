@@ -131,7 +131,7 @@ tests:
       - {series: 'ha_service_up{service="site",scope="cloud",env="a"}', values: 1x60}
       - {series: 'ha_service_up{service="site",scope="home",env="a"}', values: 0x20 1x40}
       - {series: 'ha_open_outage_seconds{service="site",scope="home",env="a"}', values: 0+15x20 stale}
-      - {series: 'ha_service_up{service="postgres",scope="db",env="a"}', values: 0x15 1x45}
+      - {series: 'ha_service_up{service="postgres",scope="db",env="a"}', values: 1 0x14 1x45}
       - {series: 'ha_open_outage_seconds{service="postgres",scope="db",env="a"}', values: 0+15x15 stale}
       - {series: 'ha_rto_objective_seconds{service="postgres",scope="db",env="a"}', values: 120x60}
       - {series: 'postgres_ha_member_up{pg_cluster="db",target_site="home",env="a"}', values: 0x15 1x45}
@@ -261,7 +261,7 @@ tests:
       - {series: 'ha_service_up{service="site_path",scope="r",env="b"}', values: 0x60}
       - {series: 'ha_cause_info{service="site",scope="all",who="r",cause="sent_to_standby",is="sends clients to cloud, which reports that its database is down",env="a"}', values: _x8 1x52}
       - {series: 'ha_cause_info{service="site",scope="all",who="r",cause="sent_to_standby",is="sends clients to cloud, which reports that its database is down",env="b"}', values: _x8 1x52}
-      - {series: 'ha_service_up{service="postgres",scope="db",env="a"}', values: 0x60}
+      - {series: 'ha_service_up{service="postgres",scope="db",env="a"}', values: 1 0x59}
       - {series: 'ha_open_outage_seconds{service="site_path",scope="r",env="a"}', values: 0+15x60}
       - {series: 'ha_open_outage_seconds{service="site_path",scope="r",env="b"}', values: 0+15x60}
       - {series: 'ha_open_outage_seconds{service="postgres",scope="db",env="a"}', values: 0+15x60}

@@ -14,7 +14,7 @@ tests:
       - {series: 'site_http_status_code{target_site="home",check="public"}', values: _x8 200x52}
       - {series: 'site_check_up{target_site="home",check="provider"}', values: 0x7 1x52}
       - {series: 'ha_cause_info{service="site",scope="home",who="home",cause="dependency_down",is="reports that its database is down"}', values: _x8 1x52}
-      - {series: 'ha_service_up{service="postgres",scope="db"}', values: 0x15 1x44}
+      - {series: 'ha_service_up{service="postgres",scope="db"}', values: 1 0x14 1x44}
       - {series: 'ha_open_outage_seconds{service="site_path",scope="a"}', values: 0+15x30 stale}
       - {series: 'ha_open_outage_seconds{service="postgres",scope="db"}', values: 0+15x15 stale}
     alert_rule_test:

@@ -132,7 +132,8 @@
   same: []
   only: [together]
   pages: [SitesDown, SiteFailoverOverdue]
-  holders: [site:database_awaited, PostgresNoLeader, PostgresPromoteByHand, PostgresWriteRouteDown, PostgresWriteRouteReadOnly]
+  holders: [site:database_awaited, site:database_reported, PostgresNoLeader, PostgresPromoteByHand, PostgresWriteRouteDown,
+            PostgresWriteRouteReadOnly]
 - why: The users wait for a site or a database that has its page.
   same: []
   only: [together]
@@ -153,6 +154,6 @@
 
 - why: The page could not be sent, and the other site's Prometheus pages. A host may boot before its router, so the start counts, too.
   same: []
-  only: [together, after a pause, both older than the data, holder older than the data, fault older than the data]
+  only: [together, after a pause, after a power cut, both older than the data, holder older than the data, fault older than the data]
   pages: [PostgresArchiverFailing, PostgresNobodyLooking, PiholesDown, PiholeNobodyLooking, SiteNobodyLooking, BackupWalOld]
   holders: [postgres:cut_off, pihole:cut_off, site:cut_off, backup:cut_off]

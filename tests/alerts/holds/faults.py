@@ -244,6 +244,7 @@ FAULTS: dict[str, Fault] = {
     "SiteNobodyLooking": unknown("site", "main"),
     "SiteNoExporter": exporter_down("site-probe") + becomes("site_down_objective_seconds", 15, None),
     "site:database_awaited": SITE_FAILS + RESPONDS_WITH_ERRORS + NO_LEADER,
+    "site:database_reported": NO_LEADER,
     "site:down_with_all": ALL_SITES_FAIL,
     "site:users_wait_since_timestamp_seconds": SITE_FAILS + USERS_MOVE + NO_LEADER,
     "site:cached_site_down_timestamp_seconds": TAKEOVER + always('site_dns_active{resolver="$",target_site="@"}'),
@@ -272,6 +273,8 @@ FAULTS: dict[str, Fault] = {
 # The faults as `pairs` gives them to a page. A database can hold back only the form of SitesDown in which the sites respond.
 OWN_FAULTS = FAULTS | {"SitesDown": ALL_SITES_FAIL + [
     change for site in ("old", "new", "main") for change in appears(f'site_http_status_code{{target_site="{site}",check="public"}}', 503)]}
+# A site that lost its users before Prometheus saw it fail is the standby. This one still has them.
+SEEN_LATE = OWN_FAULTS | {"SiteDown": SITE_FAILS + USERS_STAY + RESPONDS_WITH_ERRORS}
 # A holder that ends by itself must not become a lasting one if it keeps coming back.
 RECURRING: dict[str, Fault] = {
     "site:database_may_return": outage("postgres", seconds=lambda began, now: age(began, now) % 120) + POSTGRES_RTO}

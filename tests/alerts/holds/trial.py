@@ -29,6 +29,7 @@ class Event(NamedTuple):
 class Trial(NamedTuple):
     events: Sequence[Event]
     queries: Mapping[str, str]  # By a name for the results.
+    exporters_restart: bool = False  # At the end of the pause, they date the open outages anew.
 
 
 # When each query first had a result, by the query's name and the result's label `alertname`.
@@ -39,16 +40,19 @@ def _value(value: Value, began: int, now: int) -> Optional[float]:
     return value(began, now) if callable(value) else value
 
 
-def _samples(events: Sequence[Event], times: range, pause: range) -> dict[str, list[Optional[float]]]:
+def _samples(trial: Trial, times: range, pause: range) -> dict[str, list[Optional[float]]]:
     """A later fault replaces the values of an earlier one, but an outage that is already open keeps its age."""
     samples: dict[str, list[Optional[float]]] = {}
-    for fault, service, site, began in (Event(HEALTHY, "", "", 0), *events):
+    for fault, service, site, began in (Event(HEALTHY, "", "", 0), *trial.events):
         for series, healthy, failed in fault:
             series = series.replace("$", service).replace("@", site)
             values = samples.setdefault(series, [_value(healthy, began, now) for now in times])
             for index, now in enumerate(times):
                 if now >= began:
                     values[index] = max(age(began, now), values[index] or 0) if failed is age else _value(failed, began, now)
+    for series, values in samples.items():
+        if trial.exporters_restart and series.startswith("ha_open_outage_seconds"):
+            values[:] = [min(value, now - pause.stop) if value and now >= pause.stop else value for now, value in zip(times, values)]
     return {series: [None if now in pause else value for now, value in zip(times, values)] for series, values in samples.items()}
 
 
@@ -59,7 +63,7 @@ def _notation(values: Sequence[Optional[float]]) -> str:
 def _input_series(trials: Sequence[Trial], times: range, pause: range) -> list[dict[str, str]]:
     return [{"series": f'{series[:-1]},env="{number}"}}' if "{" in series else f'{series}{{env="{number}"}}',
              "values": _notation(values)}
-            for number, trial in enumerate(trials) for series, values in _samples(trial.events, times, pause).items()]
+            for number, trial in enumerate(trials) for series, values in _samples(trial, times, pause).items()]
 
 
 def _needed(files: Iterable[str], queries: Iterable[str]) -> list[dict]:
