@@ -3,14 +3,14 @@ from installation import blocks_of
 from rig.waiting import http, until
 
 
-def command_with(words):
-    command, = (block for block in blocks_of("Reboot a host") if words in block)
+def command_with(*phrases):
+    command, = (block for block in blocks_of("Reboot a host") if all(phrase in block for phrase in phrases))
     return command
 
 
 def set_silence(world, alert):
     """Types the command that names this alert, and returns the ID once both Alertmanagers have it."""
-    silence = world.on_premise.type(command_with(alert)).split()[-1]
+    silence = world.on_premise.type(command_with("silence add", alert)).split()[-1]
     for site in world.sites:
         until("the silence has arrived", lambda: http(f"http://{site.address}:9093/api/v2/silence/{silence}"), 30)
     return silence
