@@ -347,16 +347,16 @@ RULES: list[Rule] = [
             The site responds with errors, and PostgreSQL failed at the same time, as in a restart or an upgrade. The database then has
             its own RTO to recover, but no more than the site's RTO. After that, this applies only while a page on the database
             fires. The value is the time at which the site failed.""",
-        expr=f"""
+        expr="""
             time() - site:outage_seconds
             and on (target_site) site:answering:fresh
             and on (target_site) together(
               time() - site:outage_seconds,
               time() - (
-                last_over_time(ha_open_outage_seconds{{service="postgres"}}[150s])
-                < on (scope) group_left () max by (scope) (ha_rto_objective_seconds{{service="postgres"}})
+                last_over_time(ha_open_outage_seconds{service="postgres"}[150s])
+                < on (scope) group_left () max by (scope) (ha_rto_objective_seconds{service="postgres"})
                   + scalar(site:database_margin_seconds))
-                and on () min(site:outage_seconds) < max(ha_rto_objective_seconds{{service="site"}})
+                and on () min(site:outage_seconds) < max(ha_rto_objective_seconds{service="site"})
               or site:database_reported, "")"""),
     define("site:objective_if_down", "site:down + on () group_left () max(site_down_objective_seconds)"),
     define("site:returning", 'label_join(site:newly_seen_outage, "target_site", "", "scope")',

@@ -62,6 +62,7 @@ tests:
       - eval_time: 5m
         expr: 'count by (env) (ALERTS{alertname="SiteDown",alertstate="firing"})'
         exp_samples: [{labels: '{env="b"}', value: 1}]
+      - {eval_time: 9m, expr: site:database_failed_timestamp_seconds}  # The date ends with its outage.
 
   - name: "SiteDown: a PostgreSQL that has paged since long before the site failed is no excuse"
     interval: 15s

@@ -283,7 +283,7 @@ tests:
     input_series:
       - {series: 'site_down_objective_seconds', values: 15x100}
       - {series: 'ha_rto_objective_seconds{service="site",scope="all"}', values: 300x100}
-      - {series: 'ha_service_up{service="postgres",scope="db"}', values: 0x100}
+      - {series: 'ha_service_up{service="postgres",scope="db"}', values: 1 0x99}
       - {series: 'ha_open_outage_seconds{service="postgres",scope="db"}', values: 0+15x100}
       - {series: 'ha_rto_objective_seconds{service="postgres",scope="db"}', values: 1800x100}
       - {series: 'ha_cause_info{service="postgres",scope="db",cause="shut_down"}', values: 1x100}
