@@ -64,6 +64,30 @@ tests:
         exp_samples: [{labels: '{env="b"}', value: 1}]
       - {eval_time: 9m, expr: site:database_failed_timestamp_seconds}  # The date ends with its outage.
 
+  - name: "SiteFailoverOverdue: the PostgreSQL of a has failed with the site, and that of b was never seen up, as after a power cut"
+    interval: 15s
+    input_series:
+      - {series: 'ha_service_up{service="site",scope="t",env="a"}', values: 1x40}
+      - {series: 'ha_service_up{service="site",scope="s",env="a"}', values: 0x40}
+      - {series: 'ha_open_outage_seconds{service="site",scope="s",env="a"}', values: 0+15x40}
+      - {series: 'site_failover_expected_timestamp_seconds{target_site="s",env="a"}', values: 120x40}
+      - {series: 'site_failover_overdue_objective_seconds{env="a"}', values: 60x40}
+      - {series: 'ha_service_up{service="postgres",scope="db",env="a"}', values: 1 0x39}
+      - {series: 'ha_open_outage_seconds{service="postgres",scope="db",env="a"}', values: 0+15x40}
+      - {series: 'ALERTS{alertname="PostgresNoLeader",alertstate="firing",scope="db",env="a"}', values: 1x40}
+      - {series: 'ha_service_up{service="site",scope="t",env="b"}', values: 1x40}
+      - {series: 'ha_service_up{service="site",scope="s",env="b"}', values: 0x40}
+      - {series: 'ha_open_outage_seconds{service="site",scope="s",env="b"}', values: 0+15x40}
+      - {series: 'site_failover_expected_timestamp_seconds{target_site="s",env="b"}', values: 120x40}
+      - {series: 'site_failover_overdue_objective_seconds{env="b"}', values: 60x40}
+      - {series: 'ha_service_up{service="postgres",scope="db",env="b"}', values: 0x40}
+      - {series: 'ha_open_outage_seconds{service="postgres",scope="db",env="b"}', values: 0+15x40}
+      - {series: 'ALERTS{alertname="PostgresNoLeader",alertstate="firing",scope="db",env="b"}', values: 1x40}
+    promql_expr_test:
+      - eval_time: 9m
+        expr: 'count by (env) (ALERTS{alertname="SiteFailoverOverdue",alertstate="firing"})'
+        exp_samples: [{labels: '{env="b"}', value: 1}]
+
   - name: "SiteDown: a PostgreSQL that has paged since long before the site failed is no excuse"
     interval: 15s
     input_series:

@@ -80,10 +80,10 @@
   same: [site]
   pages: [SiteDown, SiteStandbyNotReady, SiteAddressDown, SiteRequestsFail, SiteCheckDown, SiteFailoverOverdue, SiteMetricsStale]
   holders: [SiteDown, SitesDown, SiteLost, site:down_with_all, site:database_awaited, site:not_serving, site:returning, global:reported_sites]
-- why: The site fails again a minute after all sites have returned. It waits for the end of SitesDown, which is still open.
+- why: The fault begins a minute after the sites have returned. It waits for the end of SitesDown, which is still open.
   same: []
   only: [five minutes later]
-  pages: [SiteDown, SiteStandbyNotReady]
+  pages: [SiteDown, SiteStandbyNotReady, SiteUnreachable]
   holders: [SitesDown, site:down_with_all]
 - why: The standby's failures have paged.
   same: [site]
