@@ -102,8 +102,12 @@ def servers(trial: Trial, keys: dict[str, Any]) -> None:
 
     ask(master, "CONFIG", "SET", "repl-ping-replica-period", 3600)  # Each ping would also cause a full copy.
     until("the replica has everything", lambda: info(master, "master_repl_offset") == info(replica, "master_repl_offset"), pause=0.01)
-    ask(replica, "REPLICAOF", "NO", "ONE")
+    # The replica leaves first, because a canary that sees two masters may no longer write to the former one.
+    ask(replica, "REPLICAOF", "127.0.0.1", 1)
     await_polls(trial, master)
+    if trial.is_watched and "canary" in keys:
+        until("the canary has written", lambda: info(master, "master_repl_offset") != info(replica, "master_repl_offset"))
+    ask(replica, "REPLICAOF", "NO", "ONE")
     follow(master, replica)
     trial.compare("full copies after a manual switchover", lambda: info(replica, "sync_full"), unavoidable=with_key("canary", "1"))
     ask(master, "REPLICAOF", "NO", "ONE")
