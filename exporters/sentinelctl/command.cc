@@ -147,7 +147,9 @@ Result Print(std::string text, Result result) {
   const auto is_control = [](unsigned char c) { return c < ' ' && c != '\n' && c != '\r' && c != '\t'; };
   std::replace_if(text.begin(), text.end(), is_control, ' ');
   const bool written = std::fwrite(text.data(), 1, text.size(), stdout) == text.size() && std::fflush(stdout) == 0;
-  return written ? result : Fail(SystemError("cannot write the output", errno));
+  if (written) return result;
+  // A reader such as head closes the pipe when it has enough, which needs no message.
+  return errno == EPIPE ? Result::kUnknown : Fail(SystemError("cannot write the output", errno));
 }
 
 }  // namespace sentinelctl
