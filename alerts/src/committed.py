@@ -1,16 +1,17 @@
 """The generated files that the repository holds, for the default settings."""
 import pathlib
 import re
-from collections.abc import Sequence
 
 import conditions
 import report_summaries
 import suite
-from rule import P0, P1, Alert, Rule, RuleFile
+from rule import P0, P1, Alert
 from settings import Settings
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
+RUNBOOKS = ROOT / "alerts/runbooks"
 PAGES_HEAD = "| alert | priority | fires when |\n|---|---|---|\n"
+TERMS_HEAD = "## Shared terms\n"
 
 
 def table_of_pages() -> str:
@@ -25,23 +26,26 @@ def table_of_pages() -> str:
     return table
 
 
-def runbooks_of_pages() -> dict[pathlib.Path, str]:
-    """Replaces or adds the last section of each. tests/alerts/check reports a runbook that is missing."""
-    forms: dict[pathlib.Path, list[tuple[Alert, RuleFile, Sequence[Rule]]]] = {}
-    for file, rules in suite.sources(Settings()):
-        for rule in rules:
-            if isinstance(rule, Alert) and rule.priority in (P0, P1):
-                forms.setdefault(ROOT / f"alerts/runbooks/{rule.name}.md", []).append((rule, file, rules))
-    return {path: f"{path.read_text().partition(conditions.HEADING)[0].rstrip()}\n\n{conditions.section(alerts)}"
-            for path, alerts in forms.items() if path.exists()}
-
-
 def _with_part(path: pathlib.Path, pattern: str, part: str) -> str:
     """Returns the text of a hand-written file, with its generated part replaced."""
     text, count = re.subn(pattern, lambda _: part, path.read_text(), flags=re.M)
     if count != 1:
         raise SystemExit(f"{path}: needs exactly one part that begins with: {part.splitlines()[0]}")
     return text
+
+
+def runbooks_of_pages() -> dict[pathlib.Path, str]:
+    """Replaces or adds the last section of each. tests/alerts/check reports a runbook that is missing."""
+    pages: dict[str, list[conditions.Form]] = {}
+    for file, rules in suite.sources(Settings()):
+        for rule in rules:
+            if isinstance(rule, Alert) and rule.priority in (P0, P1):
+                pages.setdefault(rule.name, []).append(conditions.Form(rule, file, rules))
+    sections, shared_terms = conditions.texts(pages)
+    texts = {path: f"{path.read_text().partition(conditions.HEADING)[0].rstrip()}\n\n{section}"
+             for name, section in sections.items() if (path := RUNBOOKS / f"{name}.md").exists()}
+    shared_page = RUNBOOKS / conditions.SHARED_PAGE
+    return texts | {shared_page: _with_part(shared_page, rf"^{TERMS_HEAD}(?s:.*)", f"{TERMS_HEAD}\n{shared_terms}")}
 
 
 def files() -> dict[pathlib.Path, str]:

@@ -1,7 +1,9 @@
 """The last section of a paging alert's runbook: its condition as the source has it, before the settings lengthen it."""
 import re
 import textwrap
-from collections.abc import Iterator, Sequence
+from collections import Counter
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from typing import NamedTuple
 
 import holds
 from groups import Compiler
@@ -12,10 +14,19 @@ from simplify import simplified
 
 HEADING = "## Condition\n"
 WIDTH = 125
-# What rewrite.py accepts beyond PromQL.
-MACROS = {"fresh": "ignores old samples", "true_time": "corrects a timestamp for the exporter's clock",
-          "in_other_jobs": "is left out with the setting `only_generated_jobs`",
-          "ANY_ENVIRONMENT": "matches across environments", "KEPT": "stands for the labels of the environment"}
+SHARED_PAGE = "procedures/conditions.md"
+
+
+class Form(NamedTuple):
+    """An alert as one rule file has it. Several files may have an alert of the same name."""
+    alert: Alert
+    file: RuleFile
+    rules: Sequence[Rule]
+
+
+class Term(NamedTuple):
+    name: str
+    meaning: str  # All that follows the name in a list.
 
 
 def _paragraph(text: str, indent: str = "") -> str:
@@ -40,17 +51,30 @@ def _source_lines(expr: str) -> Iterator[str]:
                 opened_on.pop()
 
 
-def _terms(expr: str, rules: Sequence[Rule]) -> Iterator[str]:
+def _terms(expr: str, rules: Sequence[Rule]) -> Iterator[Term]:
     """Explains each name that is not an exporter's metric. A definition without a reason is its own explanation."""
     by_name = {rule.name: rule for rule in rules}
     for name in dict.fromkeys(node.name for node in walk(parse(expr)) if isinstance(node, Selector)):
-        term = by_name.get(name)
-        if isinstance(term, Threshold):
-            yield _paragraph(f"- `{name}` ({term.value:.12g} by default): {term.why}", "  ")
-        elif isinstance(term, Named):
-            item = f"- `{name}`{' (recorded)' if term.recorded else ''}:"
-            yield _paragraph(f"{item} {term.why}", "  ") if term.why else f"{item} `{one_line(parse(term.expr))}`"
-    yield from (f"- `{macro}` {meaning}." for macro, meaning in MACROS.items() if re.search(rf"(?<!:)\b{macro}\b", expr))
+        rule = by_name.get(name)
+        if isinstance(rule, Threshold):
+            yield Term(name, f" ({rule.value:.12g} by default): {rule.why}")
+        elif isinstance(rule, Named):
+            meaning = " ".join(rule.why.split()) or f"`{one_line(parse(rule.expr))}`"
+            yield Term(name, f"{' (recorded)' if rule.recorded else ''}: {meaning}")
+
+
+def _terms_of(form: Form) -> list[Term]:
+    states = [name for name in holds.holders_of(form.alert) if ":" in name]
+    return [term for expr in (form.alert.expr, *states) for term in _terms(expr, form.rules)]
+
+
+def _list_of(terms: Iterable[Term]) -> str:
+    """Terms with one meaning, such as those that each exporter's file repeats, share an item."""
+    names: dict[str, list[str]] = {}
+    for term in dict.fromkeys(terms):
+        names.setdefault(term.meaning, []).append(f"`{term.name}`")
+    items = (f"- {', '.join(alike)}{meaning}" for meaning, alike in names.items())
+    return "\n".join(item if item.endswith("`") else _paragraph(item, "  ") for item in items)  # A query stays on one line.
 
 
 def _in_words(reason: Reason) -> str:
@@ -59,40 +83,50 @@ def _in_words(reason: Reason) -> str:
     return ", ".join(filter(None, (labels, "if both faults began within four minutes" if isinstance(reason, Together) else "")))
 
 
-def _holds(alert: Alert, file: RuleFile, rules: Sequence[Rule]) -> list[str]:
-    """Lists the holders, and gives the query for those that hold the alert back now."""
-    holders = holds.holders_of(alert)
-    items = [_paragraph(f"- {', '.join(f'`{name}`' if ':' in name else name for name in names)} ({_in_words(reason)})", "  ")
-             for reason, names in holds.by_reason(alert).items()]
-    expressions = " or ".join(name for name in holders if ":" in name)
-    compiler = Compiler(file, list(holds.with_beginnings(rules, file.prefix)), Settings(), has_own_jobs=False)
-    query = one_line(simplified(compiler.rewriter.rewrite(holds.query_of(alert, file.prefix, compiler.rewriter.named))))
-    return ["These hold the alert back, so that it does not begin while they last:", "\n".join(items),
-            *(["The recorded or shared conditions among them are:", "\n".join(_terms(expressions, rules))] if expressions else []),
-            _paragraph("""This query shows what holds it back right now, in the label `alertname`. Without a result, no other
-                       alert does, and only the expression and the waiting time decide."""), f"```promql\n{query}\n```"]
-
-
-def _without_holds(alert: Alert) -> list[str]:
-    return ["No other alert holds it back. This query has a result while it only waits for its own time:",
-            f'```promql\nALERTS{{alertname="{alert.name}",alertstate="pending"}}\n```']
-
-
-def _last_paragraph(alert: Alert) -> str:
-    sentences = (alert.for_ and f"The rule has `for: {alert.for_}`.",
-                 "This section is generated from the rule's source. To run the expression, copy its longer form from Prometheus.")
-    return " ".join(filter(None, sentences))
-
-
-def section(forms: Sequence[tuple[Alert, RuleFile, Sequence[Rule]]]) -> str:
-    """forms: the alert of each file that has this name, with that file and its rules."""
-    first = forms[0][0]
-    parts = [_paragraph(f"The alert fires when {first.when}.")]
+def holder_queries(forms: Sequence[Form]) -> list[str]:
+    """One of these has a result while anything holds the alert back. To stay readable, they compare no labels and no dates."""
+    alerts, records, definitions = [], [], []
     for alert, file, rules in forms:
+        rewriter = Compiler(file, rules, Settings(), has_own_jobs=False).rewriter
+        for holder in holds.holders_of(alert):
+            if ":" not in holder:
+                alerts.append(holder)
+            elif rewriter.named[holder].recorded:
+                records.append(holder)
+            elif behind := holds.alerts_behind(holder, rewriter.named):
+                alerts += behind
+            else:
+                definitions.append(one_line(simplified(rewriter.rewrite(holder))))
+    names = "|".join(dict.fromkeys("|".join(alerts).split("|")))
+    series = [f'ALERTS{{alertname=~"{names}"}}'] if alerts else []
+    return list(filter(None, dict.fromkeys([" or ".join(dict.fromkeys(series + records)), *definitions])))
+
+
+def _holders(alert: Alert) -> str:
+    return "\n".join(_paragraph(f"- {', '.join(f'`{name}`' if ':' in name else name for name in names)} ({_in_words(reason)})", "  ")
+                     for reason, names in holds.by_reason(alert).items())
+
+
+def _section(forms: Sequence[Form], shared: Collection[str]) -> str:
+    parts = [_paragraph(f"The alert fires when {forms[0].alert.when}.")]
+    for alert, _, _ in forms:
         if not alert.why:
             raise SystemExit(f"{alert.name}: an alert that pages needs `why`, for its runbook")
-        parts += [_paragraph(alert.why), "\n".join(["```text", *_source_lines(alert.expr), "```"]), "\n".join(_terms(alert.expr, rules))]
-        parts += _holds(alert, file, rules) if alert.covered_by else []
-    parts += [] if any(alert.covered_by for alert, _, _ in forms) else _without_holds(first)
-    parts.append(_paragraph(_last_paragraph(first)))
+        waiting = [f"for: {alert.for_}"] if alert.for_ else []
+        parts += [_paragraph(alert.why), "\n".join(["```text", *_source_lines(alert.expr), *waiting, "```"])]
+    parts.append(_list_of(term for form in forms for term in _terms_of(form) if term.meaning not in shared))
+    if queries := holder_queries(forms):
+        parts += ["These can hold the alert back:", *(_holders(form.alert) for form in forms), "\n".join(["```promql", *queries, "```"])]
+    else:
+        parts.append("No other alert holds it back.")
+    parts.append(f"See [the notation and the shared terms]({SHARED_PAGE}).")
     return HEADING + "".join(f"\n{part}\n" for part in dict.fromkeys(parts) if part)
+
+
+def texts(pages: Mapping[str, Sequence[Form]]) -> tuple[dict[str, str], str]:
+    """Returns the section of each page, and the list of the terms that several of them use."""
+    terms = [{term for form in forms for term in _terms_of(form)} for forms in pages.values()]
+    users = Counter(meaning for used in terms for meaning in {term.meaning for term in used})
+    shared = {meaning for meaning, count in users.items() if count > 1}
+    shared_terms = sorted(term for used in terms for term in used if term.meaning in shared)
+    return {name: _section(forms, shared) for name, forms in pages.items()}, _list_of(shared_terms) + "\n"

@@ -33,11 +33,11 @@ def firing(names: str) -> str:
     return f'ALERTS{{{_named(names)},alertstate="firing"}}'
 
 
-def beginning(names: str, with_names: bool = False) -> str:
-    """When the faults of the firing alerts of these names began. with_names: the result has the alerts' labels, and is longer."""
+def beginning(names: str) -> str:
+    """When the faults of the firing alerts of these names began."""
     def reported(date: Date) -> str:
         present = firing("|".join(name for name in alerts if REPORTED[name] == date))
-        return f"{present} * on ({date.by}) group_left () ({date.seconds})" if with_names else f"{date.seconds} and on ({date.by}) {present}"
+        return f"{date.seconds} and on ({date.by}) {present}"
 
     alerts = names.split("|")
     if REPORTED.keys() >= set(alerts):

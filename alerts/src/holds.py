@@ -51,12 +51,12 @@ def by_reason(alert: Alert) -> dict[Reason, list[str]]:
     return {reason: [name for name in holders if holders[name] == reason] for reason in holders.values()}
 
 
-def _causes(alert: Alert, reason: Reason, holders: Sequence[str], with_names: bool = False) -> tuple[str, str]:
-    """Returns the holders' series, and the labels that they must share with the alert. with_names: each has the label `alertname`."""
+def _causes(alert: Alert, reason: Reason, holders: Sequence[str]) -> tuple[str, str]:
+    """Returns the holders' series, and the labels that they must share with the alert."""
     alerts = "|".join(name for name in holders if ":" not in name)
-    parts = [f'label_replace({name}, "alertname", "{name}", "", "")' if with_names else name for name in holders if ":" in name]
+    parts = [name for name in holders if ":" in name]
     if alerts:
-        parts.insert(0, beginning(alerts, with_names) if isinstance(reason, Together) else firing(alerts))
+        parts.insert(0, beginning(alerts) if isinstance(reason, Together) else firing(alerts))
     causes, same = " or ".join(parts), reason.same if isinstance(reason, Together) else reason
     if alert.labels.get(same) == "{{ $labels.scope }}":  # The expression has this label under its shared name.
         return f'label_join({causes}, "scope", "", "{same}")', "scope"
@@ -85,19 +85,6 @@ def source_of(alert: Alert, prefix: str, named: Mapping[str, Named]) -> str:
             same = reason.age_by or same
         source = f"({source}) unless {matching} (({held}) unless on ({same}) {_already_firing(alert)})"
     return source
-
-
-def query_of(alert: Alert, prefix: str, named: Mapping[str, Named]) -> str:
-    """Returns the holders that keep a present fault from raising the alert, by their names in the label `alertname`."""
-    def holding(reason: Reason, holders: Sequence[str]) -> str:
-        causes, same = _causes(alert, reason, holders, with_names=True)
-        faults = f"({alert.expr})"
-        if isinstance(reason, Together):
-            faults = f"({faults} and {f'on ({reason.age_by})' if reason.age else ''} {_together(alert, prefix, reason, causes, same, named)})"
-            causes = f"topk by ({same}) (1, {causes})"
-        return f"({causes}) and on ({same}) {faults} unless on ({same}) {_already_firing(alert)}"
-
-    return " or ".join(holding(reason, holders) for reason, holders in by_reason(alert).items())
 
 
 def _excluded_alerts(node: Node, named: Mapping[str, Named], excludes: bool, labelled: bool = True) -> Iterator[tuple[Selector, bool]]:
