@@ -1,6 +1,5 @@
 """Panels that show each service's availability in this month, from the totals that alerts/month.yml records."""
-from grafana import (DURATION, ORANGE, RED, Column, Json, Query, duration, limits, measured, table, tiles, time_left,
-                     whole_seconds)
+from grafana import BELOW_A_SECOND, CLOCK, ORANGE, RED, Column, Json, Query, duration, limits, measured, table, tiles, time_left
 from layout import OF_SERVICES, Exporters, needing
 from queries import SCOPE, overall, what
 from shared import SERVICE_NAMES, TO_FAILOVER
@@ -26,8 +25,8 @@ def down_in_month(exporters: Exporters) -> list[Json]:
     return needing(OF_SERVICES, tiles(
         "Downtime this month", """The downtime of the worst service of each kind while it was monitored. Switchovers do not
         count. See Failover for the outages, and for the time that was not monitored.""", _size_of_tiles(exporters),
-        [Query(worst(match), name) for name, match in KINDS], NO_SUMS, letters=20, unit=DURATION, decimals=1,
-        mappings=whole_seconds(), thresholds=limits("text"), solid=False, links=[TO_FAILOVER]))
+        [Query(worst(match), name) for name, match in KINDS], NO_SUMS, letters=20, unit=CLOCK,
+        mappings=BELOW_A_SECOND, thresholds=limits("text"), solid=False, links=[TO_FAILOVER]))
 
 
 def left_of_month() -> list[Json]:

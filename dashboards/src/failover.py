@@ -1,6 +1,6 @@
 """The Failover dashboard shows outages and leader changes, with their duration and data loss."""
-from grafana import (BLUE, BROKEN, CALM, EVENT, LEADS, ORANGE, UNKNOWN, Column, Json, Query, all_of, bars, dashboard, days, highest_of,
-                     limits, measured, only_with, quotient, reduced, table, timeline, with_steps, words)
+from grafana import (BLUE, BROKEN, CALM, EVENT, LEADS, ORANGE, UNKNOWN, Column, Json, Query, all_of, bars, dashboard, data_loss, days,
+                     highest_of, limits, measured, only_with, quotient, reduced, table, timeline, with_steps, words)
 from budget import this_month
 from layout import BACKUP_STATUS, OF_DATABASES, OF_SERVICES, POSTGRES_HA, REDIS_SENTINEL, SITE_PROBE, Exporters, is_small, needing
 from past import (changes, counted_despite_broken_link, downtime, elapsed, highest, just_ended, lost_in_failovers, monitored,
@@ -63,7 +63,7 @@ def costs() -> list[Json]:
                measured("Longest", "Longest outage", NOT_DOWN),
                Column("Of RTO", "% of RTO", 110, unit="percentunit", decimals=0, mappings=NO_SHARE + NO_OBJECTIVE, thresholds=beyond,
                       solid=False),
-               measured("Lost", "Data loss"),
+               data_loss("Lost"),
                Column("Of RPO", "% of RPO", 110, unit="percentunit", decimals=0, mappings=NO_SHARE, thresholds=beyond, solid=False),
                Column("Available", "Availability", 110, unit="percentunit", decimals=3),
                Column("Known", "Monitored", 100, unit="percentunit", decimals=0)],
@@ -99,7 +99,7 @@ def events() -> list[Json]:
               [Column("Value #A", "Time", 170, unit="dateTimeAsIso", keeps_width=True), Column("service", "Service", 100, mappings=SERVICE),
                Column("scope", "Name", 120), Column("from", "From"), Column("to", "To"),
                Column("kind", "Type", 100, mappings=KIND, solid=False),
-               measured("Value #B", "Downtime"), measured("Value #C", "Data loss")],
+               measured("Value #B", "Downtime"), data_loss("Value #C")],
               "no failover observed", sort="-Time", computed=[only_with("Value #A")])),
     ) + needing(
         POSTGRES_HA,

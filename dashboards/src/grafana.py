@@ -17,6 +17,8 @@ CALM = "transparent"
 ENVIRONMENT = "environment_name"
 # This unit writes "1 minute" and "47 minutes". The unit "s" would write "1 mins" and "1.33 mins".
 DURATION = "dtdurations"
+# This unit writes "00:01:20". With a second unit, DURATION would write "27 seconds, 314 milliseconds".
+CLOCK = "dthms"
 # A graph has at most so many points, so that it costs no more where the layout makes it wider.
 GRAPH_STEPS = 360
 
@@ -47,20 +49,13 @@ def _between(low: float, high: float, text: str) -> Json:
     return {"type": "range", "options": {"from": low, "to": high, "result": {"text": text}}}
 
 
-def whole_seconds() -> list[Json]:
-    """With one decimal, DURATION writes "1 minute, 20 seconds", but also "27 seconds, 314 milliseconds" and
-    "2 minutes, 0 seconds". These mappings round the seconds, and shorten the first whole minutes."""
-    return [_between(1, 1.5, "1 second"), *(_between(seconds - 0.5, seconds + 0.5, f"{seconds} seconds") for seconds in range(2, 60)),
-            _between(59.5, 60.999, "1 minute"), *(_between(60 * minutes, 60 * minutes + 0.999, f"{minutes} minutes") for minutes in range(2, 11)),
-            *TINY]
-
-
 def when_negative(text: str) -> list[Json]:
     """DURATION would write "1 minute ago"."""
     return [_between(-1e12, -1e-9, text), *TINY]
 
 
 TINY = [_between(0, 0.000999, "0 seconds")]  # DURATION has no text for less than a millisecond.
+BELOW_A_SECOND = [_between(0.001, 0.999999999, "less than a second")]  # CLOCK would write "00:00:00".
 
 
 def limits(base: str, *steps: tuple[float, str]) -> Json:
@@ -241,8 +236,18 @@ def duration(field: str, heading: str, special: dict[str, tuple[str, str]] | Non
 
 
 def measured(field: str, heading: str, special: dict[str, tuple[str, str]] | None = None) -> Column:
-    """Returns a column for a downtime or a loss, which must not be rounded down to whole minutes."""
-    return Column(field, heading, 190, DURATION, 1, (words(special) if special else []) + whole_seconds())
+    """Returns a column for a downtime, which must not be rounded down to whole minutes."""
+    return Column(field, heading, 150, CLOCK, mappings=(words(special) if special else []) + BELOW_A_SECOND)
+
+
+def data_loss(field: str) -> Column:
+    """Returns a column for the seconds of lost writes. Without fixed decimals, Grafana keeps the digits of a small value."""
+    return Column(field, "Data loss", 100, "suffix:s")
+
+
+def age(field: str) -> Column:
+    """Returns a column with the two largest units of an age, such as "1 day, 7 hours"."""
+    return Column(field, "Age", 190, DURATION, 1, [_between(0, 59.999999999, "less than a minute")])
 
 
 def days(field: str, heading: str, when_over: str = "") -> Column:

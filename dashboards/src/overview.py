@@ -1,6 +1,6 @@
 """HA Overview is the first dashboard that the on-call operator opens."""
-from grafana import (BROKEN, CALM, GRAPH_STEPS, ORANGE, RED, UNKNOWN, WORKS, YELLOW, Column, Json, Query, all_of, dashboard, duration,
-                     graph, highest_of, link, measured, table, tiles, time_left, timeline, with_steps, words, worst_of_each)
+from grafana import (BROKEN, CALM, GRAPH_STEPS, ORANGE, RED, UNKNOWN, WORKS, YELLOW, Column, Json, Query, age, all_of, dashboard,
+                     duration, graph, highest_of, link, table, tiles, time_left, timeline, with_steps, words, worst_of_each)
 from budget import down_in_month, left_of_month
 from layout import BACKUP_STATUS, OF_DATABASES, OF_SERVICES, PIHOLE_EXPORTER, POSTGRES_HA, SITE_PROBE, Exporters, is_small, needing
 from queries import (CLUSTER, DATABASES, DNS_ROUTES, PUBLIC, SCOPE, SERVICE, active, ago, awaiting_promotion, down_for, firing, fresh,
@@ -236,7 +236,7 @@ def parts() -> list[Json]:
               [Column("backup", "Backup"),
                Column("Value #A", "Last run", 85, mappings=words(
                    {"0": ("FAILED", BROKEN), "1": ("OK", CALM), "-1": ("UNKNOWN", UNKNOWN)})),
-               measured("Value #B", "Age"), time_left("Value #C", "Due in", "overdue")],
+               age("Value #B"), time_left("Value #C", "Due in", "overdue")],
               "no backups", sort="Last run, Due in", links=[TO_COMPONENTS]))
 
 

@@ -24,7 +24,7 @@ class Claim:
         return {"span": self.span, "chosen": self.chosen, "ahead": self.ahead, "is_absolute": self.is_absolute}
 
     def holds(self, rows):
-        any_text = r"(?:[^,|]|, (?=\d))*"  # A comma separates bars, unless it is part of "1 minute, 20 seconds".
+        any_text = r"(?:[^,|]|, (?=\d))*"  # A comma separates bars, unless it is part of "12 hours, 7 minutes".
         patterns = [re.escape(row).replace(r"\.\.\.", ".*").replace(r"\*", any_text) for row in self.rows]
         if self.only:
             return len(rows) == len(patterns) and all(map(re.fullmatch, patterns, rows))
@@ -142,6 +142,7 @@ OVERVIEW = {
         has("", "environments", "billing bob (production) | *", "billing bob (staging qa) | *", "billing bob | *")],
     "Backup status": [
         only("Red: the last run failed / The age", NO_BACKUP, "ledger | FAILED<red> | 12 hours, 7 minutes | *", "photos | OK | 11 hours, 7 minutes | *"),
+        has("", "fractions of a second", "ledger | OK | less than a minute | *"),
         has("overdue", FAULTS, "photos | OK | * | overdue<red>"),
         has("", "environments", "ledger | FAILED<red> | * | * | production", "ledger | OK | * | * | staging qa"),
         only("", "environments", "ledger | OK ...", "photos | OK ...", chosen={"namespace": ["staging"]})],
@@ -151,8 +152,9 @@ OVERVIEW = {
         has("Red: the target was missed", FAULTS, "PostgreSQL | -2%<red>"),
         only("Only monitored time counts", "lost site in a store", "Users | *", "PostgreSQL | *", "Redis | -2%<red>")],
     "Downtime this month": [
-        has("The downtime of the worst service", FAILED_OVER, "PostgreSQL | 1 minute, 20 seconds", "Redis | 0 seconds"),
-        only("while it was monitored", "lost site in a store", "Users | 0 seconds", "PostgreSQL | 0 seconds", "Redis | 45 minutes, 38 seconds")],
+        has("The downtime of the worst service", FAILED_OVER, "PostgreSQL | 00:01:20", "Redis | 00:00:00"),
+        has("", "fractions of a second", "PostgreSQL | less than a second", "Redis | 00:00:27"),
+        only("while it was monitored", "lost site in a store", "Users | 00:00:00", "PostgreSQL | 00:00:00", "Redis | 00:45:38")],
     "PostgreSQL load": [
         only("The client sessions", WELL, "billing sessions | 34"), only("", "one PostgreSQL", "billing sessions | 30"),
         only("", "dead servers", span=15)],
@@ -164,36 +166,38 @@ OVERVIEW = {
 
 FAILOVER = {
     "RTO and RPO": [
-        has("The longest outage / Red:", MOVED, "PostgreSQL billing | UP | 4 minutes | 200%<red> | 2 seconds | 1% | * | *"),
+        has("The longest outage / Red:", MOVED, "PostgreSQL billing | UP | 00:04:00 | 200%<red> | 2.10 s | 1% | * | *"),
         has("Monitored", MOVED, "PostgreSQL billing | ... | 92%", span=3900),
-        has("", MOVED, "Users | UP | 2 minutes, 50 seconds | 57% | ...", chosen={"scope": ["billing"]}),
-        has("", "broken link", "PostgreSQL billing | UP | - | - | - | - | 100.000% | *", "Redis sessions | UP | 8 seconds | 80% | - | - | 99.* | *"),
-        has("", "lost after its link", "PostgreSQL billing | UP | 45 seconds | * | 5 minutes | * | 9*% | *",
+        has("", MOVED, "Users | UP | 00:02:50 | 57% | ...", chosen={"scope": ["billing"]}),
+        has("", "broken link", "PostgreSQL billing | UP | - | - | - | - | 100.000% | *", "Redis sessions | UP | 00:00:08 | 80% | - | - | 99.* | *"),
+        has("", "lost after its link", "PostgreSQL billing | UP | 00:00:45 | * | 300 s | * | 9*% | *",
             "Redis sessions | UP | - | - | - | - | 100.000% | *"),
-        has("", "absent witness", "PostgreSQL billing | UP | 5 minutes, 50 seconds | * | - | - | 7*% | *", "Redis sessions | UP | 10 minutes | ..."),
-        has("", "brief outages, two exporters", "PostgreSQL billing | UP | 2 seconds | ...", "Redis sessions | UP | 45 seconds | ..."),
-        has("", "brief outages", "PostgreSQL billing | UP | - | ...", "Redis sessions | UP | 45 seconds | ...", span=540),
-        only("", "one Redis restarted", "Redis sessions | UP | 27 seconds | no objective | - | - | 9*% | *"),
-        only("", "one Redis restarted", "Redis sessions | - | 27 seconds | no objective | ...", **TODAY),
+        has("", "absent witness", "PostgreSQL billing | UP | 00:05:50 | * | - | - | 7*% | *", "Redis sessions | UP | 00:10:00 | ..."),
+        has("", "brief outages, two exporters", "PostgreSQL billing | UP | 00:00:02 | ...", "Redis sessions | UP | 00:00:45 | ..."),
+        has("", "brief outages", "PostgreSQL billing | UP | - | ...", "Redis sessions | UP | 00:00:45 | ...", span=540),
+        only("", "one Redis restarted", "Redis sessions | UP | 00:00:27 | no objective | - | - | 9*% | *"),
+        only("", "one Redis restarted", "Redis sessions | - | 00:00:27 | no objective | ...", **TODAY),
         only("", "one Redis", "Redis sessions | UP | - | - | - | - | 100.000% | *"),
-        only("", "one PostgreSQL restarted", "PostgreSQL billing | UP | 1 minute, 40 seconds | 83% | ..."),
-        has("", "rebooted witness", "PostgreSQL billing | UP | 1 minute | 50% | ..."),
-        has("", "two outages in a step", "PostgreSQL billing | UP | 40 seconds | 33% | ..."),
-        has("", "early outages", "Redis sessions | DOWN<red> | 1 minute | 600%<red> | ...", "Users | DOWN<red> | 1 minute | 20% | ..."),
-        has("", "early outages", "Redis sessions | - | 1 minute | 600%<red> | ...", **TODAY),
-        has("", "brief outages", "Redis sessions | - | 45 seconds | 450%<red> | - | - | 9*% | 100%", span=4200, ahead=3600),
-        *(has("", "late in the evening", "PostgreSQL billing | - | 4 minutes | 200%<red> | 2 seconds | ...", "Users | - | 2 minutes, 50 seconds | ...", **view)
+        only("", "one PostgreSQL restarted", "PostgreSQL billing | UP | 00:01:40 | 83% | ..."),
+        has("", "fractions of a second", "PostgreSQL billing | UP | less than a second | 0% | 0.0300 s | ...", "Redis sessions | UP | 00:00:27 | ..."),
+        has("", "rebooted witness", "PostgreSQL billing | UP | 00:01:00 | 50% | ..."),
+        has("", "two outages in a step", "PostgreSQL billing | UP | 00:00:40 | 33% | ..."),
+        has("", "early outages", "Redis sessions | DOWN<red> | 00:01:00 | 600%<red> | ...", "Users | DOWN<red> | 00:01:00 | 20% | ..."),
+        has("", "early outages", "Redis sessions | - | 00:01:00 | 600%<red> | ...", **TODAY),
+        has("", "brief outages", "Redis sessions | - | 00:00:45 | 450%<red> | - | - | 9*% | 100%", span=4200, ahead=3600),
+        *(has("", "late in the evening", "PostgreSQL billing | - | 00:04:00 | 200%<red> | 2.10 s | ...", "Users | - | 00:02:50 | ...", **view)
           for view in LONG_RANGES),
-        has("in the time range", "old failovers", "PostgreSQL billing | UP | - | - | 2 seconds | ..."),
+        has("in the time range", "old failovers", "PostgreSQL billing | UP | - | - | 2 s | ..."),
         has("", "old failovers", "PostgreSQL billing | UP | - | - | - | - | ...", span=3600)],
     "Failover events": [
-        only("within the time range / Switchover", "old failovers", "* 10:10:00 | PostgreSQL | billing | bob | ada | switchover<blue> | 20 seconds | 2 seconds"),
+        only("within the time range / Switchover", "old failovers", "* 10:10:00 | PostgreSQL | billing | bob | ada | switchover<blue> | 00:00:20 | 2 s"),
         only("", "old failovers", span=3600),
-        *(only("", "late in the evening", "* 21:00:00 | Redis | ... | - | 6 minutes, 40 seconds", *["..."] * 6, "* 12:21:20 | ... | 1 minute, 20 seconds | 400 milliseconds", **view)
+        only("", "fractions of a second", "* 12:00:00 | ... | less than a second | 0.0300 s", "* | ... | 00:00:03 | 0.300 s", span=3 * 86400),
+        *(only("", "late in the evening", "* 21:00:00 | Redis | ... | - | 400 s", *["..."] * 6, "* 12:21:20 | ... | 00:01:20 | 0.400 s", **view)
           for view in LONG_RANGES),
-        only("", "change without outage", "* 12:00:00 | * | * | ada | bob | unobserved<purple> | - | -", "* 11:10:00 | ... | 9 seconds | 900 milliseconds"),
-        only("Failover: the old leader failed", "fresh failover", "* 12:09:40 | PostgreSQL | billing | ada | bob | failover<orange> | 2 seconds | *",
-             "* 11:10:00 | PostgreSQL | billing | cleo | ada | failover<orange> | 9 seconds | *"),
+        only("", "change without outage", "* 12:00:00 | * | * | ada | bob | unobserved<purple> | - | -", "* 11:10:00 | ... | 00:00:09 | 0.900 s"),
+        only("Failover: the old leader failed", "fresh failover", "* 12:09:40 | PostgreSQL | billing | ada | bob | failover<orange> | 00:00:02 | *",
+             "* 11:10:00 | PostgreSQL | billing | cleo | ada | failover<orange> | 00:00:09 | *"),
         has("", "dead routes", "* 11:10:00 | DNS route | vip | ns1 | ns2 | failover<orange> | ..."),
         has("Unobserved", "late in the evening", f"* | Redis | sessions | {R3} | {R1} | unobserved<purple> | - | *")],
     "Failovers": [
@@ -226,10 +230,10 @@ FAILOVER = {
         *outages_appear_once("PostgreSQL billing", "Redis sessions")],
     "Availability this month": [
         has("Since the first day / excludes switchovers", "after the failback",
-            "PostgreSQL billing | 99.483% | 5 minutes, 20 seconds | 39 minutes | 1 second | 1 hour", span=300),
-        only("Blocked clients", "one PostgreSQL restarted", "PostgreSQL billing | 99.* | 1 minute, 40 seconds | ..."),
-        has("", "clients were blocked", "Blocked clients of billing | - | 2 minutes, 30 seconds | 42 minutes | ..."),
-        has("", "lost site in a store", "Redis sessions | 9* | 45 minutes, 38 seconds | used up<red> | ...", "DNS | - | - | - | - | *"),
+            "PostgreSQL billing | 99.483% | 00:05:20 | 39 minutes | 1 second | 1 hour", span=300),
+        only("Blocked clients", "one PostgreSQL restarted", "PostgreSQL billing | 99.* | 00:01:40 | ..."),
+        has("", "clients were blocked", "Blocked clients of billing | - | 00:02:30 | 42 minutes | ..."),
+        has("", "lost site in a store", "Redis sessions | 9* | 00:45:38 | used up<red> | ...", "DNS | - | - | - | - | *"),
         has("budget is red", FAULTS, "PostgreSQL billing | * | * | used up<red> | ..."),
         has("", WELL, "Users | ...", "Redis sessions | ...", chosen={"scope": ["sessions"]})],
     "Health check history": [

@@ -482,6 +482,18 @@ def late_probes():
     return [one]
 
 
+def fractions_of_a_second() -> list[Situation]:
+    """PostgreSQL is down for 0.3 s, and Redis for 27.314 s. A backup has just ended."""
+    one = Situation()
+    for service, seconds in ((BILLING, 0.3), (SESSIONS, 27.314)):
+        one.outage(-600, seconds, **service)
+        one.set("month:seconds", seconds, **service, **{"is": "down"})
+    one.change(0, -600, "ada", "bob", 0.3)
+    one.change(1, -2 * DAY, "bob", "ada", 3)
+    one.set("backup_last_success_timestamp_seconds", -27.314, backup="ledger")
+    return [one]
+
+
 def rate_limited():
     one = Situation()
     one.set("pihole_state", 0, pihole="ns1")
@@ -511,6 +523,7 @@ SITUATIONS = {
     "only Pi-holes": lambda: [alone("pihole", "dns")], "one PostgreSQL restarted": lambda: postgres_restarted(0),
     "clients were blocked": lambda: postgres_restarted(150), "one Redis restarted": redis_restarted, "dead servers": dead_servers,
     "lost site in a store": lost_site_in_a_store, "unseen parts": unseen_parts, "rate-limited": rate_limited, "late probes": late_probes,
+    "fractions of a second": fractions_of_a_second,
 }
 # The queries look back one day, so the situations lie two days apart.
 TIMES = {name: scenario.BASE + (4 + 2 * index) * DAY + 12 * HOUR + 600 for index, name in enumerate(SITUATIONS)}

@@ -40,9 +40,9 @@ TILES = {
         "Overall status": {"worst alert": "DEGRADED"},  # The service is up, but has no further automatic failover.
         "Service status": {**WELL, "PostgreSQL": "DEGRADED"}, "Active database primary": leaders("bob (north)", f"{R1} (north)"),
         "Downtime budget left this month": {"Users": "100%", "DNS": "100%", "PostgreSQL": "97%", "Redis": "100%"},
-        "Availability this month": {"PostgreSQL billing": {"Planned": "0 seconds", "Downtime": "1 minute, 20 seconds", "Budget left": "43 minutes"},
-                       "Redis sessions": {"Downtime": "0 seconds", "Budget left": "44 minutes"}, "Users": {}, "DNS": {}},
-        "RTO and RPO": {"PostgreSQL billing": {"Longest outage": "1 minute, 20 seconds", "Data loss": "400 milliseconds"}, "Redis sessions": {}, "Users": {},
+        "Availability this month": {"PostgreSQL billing": {"Planned": "0 seconds", "Downtime": "00:01:20", "Budget left": "43 minutes"},
+                       "Redis sessions": {"Downtime": "00:00:00", "Budget left": "44 minutes"}, "Users": {}, "DNS": {}},
+        "RTO and RPO": {"PostgreSQL billing": {"Longest outage": "00:01:20", "Data loss": "0.400 s"}, "Redis sessions": {}, "Users": {},
                          "DNS": {}},
         "Failover readiness": prospects({
             **USERS, **REDIS, "PostgreSQL billing without bob": ("MANUAL", "600 milliseconds"), "PostgreSQL billing without north": ("MANUAL", "600 milliseconds")})}),
