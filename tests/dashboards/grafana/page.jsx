@@ -1,6 +1,7 @@
 // A dashboard as Grafana's own components draw it, from window.model (tests/dashboards/pictures). Runs in Chromium.
 // npm has neither the state timeline nor the layout. Those are painted here, the timeline by the rules of versions/timeline.mjs.
 import { Component, useLayoutEffect } from 'react';
+import { flushSync } from 'react-dom';
 import { createRoot } from 'react-dom/client';
 import {
   cacheFieldDisplayNames, createTheme, dateTime, dateTimeFormat, getDisplayValueAlignmentFactors, getFieldDisplayName,
@@ -90,6 +91,8 @@ const timeseries = (item, width, height) => (isEmpty(item.data) ? nothing(item) 
   </TimeSeries>
 ));
 
+const AXIS_GAP = 16, LETTERS = 12; // pixels, as in Grafana
+
 function timeline(item, width, height) {
   if (isEmpty(item.data)) return nothing(item);
   const { legend, rowHeight, showValue } = item.panel.options;
@@ -100,16 +103,20 @@ function timeline(item, width, height) {
   config.addScale({ scaleKey: 'y', orientation: 1, direction: 1, range: () => [0, 1] });
   config.addAxis({ scaleKey: 'x', isTime: true, placement: 'bottom', timeZone, theme, grid: { show: true } });
   config.addAxis({
-    scaleKey: 'y', placement: 'left', theme, grid: { show: false }, ticks: { show: false },
+    scaleKey: 'y', placement: 'left', theme, grid: { show: false }, ticks: { show: false }, gap: AXIS_GAP,
     splits: () => rows.map((_, i) => 1 - (i + 0.5) / rows.length), values: () => rows.map((row) => row.name),
   });
   config.addSeries({ scaleKey: 'y', theme, show: true, pathBuilder: () => null, pointsBuilder: () => false });
   config.addHook('draw', (plot) => {
     const { ctx, bbox: { left, top, width: w, height: h } } = plot;
     ctx.save();
-    ctx.font = '12px Inter, sans-serif';
+    ctx.font = `${LETTERS}px Inter, sans-serif`;
     ctx.textBaseline = 'middle';
     ctx.textAlign = 'left';
+    // The names end at the axis, to which Grafana gives at most 40 % of the width. A longer name loses its beginning.
+    const cut = rows.map((row) => row.name.trimStart()).filter((name) => ctx.measureText(name).width > left - AXIS_GAP + 1);
+    item.hidden = cut.length ? [`cut off: ${cut.join(', ')}`] : [];
+    if (h / rows.length < LETTERS) item.hidden.push(`the names of ${rows.length} rows overlap`);
     rows.forEach((row, i) => {
       const tall = (h / rows.length) * rowHeight, y = top + ((i + 0.5) * h) / rows.length - tall / 2;
       for (const bar of row.bars) {
@@ -152,7 +159,7 @@ function Panel({ item }) {
   const place = { position: 'absolute', ...box };
   if (type === 'row') return <div style={{ ...center, ...place, justifyContent: 'start', fontSize: 16, fontWeight: 500 }}>{title}</div>;
   return (
-    <div style={place} data-title={title}>
+    <div style={place} data-title={title} data-type={type}>
       <PanelChrome {...{ title, description, width: box.width, height: box.height }} padding={type === 'table' ? 'none' : 'md'}>
         {(w, h) => <div style={{ width: w, height: h }}><Guard title={title}>{DRAW[type](item, w, h)}</Guard></div>}
       </PanelChrome>
@@ -162,7 +169,6 @@ function Panel({ item }) {
 
 const Page = () => (
   <ThemeContext.Provider value={theme}>
-    <GlobalStyles />
     <div style={{ background: theme.colors.background.canvas, padding: 16, height: model.height + 60, position: 'relative' }}>
       <div style={{ display: 'flex', justifyContent: 'space-between', height: 36 }}>
         <b>{model.title}</b>
@@ -177,20 +183,49 @@ const Page = () => (
 // These tables have room for one site's exporters. With more they scroll, and their problems are listed first.
 const MAY_SCROLL = ['Exporters', 'Unreachable targets'];
 
+// A fraction of a pixel is enough for an ellipsis in a block, but scrollWidth is rounded.
+function overflows(element, style) {
+  const range = document.createRange();
+  range.selectNodeContents(element);
+  const edge = element.getBoundingClientRect().right - parseFloat(style.paddingRight);
+  return element.scrollWidth > element.clientWidth + 1 || (style.display === 'block' && range.getBoundingClientRect().right > edge + 0.05);
+}
+
+// With long names, a host name may lose its domain, because its first part tells the servers apart.
+function losesOnlyDomain(element) {
+  const text = document.createTreeWalker(element, NodeFilter.SHOW_TEXT).nextNode(), end = text.data.search(/\.[a-z]/);
+  if (!model.hasLongNames || end < 0) return false;
+  const range = document.createRange();
+  range.setStart(text, 0);
+  range.setEnd(text, end);
+  return range.getBoundingClientRect().right <= element.getBoundingClientRect().right;
+}
+
 // What a reader cannot see: text that is cut off, and rows that are scrolled away.
 function hidden() {
-  const found = [];
+  const found = model.panels.flatMap((item) => (item.hidden ?? []).map((problem) => `${item.panel.title}: ${problem}`));
   for (const panel of document.querySelectorAll('[data-title]')) {
     const cut = new Set();
+    const legendMayScroll = model.hasLongNames && panel.dataset.type === 'timeseries';
     for (const e of panel.querySelectorAll('*')) {
       const style = getComputedStyle(e), { title } = panel.dataset;
+      if (style.textOverflow === 'ellipsis' && e.textContent && overflows(e, style) && !losesOnlyDomain(e)) cut.add(e.textContent);
+      if (legendMayScroll) continue;
       if (/auto|scroll/.test(style.overflowX) && e.scrollWidth > e.clientWidth + 4) found.push(`${title}: ${e.scrollWidth - e.clientWidth} px to the right are scrolled away`);
       if (/auto|scroll/.test(style.overflowY) && e.scrollHeight > e.clientHeight + 4 && !MAY_SCROLL.includes(title)) found.push(`${title}: ${e.scrollHeight - e.clientHeight} px below are scrolled away`);
-      if (style.textOverflow === 'ellipsis' && e.scrollWidth > e.clientWidth + 1 && e.textContent) cut.add(e.textContent);
     }
     if (cut.size) found.push(`${panel.dataset.title}: cut off: ${[...cut].join(', ')}`);
   }
   return found;
+}
+
+// A chart appears only after its legend has been measured.
+async function chartsDrawn() {
+  const charts = model.panels.filter(({ panel, data }) => ['timeseries', 'state-timeline'].includes(panel.type) && !isEmpty(data));
+  const deadline = Date.now() + 60000;
+  const missing = () => charts.length - document.querySelectorAll('.uplot canvas').length;
+  while (missing() > 0 && Date.now() < deadline) await new Promise(requestAnimationFrame);
+  if (missing() > 0) problems.push(`${missing()} charts were not drawn`);
 }
 
 window.finish = () => [...new Set([...problems, ...hidden()])];
@@ -200,6 +235,11 @@ window.ready = (async () => {
     item.data = await prepare(item.panel, item.frames.map((frame) => toDataFrame(frame)), theme, timeZone);
     cacheFieldDisplayNames(item.data);
   }
-  createRoot(document.getElementById('root')).render(<Page />);
+  // Grafana measures a name only once. Without its font, it would measure in one of the system, and cut off the name.
+  const styles = createRoot(document.createElement('div'));
+  flushSync(() => styles.render(<ThemeContext.Provider value={theme}><GlobalStyles /></ThemeContext.Provider>));
+  await Promise.all([400, 500].map((weight) => document.fonts.load(`${weight} ${LETTERS}px Inter`)));
+  flushSync(() => createRoot(document.getElementById('root')).render(<Page />));
+  await chartsDrawn();
   await document.fonts.ready;
 })();
