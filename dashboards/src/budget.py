@@ -2,7 +2,7 @@
 from grafana import BELOW_A_SECOND, CLOCK, ORANGE, RED, Column, Json, Query, duration, limits, measured, table, tiles, time_left
 from layout import OF_SERVICES, Exporters, needing
 from queries import SCOPE, overall, what
-from shared import SERVICE_NAMES, TO_FAILOVER
+from shared import TO_FAILOVER, WIDE_SERVICE
 
 KINDS = (("Users", 'service="site"'), ("DNS", 'service="dns"'),
          ("PostgreSQL", f'service=~"postgres|postgres_clients", {SCOPE}'), ("Redis", f'service="redis", {SCOPE}'))
@@ -66,7 +66,7 @@ def this_month() -> list[Json]:
         [Query(f"clamp_min(1 - {down} / ({watched} > 0), 0)"), Query(what(_observed(seconds("down")))),
          Query(what(_observed(of_services("month:budget_seconds")), operator="min")), Query(what(_observed(seconds("planned")))),
          Query(f"clamp_min({elapsed} - {watched}, 0)")],
-        [Column("what", "Service", mappings=SERVICE_NAMES), Column("Value #A", "Availability", 110, unit="percentunit", decimals=3),
+        [WIDE_SERVICE, Column("Value #A", "Availability", 110, unit="percentunit", decimals=3),
          measured("Value #B", "Downtime"), time_left("Value #C", "Budget left", "used up"), duration("Value #D", "Planned"),
          duration("Value #E", "Not monitored")],
         NO_SUMS, sort="Budget left, Service"))

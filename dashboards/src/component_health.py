@@ -8,7 +8,7 @@ from queries import (CLUSTER, MASTER, SCOPE, ago, firing, fresh, last_backup_run
                      pihole_states, rate_in_graph, watched, what)
 from rule import with_own
 from server_load import by_redis_node, dns_load, redis_load, sessions, usual_series
-from shared import ANNOTATIONS, LINKS, PIHOLE, SERVICE_NAMES, STATE, VARIABLES
+from shared import ANNOTATIONS, LINKS, PIHOLE, STATE, VARIABLES, WIDE_SERVICE
 
 NOBODY_KNOWS = {"-1": ("UNKNOWN", UNKNOWN)}
 STATES = {
@@ -66,13 +66,13 @@ def postgres() -> list[Json]:
                by_member(lag), by_member(f"{lag} / on (pg_cluster) group_left () {allowed}"),
                of_standby("postgres_ha_member_diverged"),
                of_standby("postgres_ha_patroni_pending_restart")],
-              [Column("id", "Member"), Column("target_site", "Site", 100),
+              [Column("id", "Member"), Column("target_site", "Site"),
                Column("state", "State", 125, mappings=words(STATES)),
                duration("Value #B", "Lag"),
                Column("Value #C", "Lag, % of limit", 125, unit="percentunit", decimals=0, thresholds=SHARE, solid=False),
                Column("Value #D", "Diverged", 85, mappings=words({"0": ("no", CALM), "1": ("DIVERGED", RED)})),
                Column("Value #E", "Restart", 80, mappings=words({"0": ("no", CALM), "1": ("pending", ORANGE)}))],
-              "no clusters", sort="Member"),
+              "no clusters", sort="Member", equal_shares=False),
     ]
 
 
@@ -101,15 +101,15 @@ def waiting_clients() -> list[Json]:
     return [
         table("PostgreSQL waiting clients", """Clients that have stopped behind a lock, with the blocker's application, state
               and pid. Clients that wait in PgBouncer, with the pool's database and user. See the runbook of
-              PostgresClientsBlocked.""", (15, 5),
+              PostgresClientsBlocked.""", (18, 5),
               [by_queue(queued, of_pool("waiting_clients")), by_queue(lock_wait, pool_wait),
                by_queue(of_blocker("lock_blocker_pid"), f"{pool_wait} * 0 - 1")],
-              [Column("pg_cluster", "Cluster", 90), Column("queue", "Queue"), Column("detail", "Blocker or pool"),
+              [Column("pg_cluster", "Cluster"), Column("queue", "Queue"), Column("detail", "Blocker or pool"),
                Column("Value #C", "PID", 75, unit="none", decimals=0, mappings=words({"-1": ("-", CALM)})),
                Column("Value #A", "Clients", 70, decimals=0), duration("Value #B", "Waiting for")],
               "no waiting clients reported", sort="Cluster, Queue"),
         graph("PostgreSQL blocked time", """For how much of the last three minutes clients were blocked, or the application's
-              check failed. If it rises, open the exporter's status page for the cause.""", (9, 5),
+              check failed. If it rises, open the exporter's status page for the cause.""", (6, 5),
               [Query(current("clients_blocked_seconds", "pg_cluster"), "{{pg_cluster}}")], "suffix:s", "no clusters"),
     ]
 
@@ -142,7 +142,7 @@ def redis() -> list[Json]:
                Column("Value #D", "Memory", 75, unit="bytes", decimals=0),
                Column("Value #E", "Commands", 95, unit="ops", decimals=0),
                Column("Value #G", "Evictions", 85, unit="ops", decimals=0)],
-              "no masters", sort="Status, Master, Node"),
+              "no masters", sort="Status, Master, Node", equal_shares=False),
         *redis_load(),
         table("Redis Sentinel", """Sentinels that respond, replicas that they could promote, and masters that they announce.
               Without a replica there is no failover: repair one today. With two masters, clients write to both; see the
@@ -175,7 +175,7 @@ def successors() -> list[Json]:
               the worst first. BREAKING: the failover would fail, so make them equal. UNKNOWN: check whether it matters, then
               make them equal or list it under accept_differences. The rows of an exporter that is down disappear.""", (24, 5),
               [Query(what(by_effect, "what, successor, setting, active_value, successor_value"))],
-              [Column("what", "Service", mappings=SERVICE_NAMES), Column("successor", "Successor"), Column("setting", "Setting"),
+              [WIDE_SERVICE, Column("successor", "Successor"), Column("setting", "Setting"),
                Column("active_value", "Active server"), Column("successor_value", "Successor's value"),
                Column("Value", "Effect", mappings=words({"2": ("BREAKING", RED), "1": ("UNKNOWN", UNKNOWN), "0": ("accepted", CALM)}))],
               "no differences reported; a single server has none", sort="-Effect, Service, Setting"))

@@ -67,7 +67,7 @@ def costs() -> list[Json]:
                Column("Of RPO", "% of RPO", 110, unit="percentunit", decimals=0, mappings=NO_SHARE, thresholds=beyond, solid=False),
                Column("Available", "Availability", 110, unit="percentunit", decimals=3),
                Column("Known", "Monitored", 100, unit="percentunit", decimals=0)],
-              "no services", sort="-Longest outage, Service", computed=computed)))
+              "no services", sort="-Longest outage, Service", computed=computed, equal_shares=False)))
 
 
 def events() -> list[Json]:
@@ -86,7 +86,7 @@ def events() -> list[Json]:
         latest = f'label_replace(topk by (ANY_ENVIRONMENT) (1, {last(times, "scope", times)}), "{label}", "$1", "scope", "(.+)")'
         durations = {name: " or ".join(last(f'{series}{{{phase}="{name}"}}', label, series) for phase in ("phase", "exported_phase"))
                      for name in names}
-        return bars(title, about, (12, 6), [Query(f"({seconds}) and on ({label}) {latest}", f"{{{{{label}}}}}: {name}")
+        return bars(title, about, (12, 7), [Query(f"({seconds}) and on ({label}) {latest}", f"{name}: {{{{{label}}}}}")
                                             for name, seconds in durations.items()], "suffix:s", "no failover observed")
 
     return needing(
@@ -96,11 +96,11 @@ def events() -> list[Json]:
               The downtime includes any time in which the old leader was behind a broken link. A dash: it was not measured.""", (24, 7),
               [by_change(with_own(f"{changes()} * 1000", "kind"), ", service, scope, from, to, kind"),
                by_change(of_changes("ha_change_outage_seconds")), by_change(of_changes("ha_change_lost_seconds"))],
-              [Column("Value #A", "Time", 170, unit="dateTimeAsIso", keeps_width=True), Column("service", "Service", 100, mappings=SERVICE),
-               Column("scope", "Name", 120), Column("from", "From"), Column("to", "To"),
+              [Column("Value #A", "Time", 170, unit="dateTimeAsIso"), Column("service", "Service", 100, mappings=SERVICE),
+               Column("scope", "Name"), Column("from", "From"), Column("to", "To"),
                Column("kind", "Type", 100, mappings=KIND, solid=False),
                measured("Value #B", "Downtime"), data_loss("Value #C")],
-              "no failover observed", sort="-Time", computed=[only_with("Value #A")])),
+              "no failover observed", sort="-Time", computed=[only_with("Value #A")], equal_shares=False)),
     ) + needing(
         POSTGRES_HA,
         phases("PostgreSQL: phases of the last failover", """Detect: until the failed leader's lock was released. Elect: until
@@ -167,7 +167,7 @@ def details() -> list[Json]:
         SITE_PROBE,
         with_steps(540, timeline(
                  "Health check history", """Each check of each site. If only one check of a site fails, the server responds
-                 and something behind it is down. See that check on the status page of site-probe.""", (8, 6),
+                 and something behind it is down. See that check on the status page of site-probe.""", (24, 6),
                  [Query(once(fresh("site_check_up"), "target_site, check"), "{{target_site}} {{check}}")],
                  UP_DOWN, NOT_MONITORED, legend=False)),
         table("DNS propagation", """How long each resolver took to follow the last change of the record. A late resolver

@@ -165,11 +165,14 @@ def only_with(field: str) -> Json:
 
 
 def bars(title: str, about: str, size: tuple[int, int], queries: list[Query], unit: str, nothing: str) -> Json:
-    """One horizontal bar for each series, with its current value. All bars have the same scale. Grafana chooses the size of the
-    names, because it would cut off those of a fixed size."""
+    """One horizontal bar for each series, with its current value. All bars have the same scale.
+
+    Grafana reserves room for the names in a size that grows with the bars, from 12 pixels, and omits the spacing of the letters.
+    A long name therefore fits only if it is drawn smaller than that. It loses its end if it needs over 40 % of the width.
+    """
     return _panel("bargauge", title, about, size, _targets(queries, over_time=False), {
         "orientation": "horizontal", "displayMode": "basic", "showUnfilled": True, "valueMode": "text", "namePlacement": "left",
-        "sizing": "auto", "minVizWidth": 8, "minVizHeight": 16, "maxVizHeight": 40, "text": {"valueSize": 14},
+        "sizing": "auto", "minVizWidth": 8, "minVizHeight": 16, "maxVizHeight": 40, "text": {"titleSize": 12, "valueSize": 14},
         "reduceOptions": _LATEST},
         {"unit": unit, "decimals": 1, "noValue": nothing, "min": 0, "color": {"mode": "thresholds"}, "thresholds": limits(BLUE),
          "links": []}, [])
@@ -179,9 +182,12 @@ def timeline(title: str, about: str, size: tuple[int, int], queries: list[Query]
              legend: bool = True, value: str = "auto", links: list[Json] | None = None) -> Json:
     """Returns a panel with one row for each series. A bar lasts while the value is constant; missing data leave a gap.
 
+    A name that needs over 40 % of the panel's width loses its beginning.
     The colour mode must not be `thresholds`: Grafana would replace each value by its threshold, and ignore the mappings.
     The transformation drops the empty results, for which Grafana would say "Data does not have a time field".
     """
+    # Grafana measures a name without the spacing of its letters, so a long one would lose its first letter instead of these spaces.
+    queries = [dataclasses.replace(query, legend=f"    {query.legend}") for query in queries]
     return _panel("state-timeline", title, about, size, _targets(queries, over_time=True), {
         "mergeValues": True, "showValue": value, "alignValue": "left", "rowHeight": 0.85,
         "legend": {"showLegend": legend, "displayMode": "list", "placement": "bottom"},
@@ -286,16 +292,18 @@ def _cell(column: Column) -> Json:
 
 
 def table(title: str, about: str, size: tuple[int, int], queries: list[Query], columns: list[Column],
-          nothing: str, *, sort: str = "", links: list[Json] | None = None, computed: list[Json] | None = None) -> Json:
+          nothing: str, *, sort: str = "", links: list[Json] | None = None, computed: list[Json] | None = None,
+          equal_shares: bool = True) -> Json:
     """Returns a table in which the series of all queries share a row if they agree in their common labels.
 
     A query with more labels than the others comes first. If it has several series for one key, such as two leaders, each
     gets a row with the values of the other queries. Grafana's `joinByField` would keep only one of them.
     `nothing` is the text of a table without rows. `sort` lists column headings, most significant first. A leading minus
-    sorts that column in descending order. `computed` adds fields to the merged rows.
+    sorts that column in descending order. `computed` adds fields to the merged rows. Without `equal_shares`, all columns keep
+    their widths, and those without one share the rest.
     """
     columns = [*columns, Column(ENVIRONMENT, "Environment", 110)]  # Grafana omits it if no series has the label.
-    if size[0] == 24:  # With fixed widths, one column would take most of the page.
+    if size[0] == 24 and equal_shares:  # With fixed widths, one column would take most of the page.
         columns = [one if one.keeps_width else dataclasses.replace(one, width=None) for one in columns]
     options: Json = {"showHeader": True, "cellHeight": "sm", "frameIndex": 0}
     if sort:

@@ -1,5 +1,5 @@
 """Definitions that the three dashboards share: value mappings for states, links, variables and annotations."""
-from grafana import BROKEN, CALM, EVENT, ORANGE, RED, UNKNOWN, WORKS, YELLOW, Json, annotation, link, renamed, setting, words
+from grafana import BROKEN, CALM, EVENT, ORANGE, RED, UNKNOWN, WORKS, YELLOW, Column, Json, annotation, link, renamed, setting, words
 from layout import OF_SERVICES, needing
 from past import change_times
 
@@ -26,6 +26,8 @@ PIHOLE = words({
 NAMES = {"postgres (.+)": "PostgreSQL $1", "postgres_clients (.+)": "Blocked clients of $1", "redis (.+)": "Redis $1",
          "site all(.*)": "Users$1", "dns all": "DNS", "dns_route (.+)": "DNS route $1"}
 SERVICE_NAMES = renamed(NAMES)
+# In a table as wide as the page, an equal share would cut off the name of the database.
+WIDE_SERVICE = Column("what", "Service", 340, mappings=SERVICE_NAMES, keeps_width=True)
 
 
 def _named(series: str) -> str:

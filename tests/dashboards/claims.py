@@ -207,12 +207,12 @@ FAILOVER = {
         has("", "dead routes", "11:10:00 | DNS route vip | failover from ns1 to ns2"),
         only("", "old failovers", "10:10:00 | * | switchover from bob to ada")],
     "PostgreSQL: phases of the last failover": [
-        only("Detect: / Elect: / Promote: / Route:", FAILED_OVER, "billing: detect | 73.0 s*", "billing: elect | 0.5 s*",
-             "billing: promote | 2.9 s*", "billing: route | 3.2 s*"),
-        only("", "phases of two failovers", "billing: detect | 5.0 s*", "billing: elect | 5.0 s*", "billing: promote | 5.0 s*")],
+        only("Detect: / Elect: / Promote: / Route:", FAILED_OVER, "detect: billing | 73.0 s*", "elect: billing | 0.5 s*",
+             "promote: billing | 2.9 s*", "route: billing | 3.2 s*"),
+        only("", "phases of two failovers", "detect: billing | 5.0 s*", "elect: billing | 5.0 s*", "promote: billing | 5.0 s*")],
     "Redis: phases of the last failover": [
-        only("Detect: / Agree: / Elect: / Promote: / Announce:", REDIS_FAILED_OVER, "sessions: detect | 3.0 s*", "sessions: agree | 0.1 s*",
-             "sessions: elect | 0.3 s*", "sessions: promote | 0.6 s*", "sessions: announce | 0.2 s*")],
+        only("Detect: / Agree: / Elect: / Promote: / Announce:", REDIS_FAILED_OVER, "detect: sessions | 3.0 s*", "agree: sessions | 0.1 s*",
+             "elect: sessions | 0.3 s*", "promote: sessions | 0.6 s*", "announce: sessions | 0.2 s*")],
     "Leader history": [
         has("The leader of each service / A gap", FAILED_OVER, "billing ada | leader<blue> *, gap 200s", "billing bob | leader<blue> 80s"),
         has("Two bars", "split brain", "billing ada | leader<blue> 900s", "billing bob | leader<blue> 900s", span=900),
