@@ -113,6 +113,7 @@ checks(month_totals alerts exporters/sentinelctl tests/alerts/month COMMAND ${id
 checks(lint always COMMAND ${idle} ${tests}/lint)
 checks(odr always COMMAND ${tests}/tools/check-odr ${PROJECT_BINARY_DIR})
 checks(released programs COMMAND ${tests}/compatibility/releases/check ${PROJECT_BINARY_DIR})
+checks(released_manifests always COMMAND ${tests}/compatibility/releases/manifests_test)
 checks(released_probes ${lab} ${drop_ins} exporters/site-probe tests/compatibility/releases
   COMMAND ${tests}/compatibility/releases/probes ${PROJECT_BINARY_DIR})
 checks(replacing ${lab} ${drop_ins} alerts tests/compatibility/drop-in

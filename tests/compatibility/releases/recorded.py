@@ -10,6 +10,8 @@ import subprocess
 import sys
 import tempfile
 
+import manifests
+
 HERE = pathlib.Path(__file__).resolve().parent
 
 
@@ -40,6 +42,8 @@ def faults(release, alerts):
 
 
 if __name__ == "__main__":
-    found = [f"{name}: {fault}" for release in HERE.iterdir() for name, fault in faults(release, HERE.parents[2] / "alerts")]
+    with tempfile.TemporaryDirectory() as assembled:
+        releases = manifests.assemble(pathlib.Path(assembled))
+        found = [f"{name}: {fault}" for release in releases for name, fault in faults(release, HERE.parents[2] / "alerts")]
     print("\n".join(found) or "all released recorded series are still there")
     sys.exit(bool(found))
