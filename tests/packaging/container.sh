@@ -24,7 +24,7 @@ declare -A ports=([postgres-ha]=10061 [redis-sentinel]=10062 [pihole]=10063 [bac
 old=tests/compatibility/releases/0.1.0-509139b
 has_state_of_before() {  # EXPORTER
   inside curl -sH 'Accept: application/openmetrics-text' "127.0.0.1:${ports[$1]}/metrics" >"$work/page" &&
-    ! grep -vxFf "$work/page" "$old/state/$1.expected"
+    [[ -s $old/state/$1.expected ]] && ! grep -vxFf "$work/page" "$old/state/$1.expected"
 }
 
 # make_root NAME RELEASE PACKAGE,...: mounts a writable copy of that Debian at $root. The original is kept as NAME.
