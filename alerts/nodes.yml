@@ -179,7 +179,10 @@ groups:
         expr: >-
           max without (job) (
             label_replace(
-              abs(sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)),
+              label_join(
+                abs(sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)),
+                "job", "", "job", "instance"
+              ),
               "instance", "$1", "instance", "(.+):[0-9]+"
             )
           ) > 30
@@ -192,8 +195,8 @@ groups:
         annotations:
           summary: "{{ $labels.instance }}: its clock and that of Prometheus differ by {{ $value | humanizeDuration }}"
           description: >-
-            The alert rules compensate for the offset. But the times that these exporters report are wrong, and so are logs,
-            schedules and token lifetimes. Check the time synchronisation of both machines.
+            The alert rules compensate for that, but reported times, logs and schedules are wrong. Check the time service of
+            both machines.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/NodeClockOffset.md{{ end }}
           dashboard_url: >-

@@ -89,15 +89,16 @@ def rules(all_selected: bool) -> list[Rule]:
         alert(
             "NodeClockOffset", P2, for_="5m", site="",
             why="One alert for all exporters on a machine.",
+            # The label `job` takes the address, because two exporters of one job would have equal labels without their ports.
             expr="""
                 max without (job) (label_replace(
-                  abs(sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)),
+                  label_join(abs(sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)), "job", "", "job", "instance"),
                   "instance", "$1", "instance", "(.+):[0-9]+"))
                 > scalar(node:clock_offset_objective_seconds)""",
             summary="{{ $labels.instance }}: its clock and that of Prometheus differ by {{ $value | humanizeDuration }}",
             description="""
-                The alert rules compensate for the offset. But the times that these exporters report are wrong, and so
-                are logs, schedules and token lifetimes. Check the time synchronisation of both machines.""",
+                The alert rules compensate for that, but reported times, logs and schedules are wrong. Check the time service of
+                both machines.""",
             dashboard=HEALTH),
 
         alert(

@@ -69,12 +69,13 @@ tests:
               summary: "a: 92% of its memory is in use"
       - {eval_time: 12m, alertname: NodeMemoryNearLimit}
 
-  - name: "NodeClockOffset: a fires after 5 min, ahead or behind, for two exporters there once; b boundary, c for less,
+  - name: "NodeClockOffset: a fires after 5 min, ahead or behind, for three exporters of two jobs there once; b boundary, c for less,
       d missing, e right for every observer are quiet; resolves"
     interval: 15s
     input_series:
       - {series: 'sentinel_exporter_time_seconds{instance="a:1",job="x"}', values: 45+15x30 450+15x50}
       - {series: 'sentinel_exporter_time_seconds{instance="a:2",job="y"}', values: -60+15x30 450+15x50}
+      - {series: 'sentinel_exporter_time_seconds{instance="a:3",job="x"}', values: 45+15x30 450+15x50}
       - {series: 'sentinel_exporter_time_seconds{instance="b:1",job="x"}', values: 30+15x80}
       - {series: 'sentinel_exporter_time_seconds{instance="c:1",job="x"}', values: 45+15x15 240+15x65}
       - {series: 'sentinel_exporter_time_seconds{instance="e:1",job="x"}', values: 0+15x80}
