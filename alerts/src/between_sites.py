@@ -127,7 +127,8 @@ def behind_link(service: str, sites: str, servers: str, responding: str = "") ->
 
 def cut_off(prefix: str) -> Named:
     return define(f"{prefix}:cut_off", 'began(ALERTS{alertname="SiteLost",others="unknown"}[10m])', why="""
-        This Prometheus has lost its own network, so its page would arrive only after the outage. The other site's Prometheus pages.""")
+        This Prometheus has lost its own network, so SiteLost has `others="unknown"`. Its page would arrive only after the outage. The
+        other site's Prometheus pages.""")
 
 
 def failover_awaited(prefix: str) -> Named:
