@@ -16,7 +16,8 @@ constexpr std::size_t kMaxSavedDatabases = 16;  // As many as a server has by de
 constexpr std::pair<const char*, Info::Number Info::*> kSavedNumbers[] = {
     {"offset_bytes", &Info::offset_bytes}, {"aof_size", &Info::aof_size_bytes}, {"aof_base", &Info::aof_base_bytes},
     {"flushes", &Info::flushes_total}, {"full_flushes", &Info::full_flushes_total},
-    {"evicted_keys", &Info::evicted_keys_total}, {"restored", &Info::restored_keys_total}};
+    {"evicted_keys", &Info::evicted_keys_total}, {"restored", &Info::restored_keys_total},
+    {"objects_to_free", &Info::objects_to_free}};
 
 // Whether the node has all writes up to `before`, so that only clients and expiry can have removed keys.
 bool Continues(const Dataset& before, const Info& info) {

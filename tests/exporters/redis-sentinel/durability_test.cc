@@ -826,6 +826,24 @@ TEST(Durability, MemoryThatAnEarlierFlushOfTheCacheFreesIsNoLoss) {
   EXPECT_EQ(server.Faults(), kFlushTicket);
 }
 
+TEST(Durability, MemoryThatWasBeingFreedWhenTheExporterStoppedIsNoLoss) {
+  for (const long long objects_to_free : {900'000, 0}) {
+    SingleServer server("aof");
+    server.Transient({"1"});
+    server.info.databases = {{0, 3, 0}};
+    server.info.memory_used_bytes = 200'000'000;
+    server.info.objects_to_free = objects_to_free;
+    server.Run(5);
+    server.RestartExporter(60);
+    server.info.databases = {{1, 1000, 0}};
+    server.info.objects_to_free = 0;
+    server.info.memory_used_bytes = 2'000'000;
+    server.info.flushes_total = 1;
+    server.Run(50);
+    EXPECT_EQ(server.Faults(), objects_to_free > 0 ? kFlushTicket : kFlushPage);
+  }
+}
+
 TEST(Durability, AnotherServersFlushesAreNoProof) {
   for (const auto& [former_calls, calls] : {std::pair(2, 1), {1, 2}, {0, 3}, {2, 2}})
     for (const bool flushes_all : {false, true})
