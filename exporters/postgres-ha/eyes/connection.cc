@@ -148,25 +148,33 @@ void Connection::Close() {
   Fail(absl::OkStatus()).IgnoreError();
 }
 
+// A backend responds to the request for encryption before it can wait for any lock.
+bool Connection::HasReachedNoBackend() const {
+  return !pq_ || (!pq_->has_response && PQstatus(pq_->conn) != CONNECTION_AWAITING_RESPONSE);
+}
+
 // A login without any response has reached no process, unless other sessions show that.
 void Connection::Abandon() {
   const bool had_response = pq_->has_response && !pq_->ready;
-  if (!had_response && stall_ != LoginStall::kAtServer) return;
+  if (HasReachedNoBackend() || (!had_response && stall_ != LoginStall::kAtServer)) return;
   Descriptor socket(fcntl(fd(), F_DUPFD_CLOEXEC, 0));
-  const bool has_predecessor = HasAbandonedLogin() && abandoned_->had_response;
+  const bool has_predecessor = HasAbandonedLogin() && (abandoned_->had_response || stall_ == LoginStall::kAtServer);
   const int predecessors = has_predecessor ? abandoned_->predecessors + 1 : 0;
   pq_.reset();
   abandoned_ = {AbandonedLogin(std::move(socket)), Clock::now(), had_response, predecessors};
 }
 
-// If other sessions show nothing, the address may lead to a working server by now, which only further logins can
-// reveal. Their pauses double.
+// Unless a responding server has taken this login, the address may lead to a working server by now, which only further
+// logins can reveal. Their pauses double. A proxy can keep a login open for as long as its timeout, although the server
+// to which it sent it has vanished.
 bool Connection::MayGiveUp() const {
   constexpr int kMostDoublings = 10;
-  if (!HasAbandonedLogin() || stall_ == LoginStall::kMayHaveMoved) return true;
-  if (stall_ == LoginStall::kAtServer) return false;
+  if (!HasAbandonedLogin() || HasReachedNoBackend() || stall_ == LoginStall::kMayHaveMoved) return true;
+  const bool is_at_server = stall_ == LoginStall::kAtServer;
+  if (is_at_server && pq_->has_response) return false;
   const Duration pause = kFirstWaitForAbandoned * (1 << std::min(abandoned_->predecessors, kMostDoublings));
-  return !abandoned_->had_response || Clock::now() - abandoned_->since > pause;
+  const bool may_hold_slot = abandoned_->had_response || is_at_server;
+  return !may_hold_slot || Clock::now() - abandoned_->since > pause;
 }
 
 std::optional<std::string> Connection::fallback_refusal() const {

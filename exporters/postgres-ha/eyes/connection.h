@@ -146,6 +146,7 @@ class Connection {
     bool had_response = false;  // So a process of the server had taken it.
     int predecessors = 0;       // They had not ended when it was given up.
   };
+  bool HasReachedNoBackend() const;
   bool MayGiveUp() const;
   void Abandon();
   bool HasNewBackend(const Deadline& deadline);

@@ -193,6 +193,8 @@ TEST(PostgresConnection, ALoginMayTakeLongerThanAQuery) {
 
 // A server whose backends neither finish a login nor notice that their client has left, as behind a lock.
 struct StalledLogins : testing::Test {
+  explicit StalledLogins(std::string mode = "disable") : sslmode(std::move(mode)) {}
+
   // Tries for so long, and returns how many logins the server has got in all.
   std::size_t LoginsAfter(Duration time) {
     for (const Deadline end = Deadline::In(time); !end.Over();) {
@@ -205,13 +207,14 @@ struct StalledLogins : testing::Test {
     return backends.size();
   }
 
+  const std::string sslmode;
   const Listener listener = Listen("127.0.0.1", 0, 64);
   Connection connection{{.host = "127.0.0.1",
                          .port = listener.port,
                          .user = "eye",
                          .database = "eye",
                          .password = {},
-                         .sslmode = "disable",
+                         .sslmode = sslmode,
                          .sslrootcert = "",
                          .sslcert = "",
                          .sslkey = ""},
@@ -245,6 +248,17 @@ TEST_F(StalledLogins, AResponseShowsThatTheServerHasTakenOne) {
 
 // The proxy in front of it may choose another server at any moment.
 TEST_F(StalledLogins, ThoseAtAFrozenServerDoNotCount) { AwaitLogins(4); }
+
+struct StalledTlsRequests : StalledLogins {
+  StalledTlsRequests() : StalledLogins("prefer") {}
+};
+
+// A proxy has sent them to a server that has vanished, while its other sessions work.
+TEST_F(StalledTlsRequests, TheyHaveReachedNoBackend) {
+  connection.NoteStall(LoginStall::kAtServer);
+  AwaitLogins(4);
+  EXPECT_FALSE(connection.HasAbandonedLogin());
+}
 
 // The second record does not fit into the room that the first has left in libpq's buffer.
 TEST(PostgresConnection, AResponseInFullTlsRecordsDoesNotHang) {
