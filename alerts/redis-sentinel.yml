@@ -61,9 +61,9 @@ groups:
           (
             (
               group by (namespace, env, environment, team, target_site) (
-                site_check_failure_info{check!="public",check!="provider",reason=~"connect_timeout|unreachable"}
+                site_check_failure_info{check!~"public|provider",reason=~"connect_timeout|unreachable"}
                 or (
-                  site_check_failure_info{check!="public",check!="provider",reason=~"connect_.*|unreachable"}
+                  site_check_failure_info{check!~"public|provider",reason=~"connect_.*|unreachable|no_reply"}
                   and on (namespace, env, environment, team, target_site) last_over_time(site_observer_info[1d])
                 )
               )
@@ -72,22 +72,22 @@ groups:
               )
               unless on (namespace, env, environment, team, target_site) (
                 (
-                  site_check_failure_info{check!="public",check!="provider",reason!~"connect_.*|unreachable"}
+                  site_check_failure_info{check!~"public|provider",reason!~"connect_.*|unreachable|no_reply"}
                   and present_over_time(site_check_failure_info[89s])
                 )
                 or (
                   max by (namespace, env, environment, team, job, instance, target_site) (
-                    site_check_last_success_timestamp_seconds{check!="public",check!="provider"}
+                    site_check_last_success_timestamp_seconds{check!~"public|provider"}
                     and present_over_time(site_check_last_success_timestamp_seconds[89s])
                   )
                   unless (
                     max by (namespace, env, environment, team, job, instance, target_site) (
-                      site_check_last_success_timestamp_seconds{check!="public",check!="provider"} - 15
+                      site_check_last_success_timestamp_seconds{check!~"public|provider"} - 15
                     )
                     <= max by (namespace, env, environment, team, job, instance, target_site) (
-                      site_check_last_success_timestamp_seconds{check!="public",check!="provider"}
+                      site_check_last_success_timestamp_seconds{check!~"public|provider"}
                       and on (namespace, env, environment, team, job, instance, target_site, check)
-                        site_check_failure_info{check!="public",check!="provider",reason=~"connect_.*|unreachable"}
+                        site_check_failure_info{check!~"public|provider",reason=~"connect_.*|unreachable|no_reply"}
                     )
                   )
                 )
@@ -101,7 +101,7 @@ groups:
                 ha_cause_info{cause="site_silent",exported_service=""} and present_over_time(ha_cause_info[89s]),
                 "target_site", "", "who"
               )
-              unless on (namespace, env, environment, team, target_site) site_check_up{check!="public",check!="provider"}
+              unless on (namespace, env, environment, team, target_site) site_check_up{check!~"public|provider"}
             )
           )
           unless on (namespace, env, environment, team, target_site) (
@@ -155,9 +155,9 @@ groups:
                         or (
                           (
                             (
-                              site_check_failures_total{check!="public",check!="provider",reason=~"connect_timeout|unreachable"}
+                              site_check_failures_total{check!~"public|provider",reason=~"connect_timeout|unreachable"}
                               unless (
-                                site_check_failures_total{check!="public",check!="provider",reason=~"connect_timeout|unreachable"}
+                                site_check_failures_total{check!~"public|provider",reason=~"connect_timeout|unreachable"}
                                 == site_check_failures_total offset 1m
                               )
                               unless on (namespace, env, environment, team, job, instance, target_site, check)
@@ -203,8 +203,7 @@ groups:
                             ha_cause_info{cause="site_silent",exported_service=""} and present_over_time(ha_cause_info[89s]),
                             "target_site", "", "who"
                           )
-                          unless on (namespace, env, environment, team, target_site)
-                            site_check_up{check!="public",check!="provider"}
+                          unless on (namespace, env, environment, team, target_site) site_check_up{check!~"public|provider"}
                         )
                         or (
                           (
@@ -226,18 +225,18 @@ groups:
                               max by (namespace, env, environment, team, target_site) (
                                 (
                                   (
-                                    site_check_last_success_timestamp_seconds{check!="public",check!="provider"}
+                                    site_check_last_success_timestamp_seconds{check!~"public|provider"}
                                     - on (namespace, env, environment, team, job, instance) group_left ()
                                       max by (namespace, env, environment, team, job, instance) (
                                         sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
                                       )
                                   )
-                                  or site_check_last_success_timestamp_seconds{check!="public",check!="provider"}
+                                  or site_check_last_success_timestamp_seconds{check!~"public|provider"}
                                 ) - 2
                               )
                           )
                           unless on (namespace, env, environment, team, target_site)
-                            site_check_failure_info{check!="public",check!="provider",reason!~"connect_.*|unreachable"}
+                            site_check_failure_info{check!~"public|provider",reason!~"connect_.*|unreachable|no_reply|tls_timeout|no_answer|slow_.*"}
                         )
                       )
                     )

@@ -23,7 +23,7 @@ SITES_WITHOUT_MEMBER = 'label_join(max by (pg_cluster, target_site) (postgres_ha
 # The sites on which a cluster has a member.
 SITES_WITH_MEMBER = 'label_join(postgres_ha_member_up, "scope", "", "pg_cluster")'
 # The user's own checks of a site usually go through the link.
-_OWN = 'check!="public",check!="provider"'
+_OWN = 'check!~"public|provider"'
 # The public check counts, because a site that is down from outside may still pass it for its own exporter.
 CHECKS_PASS = 'group by (target_site) (fresh(site_check_up{check!="provider"}) == 1)'
 # A good response may be old: the last one of a lost site's own exporter remains until its next scrape has timed out.
@@ -36,7 +36,8 @@ SILENT_SITES = """(
     and on (target_site) max by (target_site) (site_check_up) == 0
     unless on (job, instance, target_site) site_observer_info)"""
 
-_NO_RESPONSE = "connect_.*|unreachable"
+_NO_RESPONSE = "connect_.*|unreachable|no_reply"
+_CUT_SHORT = "tls_timeout|no_answer|slow_.*"  # The check has connected, but the link may have broken right after that.
 _SILENT_CHECKS = f'site_check_failure_info{{{_OWN},reason=~"{_NO_RESPONSE}"}}'
 _PASSED = f"site_check_last_success_timestamp_seconds{{{_OWN}}}"
 # A check proves that the link works only if it passed this long after another request went unanswered.
@@ -92,7 +93,7 @@ def behind_link(service: str, sites: str, servers: str, responding: str = "") ->
     no_check_has_passed_since = f"""
         {sites} * on (scope) group_left () {began}
         >= on (target_site) group_left () max by (target_site) (true_time({_PASSED}) - {_OUTAGE_MARGIN_SECONDS})
-        unless on (target_site) site_check_failure_info{{{_OWN},reason!~"{_NO_RESPONSE}"}}"""
+        unless on (target_site) site_check_failure_info{{{_OWN},reason!~"{_NO_RESPONSE}|{_CUT_SHORT}"}}"""
     # The scrape that shows the link's return may be newer than the one that shows the outage.
     link_has_just_returned = f"""(
         ({_CHECKS_PASS_AGAIN} or last_over_time({service}:unreached_sites[1m]) and on (target_site) {_MACHINES_RESPOND})

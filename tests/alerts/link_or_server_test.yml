@@ -76,6 +76,71 @@ tests:
         exp_samples: [{labels: '{env="a"}', value: 1}, {labels: '{env="b"}', value: 1}, {labels: '{env="c"}', value: 1}]
       - {eval_time: 3m, expr: 'max_over_time(ALERTS{alertname="SiteLinkDown",alertstate="firing"}[180s])'}
 
+  - name: "PostgresNoLeader: quiet if the link breaks in the middle of a check (a), or a ping through it gets no reply (b)"
+    interval: 15s
+    input_series:
+      - {series: 'ha_service_up{service="postgres",scope="db",env="a"}', values: 1x3 0x12}
+      - {series: 'ha_open_outage_seconds{service="postgres",scope="db",env="a"}', values: _x4 10+15x12}
+      - {series: 'ha_open_outage_start_timestamp_seconds{service="postgres",scope="db",env="a"}', values: _x4 50x12}
+      - {series: 'ha_rto_objective_seconds{service="postgres",scope="db",env="a"}', values: 120x16}
+      - {series: 'ha_cause_info{service="postgres",scope="db",who="home",cause="site_silent",env="a"}', values: _x4 1x12}
+      - {series: 'postgres_ha_member_up{pg_cluster="db",target_site="home",env="a"}', values: 1x3 0x12}
+      - {series: 'ha_service_up{service="site",scope="home",env="a"}', values: 1x16}
+      - {series: 'site_check_last_success_timestamp_seconds{target_site="home",check="public",env="a"}', values: 0+15x16}
+      - {series: 'site_check_up{target_site="home",check="backend",env="a"}', values: 1x5 0x10}
+      - {series: 'site_check_last_success_timestamp_seconds{target_site="home",check="backend",env="a"}', values: 0+15x3 45x12}
+      - {series: 'site_check_failure_info{target_site="home",check="backend",reason="no_answer",env="a"}', values: _x5 1 stale}
+      - {series: 'site_check_failure_info{target_site="home",check="backend",reason="connect_timeout",env="a"}', values: _x6 1x10}
+      - {series: 'ha_service_up{service="postgres",scope="db",env="b"}', values: 1x3 0x12}
+      - {series: 'ha_open_outage_seconds{service="postgres",scope="db",env="b"}', values: _x4 10+15x12}
+      - {series: 'ha_open_outage_start_timestamp_seconds{service="postgres",scope="db",env="b"}', values: _x4 50x12}
+      - {series: 'ha_rto_objective_seconds{service="postgres",scope="db",env="b"}', values: 120x16}
+      - {series: 'ha_cause_info{service="postgres",scope="db",who="home",cause="site_silent",env="b"}', values: _x4 1x12}
+      - {series: 'postgres_ha_member_up{pg_cluster="db",target_site="home",env="b"}', values: 1x3 0x12}
+      - {series: 'ha_service_up{service="site",scope="home",env="b"}', values: 1x16}
+      - {series: 'site_check_last_success_timestamp_seconds{target_site="home",check="public",env="b"}', values: 0+15x16}
+      - {series: 'site_check_up{target_site="home",check="backend",env="b"}', values: 1x5 0x10}
+      - {series: 'site_check_last_success_timestamp_seconds{target_site="home",check="backend",env="b"}', values: 0+15x3 45x12}
+      - {series: 'site_check_failure_info{target_site="home",check="backend",reason="connect_timeout",env="b"}', values: _x5 1x11}
+      - {series: 'site_check_failure_info{target_site="home",check="ping",reason="no_reply",env="b"}', values: _x5 1x11}
+    promql_expr_test:
+      - {eval_time: 3m, expr: 'max_over_time(ALERTS{alertname="PostgresNoLeader",alertstate="firing"}[180s])'}
+      - eval_time: 3m
+        expr: 'group by (env) (ALERTS{alertname="SiteLinkDown",alertstate="firing"})'
+        exp_samples: [{labels: '{env="a"}', value: 1}, {labels: '{env="b"}', value: 1}]
+
+  - name: "PostgresNoLeader: pages if the leader's machine is off, and a check of its site keeps connecting but hangs (a), or passes
+      while a ping gets no reply (b)"
+    interval: 15s
+    input_series:
+      - {series: 'ha_service_up{service="postgres",scope="db",env="a"}', values: 1x3 0x12}
+      - {series: 'ha_open_outage_seconds{service="postgres",scope="db",env="a"}', values: _x4 10+15x12}
+      - {series: 'ha_open_outage_start_timestamp_seconds{service="postgres",scope="db",env="a"}', values: _x4 50x12}
+      - {series: 'ha_rto_objective_seconds{service="postgres",scope="db",env="a"}', values: 120x16}
+      - {series: 'ha_cause_info{service="postgres",scope="db",who="home",cause="site_silent",env="a"}', values: _x4 1x12}
+      - {series: 'postgres_ha_member_up{pg_cluster="db",target_site="home",env="a"}', values: 1x3 0x12}
+      - {series: 'ha_service_up{service="site",scope="home",env="a"}', values: 1x16}
+      - {series: 'site_check_last_success_timestamp_seconds{target_site="home",check="public",env="a"}', values: 0+15x16}
+      - {series: 'site_check_up{target_site="home",check="backend",env="a"}', values: 1x5 0x10}
+      - {series: 'site_check_last_success_timestamp_seconds{target_site="home",check="backend",env="a"}', values: 0+15x3 45x12}
+      - {series: 'site_check_failure_info{target_site="home",check="backend",reason="no_answer",env="a"}', values: _x5 1x11}
+      - {series: 'ha_service_up{service="postgres",scope="db",env="b"}', values: 1x3 0x12}
+      - {series: 'ha_open_outage_seconds{service="postgres",scope="db",env="b"}', values: _x4 10+15x12}
+      - {series: 'ha_open_outage_start_timestamp_seconds{service="postgres",scope="db",env="b"}', values: _x4 50x12}
+      - {series: 'ha_rto_objective_seconds{service="postgres",scope="db",env="b"}', values: 120x16}
+      - {series: 'ha_cause_info{service="postgres",scope="db",who="home",cause="site_silent",env="b"}', values: _x4 1x12}
+      - {series: 'postgres_ha_member_up{pg_cluster="db",target_site="home",env="b"}', values: 1x3 0x12}
+      - {series: 'ha_service_up{service="site",scope="home",env="b"}', values: 1x16}
+      - {series: 'site_check_last_success_timestamp_seconds{target_site="home",check="public",env="b"}', values: 0+15x16}
+      - {series: 'site_check_up{target_site="home",check="backend",env="b"}', values: 1x16}
+      - {series: 'site_check_last_success_timestamp_seconds{target_site="home",check="backend",env="b"}', values: 0+15x16}
+      - {series: 'site_check_failure_info{target_site="home",check="ping",reason="no_reply",env="b"}', values: _x5 1x11}
+    promql_expr_test:
+      - eval_time: 105s
+        expr: 'group by (env) (ALERTS{alertname="PostgresNoLeader",alertstate="firing"})'
+        exp_samples: [{labels: '{env="a"}', value: 1}, {labels: '{env="b"}', value: 1}]
+      - {eval_time: 3m, expr: 'max_over_time(ALERTS{alertname="SiteLinkDown",alertstate="firing"}[180s])'}
+
   - name: "PostgresNoLeader: quiet behind a broken link, although the Redis beyond it is seen to fail only 30 s later"
     interval: 15s
     input_series:
