@@ -120,6 +120,17 @@ tests:
         expr: 'count(ALERTS{alertname="PostgresNobodyLooking",alertstate="firing"})'
         exp_samples: [{labels: '{}', value: 1}]
 
+  - name: "PostgresNobodyLooking: does not wait for a site from which no failover is expected"
+    interval: 15s
+    input_series:
+      - {series: 'ha_look_interval_seconds{service="postgres",scope="p"}', values: 1x10}
+      - {series: 'ha_open_outage_seconds{service="site",scope="s"}', values: 0+15x10}
+      - {series: 'ha_rto_objective_seconds{service="site",scope="s"}', values: 300x10}
+    promql_expr_test:
+      - eval_time: 2m
+        expr: 'count(ALERTS{alertname="PostgresNobodyLooking",alertstate="firing"})'
+        exp_samples: [{labels: '{}', value: 1}]
+
   - name: "RedisNobodyLooking: fires only when the wait for a site's failover ends"
     interval: 15s
     input_series:

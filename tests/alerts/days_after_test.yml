@@ -300,6 +300,23 @@ tests:
         exp_samples:
           - {labels: '{alertname="SiteDown",site="home"}', value: 1}
 
+  - name: "SiteDown: does not wait for PostgreSQL if nothing on the site responds"
+    interval: 15s
+    input_series:
+      - {series: 'site_down_objective_seconds', values: 15x10}
+      - {series: 'ha_rto_objective_seconds{service="site",scope="all"}', values: 300x10}
+      - {series: 'ha_service_up{service="postgres",scope="db"}', values: 1 0x9}
+      - {series: 'ha_open_outage_seconds{service="postgres",scope="db"}', values: 0+15x10}
+      - {series: 'ha_rto_objective_seconds{service="postgres",scope="db"}', values: 120x10}
+      - {series: 'ha_service_up{service="site",scope="cloud"}', values: 1x10}
+      - {series: 'ha_service_up{service="site",scope="home"}', values: 0x10}
+      - {series: 'ha_open_outage_seconds{service="site",scope="home"}', values: 0+15x10}
+      - {series: 'ha_active{service="site",scope="all",holder="home"}', values: 1x10}
+    promql_expr_test:
+      - eval_time: 1m
+        expr: 'count by (site) (ALERTS{alertname="SiteDown",alertstate="firing"})'
+        exp_samples: [{labels: '{site="home"}', value: 1}]
+
   - name: "PostgresNoLeader: does not wait for a SitesDown that waits for it"
     interval: 15s
     input_series:
@@ -359,6 +376,35 @@ tests:
         exp_samples:
           - {labels: '{env="a"}', value: 1}
           - {labels: '{env="b"}', value: 1}
+
+  - name: "SiteUnreachable: a call for a promotion explains only users who are sent to the standby; a has such users but no call, and b
+      has only the call"
+    interval: 15s
+    input_series:
+      - {series: 'ha_service_up{service="site",scope="home",env="a"}', values: 1x16}
+      - {series: 'ha_service_up{service="site",scope="cloud",env="a"}', values: 1x16}
+      - {series: 'ha_service_up{service="site_path",scope="r",env="a"}', values: 1 0x15}
+      - {series: 'ha_open_outage_seconds{service="site_path",scope="r",env="a"}', values: _ 15+15x15}
+      - {series: 'ha_service_up{service="postgres",scope="db",env="a"}', values: 1 0x15}
+      - {series: 'ha_open_outage_seconds{service="postgres",scope="db",env="a"}', values: _ 15+15x15}
+      - {series: 'ha_rto_objective_seconds{service="postgres",scope="db",env="a"}', values: 1800x16}
+      - {series: 'ha_cause_info{service="postgres",scope="db",cause="shut_down",env="a"}', values: _ 1x15}
+      - {series: 'ha_cause_info{service="site",scope="all",who="r",cause="sent_to_standby",env="a"}', values: _ 1x15}
+      - {series: 'ha_service_up{service="site",scope="home",env="b"}', values: 1x16}
+      - {series: 'ha_service_up{service="site",scope="cloud",env="b"}', values: 1x16}
+      - {series: 'ha_service_up{service="site_path",scope="r",env="b"}', values: 1 0x15}
+      - {series: 'ha_open_outage_seconds{service="site_path",scope="r",env="b"}', values: _ 15+15x15}
+      - {series: 'ha_service_up{service="postgres",scope="db",env="b"}', values: 1 0x15}
+      - {series: 'ha_open_outage_seconds{service="postgres",scope="db",env="b"}', values: _ 15+15x15}
+      - {series: 'ha_rto_objective_seconds{service="postgres",scope="db",env="b"}', values: 1800x16}
+      - {series: 'ha_cause_info{service="postgres",scope="db",who="c1",cause="only_by_hand",env="b"}', values: _ 1x15}
+    promql_expr_test:
+      - eval_time: 2m
+        expr: 'count by (alertname, env) (ALERTS{alertname=~"SiteUnreachable|PostgresPromoteByHand",alertstate="firing"})'
+        exp_samples:
+          - {labels: '{alertname="SiteUnreachable",env="a"}', value: 1}
+          - {labels: '{alertname="SiteUnreachable",env="b"}', value: 1}
+          - {labels: '{alertname="PostgresPromoteByHand",env="b"}', value: 1}
 
   - name: "SiteUnreachable: a planned shutdown of PostgreSQL explains nothing while all sites are up"
     interval: 15s

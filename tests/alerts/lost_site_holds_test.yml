@@ -191,7 +191,7 @@ tests:
     interval: 15s
     input_series:
       - {series: 'ALERTS{alertname="SitesDown",alertstate="firing",answers="yes",env="a"}', values: 1x12}
-      - {series: 'ALERTS_FOR_STATE{alertname="SitesDown",answers="yes",env="a"}', values: 0x12}
+      - {series: 'ha_open_outage_seconds{service="site",scope="home",env="a"}', values: 0+15x12}
       - {series: 'ha_service_up{service="postgres",scope="db",env="a"}', values: 1x3 0x8}
       - {series: 'ha_open_outage_seconds{service="postgres",scope="db",env="a"}', values: _x4 0+15x8}
       - {series: 'ha_rto_objective_seconds{service="postgres",scope="db",env="a"}', values: 120x12}

@@ -142,6 +142,8 @@ SERVERS_SILENT = (becomes("postgres_ha_member_up" + MEMBER, 1, 0)
                   + always('redis_sentinel_deployment_info{master_name="$",deployment="$"}')
                   + becomes('site_observer_info{target_site="@",instance="@:5"}', 1, None))
 TAKEOVER = SITE_FAILS + USERS_MOVE + SERVERS_SILENT
+# SiteDown comes so late that a page which does not wait for it has time to begin.
+SLOW_TAKEOVER = TAKEOVER + always("site_down_objective_seconds", 150)
 LINK_DOWN = (SERVERS_SILENT + always('site_check_last_success_timestamp_seconds{target_site="@",check="public"}', clock)
              + appears('site_check_failure_info{target_site="@",check="backend",reason="connect_timeout"}'))
 LEADER_BEHIND_LINK = LINK_DOWN + cause("postgres", "site_silent", "@")
@@ -187,7 +189,7 @@ FAULTS: dict[str, Fault] = {
     "PostgresNoExporter": exporter_down("postgres-ha"),
     "postgres:behind_link": LEADER_BEHIND_LINK + NO_LEADER,
     "postgres:leader_behind_link": LEADER_BEHIND_LINK,
-    "postgres:page_awaited": TAKEOVER + NO_LEADER + cause("postgres", "only_by_hand"),
+    "postgres:page_awaited": SLOW_TAKEOVER + NO_LEADER + cause("postgres", "only_by_hand"),
     "postgres:lag_explained": TAKEOVER,
     "postgres:standby_page_pending": NO_STANDBY,
     "postgres:divergence_page_pending": DIVERGED,
@@ -214,7 +216,7 @@ FAULTS: dict[str, Fault] = {
     "RedisBehindLink": LINK_DOWN,
     "redis:behind_link": LINK_DOWN + NO_MASTER,
     "redis:lost_with_its_site": TAKEOVER + NO_MASTER,
-    "redis:page_awaited": TAKEOVER + NO_MASTER + always('ha_holder_info{service="redis",scope="$",holder="$-main",target_site="main"}'),
+    "redis:page_awaited": SLOW_TAKEOVER + NO_MASTER + always('ha_holder_info{service="redis",scope="$",holder="$-main",target_site="main"}'),
     "redis:site_just_returned": NO_MASTER + short_outage("@"),
     "redis:disagreement_page_pending": SENTINELS_DISAGREE,
     "redis:refusals_have_ended": burst("OOM"),
