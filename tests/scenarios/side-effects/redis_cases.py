@@ -114,6 +114,8 @@ def servers(trial: Trial, keys: dict[str, Any]) -> None:
     ask(master, "FLUSHALL")
     await_polls(trial, master)
     trial.compare("REPLICAOF after FLUSHALL", lambda: follow(master, replica) or ask(master, "LRANGE", "queue", 0, -1))
+    # After a full copy, Redis refuses to stop until it has written its append-only file anew.
+    until("the file is written", lambda: info(master, "aof_rewrite_scheduled") == info(master, "aof_rewrite_in_progress") == "0", pause=0.1)
     master.send_signal("redis", signal.SIGTERM)
     trial.compare("shutdown", lambda: happens(lambda: not master.pid("redis"), 30))
 
