@@ -12,6 +12,7 @@ SECONDS_OFF = 80
 
 class AfterReboots(DaysAfter):
     def lose_database_after_planned_reboot(self):
+        self.home.disable_proxy_retries()
         silence = set_silence(self.world, "SiteDown")
         with self.fault("the active host reboots as the manual says"):
             self.home.host.reboot()
@@ -27,7 +28,8 @@ class AfterReboots(DaysAfter):
             self.home.project("start", leader)  # The standby could win the race without the last commits.
             eventually("it accepts writes", lambda: self.home.sql("select 1 where not pg_is_in_recovery()"), 180)
             self.home.project("start", *MEMBERS)
-            self.home.project("restart", "postgres-haproxy")  # It may have left the cloud's WAL receiver hanging: see stack_update.
+            # Even without retries, HAProxy can leave the cloud's WAL receiver hanging while it connects to a member that has vanished.
+            self.home.project("restart", "postgres-haproxy")
             eventually("the standbys stream", self.world.standbys_stream, 300)
             self.await_service(self.home)
         self.expect_end("PostgresPromoteByHand")

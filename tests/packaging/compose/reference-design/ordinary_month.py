@@ -16,7 +16,7 @@ from rig.distance import Distance
 from rig.waiting import http, until
 from silences import end_silence, set_silence
 from user import User
-from world import LOGS, SECONDS_OF_DOUBT, log, replace_in
+from world import LOGS, SECONDS_OF_DOUBT, log
 
 RTO_SECONDS = 300
 # Alertmanager waits a minute before it sends a ticket, so a scenario lasts until its alerts have not changed for longer.
@@ -234,9 +234,6 @@ def disconnect_home(episode, seconds):
 def stack_update(episode):
     """A new image recreates the whole project on-premise."""
     replace_image(episode.home, "reference-servers")
-    # With shutdown-sessions, HAProxy 3.0.11 leaves a session hanging if it waits for a retry when its server is marked down.
-    # If that hits the cloud's WAL receiver, replication really stops, and the page for it is right.
-    replace_in(episode.home.home / "project/conf/haproxy.cfg", "defaults\n", "defaults\n  retries 0\n")
     with episode.fault("the update begins", "the update has ended"):
         episode.home.project("up", "-d")
 
@@ -315,6 +312,7 @@ SCENARIOS = [
 def ordinary_month(world, scenarios=SCENARIOS):
     """Each notification is needed, is true when it arrives, and ends with its fault."""
     world.network.link.set(Distance(round_trip_ms=30))
+    world.on_premise.disable_proxy_retries()
     user = User(world.on_premise)
     await_quiet(world)
     eventually("the recordings have their beginning", lambda: world.cloud.query(

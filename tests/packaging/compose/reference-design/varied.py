@@ -25,6 +25,13 @@ class VariedSite(Site):
         is_listed = "COMPOSE_FILE" in (self.home / "project/.env").read_text()
         return super().project(*(() if is_listed else FILES), *words)
 
+    def disable_proxy_retries(self):
+        """With shutdown-sessions, HAProxy 3.0.11 leaves a session hanging if it waits for a retry when its server is marked down.
+
+        If that hits the cloud's WAL receiver, replication really stops, and the page for it is right. HAProxy reads the change at its next start.
+        """
+        replace_in(self.home / "project/conf/haproxy.cfg", "defaults\n", "defaults\n  retries 0\n")
+
 
 def list_files(site):
     """The first refusal has all that a project with -f needs."""
