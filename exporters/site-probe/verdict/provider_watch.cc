@@ -13,6 +13,7 @@ void ProviderWatch::Configure(const SitesOptions& options) {
 void ProviderWatch::Observe(const std::string& name, const Attempt& attempt, bool rejected) {
   if (attempt.result == Result::kVoid && !rejected) return;
   Site& site = sites_[name];
+  site.watched = {IsWatched(site, attempt.begin) ? site.watched->since : attempt.begin, attempt.end};
   site.rejected = rejected;
   if (attempt.result == Result::kOk) {
     if (site.failure) site.recovery = {site.failure->first_end, attempt.end};
@@ -23,9 +24,16 @@ void ProviderWatch::Observe(const std::string& name, const Attempt& attempt, boo
   }
 }
 
+bool ProviderWatch::IsWatched(const Site& site, Instant at) const {
+  return site.watched && at - site.watched->until <= stale_after_;
+}
+
 bool ProviderWatch::ExplainsRemoval(const Site& site, Instant at) const {
   if (site.rejected) return true;
-  if (own_network_down_ && at - *own_network_down_ <= policy_.detection_time() + policy_.ttl) return true;
+  // The provider may have seen a failure while the exporter was off, frozen or without a network.
+  const Instant earliest_cause = at - policy_.detection_time() - policy_.ttl;
+  if (!IsWatched(site, at) || site.watched->since >= earliest_cause) return true;
+  if (own_network_down_ && *own_network_down_ >= earliest_cause) return true;
   // The site may have begun to fail right after the last attempt that passed.
   const Duration shortest_failure = (policy_.failures - 1) * policy_.interval;
   if (site.failure && (!site.last_passed || at - *site.last_passed >= shortest_failure)) return true;

@@ -131,7 +131,7 @@ class ProviderWatch {
   void Observe(const std::string& site, const Attempt& attempt, bool rejected);
   // While the exporter's own network is down, the provider may see a failure that the exporter does not.
   void ObserveOwnNetworkDown(Instant at) { own_network_down_ = at; }
-  // Counts a change of the record as unexpected unless the provider's own rules explain it.
+  // Counts a change of the record as unexpected unless the provider's own rules can explain it.
   void ObserveRecordChange(const std::string& from, const std::string& to, bool is_failback, Instant at);
 
   // Absent while the site passes the provider check.
@@ -146,13 +146,18 @@ class ProviderWatch {
   struct Recovery {
     Instant failed, recovered;
   };
+  struct Watched {
+    Instant since, until;
+  };
   struct Site {
+    std::optional<Watched> watched;      // The latest series of attempts without a gap.
     std::optional<Instant> last_passed;  // The start of that attempt.
     std::optional<Failure> failure;      // The present streak of failures.
     std::optional<Recovery> recovery;    // The previous streak.
     bool rejected = false;
     double unexpected_changes = 0;
   };
+  bool IsWatched(const Site& site, Instant at) const;
   bool ExplainsRemoval(const Site& site, Instant at) const;
 
   ProviderPolicy policy_;

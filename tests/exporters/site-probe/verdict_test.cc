@@ -275,15 +275,46 @@ TEST_F(Failover, DoesNotIncludeALaterOutage) {
   EXPECT_EQ(Value("site_failover_phase_timestamp_seconds{phase=\"restored\"}"), "");
 }
 
-TEST(Sites, AChangeOfTheRecordWithoutAReasonIsUnexpected) {
-  Sites sites(TwoSites());
-  Each(0, 60, 1, [&](double at) {
+constexpr char kUnexpectedChanges[] = "site_failovers_unexpected_total{target_site=\"cloud\"}";
+
+// Both sites pass their checks, and the record names the destination.
+void WatchHealthySites(Sites& sites, double begin, double end, const std::string& destination) {
+  Each(begin, end, 1, [&](double at) {
     for (auto* site : {"home", "cloud"})
       for (auto* check : {"public", "provider"}) Step(sites, Check(at, site, check));
-    for (auto* r : {"record", "a", "b", "c"}) Step(sites, Path(at + 0.1, r, at < 30 ? "home" : "cloud"));
+    for (auto* resolver : {"record", "a", "b", "c"}) Step(sites, Path(at + 0.1, resolver, destination));
   });
-  EXPECT_EQ(ValueOf(sites, 60, "site_failovers_unexpected_total{target_site=\"cloud\"}"), "1");
-  EXPECT_EQ(ValueOf(sites, 60, "ha_failovers_total{service=\"site\",scope=\"all\",kind=\"switchover\"}"), "1");
+}
+
+TEST(Sites, AChangeOfTheRecordWithoutAReasonIsUnexpected) {
+  Sites sites(TwoSites());
+  WatchHealthySites(sites, 0, 59, "home");
+  WatchHealthySites(sites, 60, 90, "cloud");
+  EXPECT_EQ(ValueOf(sites, 90, kUnexpectedChanges), "1");
+  EXPECT_EQ(ValueOf(sites, 90, "ha_failovers_total{service=\"site\",scope=\"all\",kind=\"switchover\"}"), "1");
+}
+
+// The exporter has booted with home, and only now sees what the provider did about the reboot.
+TEST(Sites, AChangeOfTheRecordSoonAfterTheStartIsNotUnexpected) {
+  Sites sites(TwoSites());
+  WatchHealthySites(sites, 0, 19, "home");
+  WatchHealthySites(sites, 20, 49, "cloud");
+  EXPECT_EQ(ValueOf(sites, 49.5, kUnexpectedChanges), "0");
+
+  WatchHealthySites(sites, 50, 79, "home");
+  WatchHealthySites(sites, 80, 90, "cloud");
+  EXPECT_EQ(ValueOf(sites, 90, kUnexpectedChanges), "1");
+}
+
+// The exporter was frozen with home. Either the record or the provider's check can be its first observation afterwards.
+TEST(Sites, AChangeOfTheRecordWhileTheExporterWasFrozenIsNotUnexpected) {
+  for (const bool record_first : {false, true}) {
+    Sites sites(TwoSites());
+    WatchHealthySites(sites, 0, 100, "home");
+    if (record_first) Step(sites, Path(299, "record", "cloud"));
+    WatchHealthySites(sites, 300, 330, "cloud");
+    EXPECT_EQ(ValueOf(sites, 330, kUnexpectedChanges), "0") << record_first;
+  }
 }
 
 // The exporter is in home, which it reaches all the while. The provider does not.
@@ -300,15 +331,14 @@ TEST(Sites, AChangeOfTheRecordWhileTheOwnNetworkWasDownIsNotUnexpected) {
       Step(sites, Anchor(at + 0.2, "outside", is_connected));
     });
   };
-  const std::string changes = "site_failovers_unexpected_total{target_site=\"cloud\"}";
   observe(0, 30, "home");
   observe(32, 270, "");
   observe(272, 380, "cloud");
-  EXPECT_EQ(ValueOf(sites, 381, changes), "0");
+  EXPECT_EQ(ValueOf(sites, 381, kUnexpectedChanges), "0");
 
   observe(382, 600, "home");
   observe(602, 630, "cloud");
-  EXPECT_EQ(ValueOf(sites, 631, changes), "1");
+  EXPECT_EQ(ValueOf(sites, 631, kUnexpectedChanges), "1");
 }
 
 // Home passes the provider's check without its database, so the record returns too early.
