@@ -121,6 +121,8 @@ RespReader& RespReader::operator=(RespReader&&) noexcept = default;
 
 std::size_t RespReader::held() const { return state_->held; }
 
+void RespReader::FreeBuffer() { state_->reader.reset(); }
+
 void RespReader::BeginBatch() { state_->bytes = state_->held; }
 
 absl::Status RespReader::Feed(std::string_view bytes) {

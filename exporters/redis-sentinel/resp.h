@@ -48,6 +48,8 @@ class RespReader {
   // Bytes that came since the last reply; after the last one that was asked for there should be
   // none.
   std::size_t held() const;
+  // Frees those bytes when the connection has ended. held() keeps its value, but Feed() and Next() fail from then on.
+  void FreeBuffer();
 
  private:
   struct State;

@@ -48,6 +48,11 @@ RedisConnection::RedisConnection(RedisConnectionOptions options)
       stream_(std::make_unique<Stream>(options_.stream)),
       reader_(options_.max_reply_bytes) {}
 
+void RedisConnection::Close() {
+  stream_->Close();
+  reader_.FreeBuffer();
+}
+
 absl::Status RedisConnection::End(absl::Status status) {
   Close();
   return status;

@@ -72,7 +72,7 @@ class RedisConnection {
   void RenewIfOld(const Deadline& deadline);
   const Patience& patience() const { return patience_; }
 
-  void Close() { stream_->Close(); }
+  void Close();
   bool open() const { return stream_->open() && !is_handshaking_; }
   int fd() const { return open() ? stream_->fd() : -1; }    // -1 when not open
   int sessions() const { return sessions_; }               // opened so far

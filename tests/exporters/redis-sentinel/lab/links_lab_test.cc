@@ -97,6 +97,20 @@ TEST_F(RedisLinksLab, AMadNodeCostsItsOwnSeriesAndNoMemory) {
   exporter.AwaitHealthy();
 }
 
+TEST_F(RedisLinksLab, ANodeThatGoesMadAndThenAwayCostsNoMemory) {
+  Link link(sick_);
+  RedisExporter exporter("s1", {link.AsAddressMap()});
+  exporter.AwaitHealthy();
+  const int before = ResidentKib(exporter.pid());
+  link.Tell("endless " + LowerHex("$2147483647\r\n"));
+  ExpectSickFor(exporter, "protocol");
+  link.Tell("refuse");
+  ExpectSickFor(exporter, "unreachable");
+  if (kSlower == 1) {
+    EXPECT_LE(ResidentKib(exporter.pid()), before + 1024);
+  }
+}
+
 // Nodes are looked at once a second, too; a few of those fall among the scrapes.
 TEST_F(RedisLinksLab, AScrapeIsOneRoundTripOnTheConnectionThatStands) {
   Link link(sick_);
