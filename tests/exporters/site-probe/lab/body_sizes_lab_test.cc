@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 #include <poll.h>
 
+#include <filesystem>
 #include <random>
 
 #include "absl/strings/str_cat.h"
@@ -47,12 +48,14 @@ class BodySizesLab : public testing::Test {
     for (std::size_t size : Sizes()) WriteText(files_ / std::to_string(size), Body(size));
     WriteText(files_ / "nginx.conf", NginxConfiguration());
     WriteText(files_ / "tinyproxy.conf", absl::StrCat("Listen 127.0.0.1\nPort ", proxy_port_, "\n"));
+    for (Listener& listener : reserved_) listener = {};
     site_.emplace(std::vector<std::string>{"nginx", "-e", "stderr", "-p", files_.path(), "-c", "nginx.conf"});
     proxy_.emplace(std::vector<std::string>{"tinyproxy", "-d", "-c", files_ / "tinyproxy.conf"});
-    for (int port : {port_, tls12_port_, proxy_port_}) {
-      const auto listens = [&] { return Dial("127.0.0.1", port, Deadline::In(1s)).ok(); };
-      ASSERT_TRUE(ServerEventually(30, "the servers listen", listens)) << site_->Err();
-    }
+    // nginx writes this file once it has all its ports. A connection might have reached another program.
+    const auto listen = [&] {
+      return std::filesystem::exists(files_ / "nginx.pid") && Dial("127.0.0.1", proxy_port_, Deadline::In(1s)).ok();
+    };
+    ASSERT_TRUE(ServerEventually(30, "the servers listen", listen)) << site_->Err();
     options_.tls.ca_file = certificate_.cert_file();
   }
 
@@ -108,9 +111,9 @@ class BodySizesLab : public testing::Test {
   static constexpr int kHeaderKilobytes[] = {0, 4, 100};
   const TemporaryDirectory files_;
   const Certificate certificate_{"IP:127.0.0.1"};
-  const int port_ = Listen("127.0.0.1", 0, 1).port;
-  const int tls12_port_ = Listen("127.0.0.1", 0, 1).port;
-  const int proxy_port_ = Listen("127.0.0.1", 0, 1).port;
+  // The ports stay taken until their servers start, so that none is handed out twice.
+  Listener reserved_[3] = {Listen("127.0.0.1", 0, 1), Listen("127.0.0.1", 0, 1), Listen("127.0.0.1", 0, 1)};
+  const int port_ = reserved_[0].port, tls12_port_ = reserved_[1].port, proxy_port_ = reserved_[2].port;
   std::optional<Process> site_, proxy_;
   HttpOptions options_;
   bool uses_tls12_ = false;
