@@ -256,3 +256,7 @@ absl::StatusOr<IoStep> TlsClient::Write(const char* bytes, std::size_t size) {
 std::optional<PeerCertificate> TlsClient::certificate() const { return CertificateOf(state_->ssl); }
 
 NegotiatedTls TlsClient::negotiated() const { return NegotiatedOf(state_->ssl); }
+
+void OmitCloseNotify(ssl_st* connection) {
+  if (connection != nullptr) SSL_set_quiet_shutdown(connection, 1);
+}

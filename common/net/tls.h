@@ -7,7 +7,12 @@
 #include "common/endpoint/peer_certificate.h"
 #include "common/net/stream.h"
 
-// The TLS of stream.h, step by step. Only for stream.cc.
+struct ssl_st;  // SSL
+
+// Makes a library's TLS connection end without a notice to the peer. It does nothing for null.
+void OmitCloseNotify(ssl_st* connection);
+
+// The rest is the TLS of stream.h, step by step. Only for stream.cc.
 
 // What one step that does not wait came to: done with `bytes`, or poll(2) for `wait` and try again.
 struct IoStep {

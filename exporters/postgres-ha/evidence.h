@@ -88,6 +88,8 @@ struct SqlLook {
   bool is_leaving = false;              // A lasting session is about to move there.
   // Whether it has the role of the one that is written to.
   bool Writable() const { return answer == Answer::kAnswered && !in_recovery && !read_only; }
+  // Whether a lasting session is known to stay in the configured database. Only then need short logins not spare it.
+  bool IsConfined() const { return answer == Answer::kAnswered && !uses_fallback && !is_leaving; }
 };
 
 // One look at an anchor: something outside that shows whether our own network works.

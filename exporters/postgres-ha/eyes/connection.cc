@@ -12,6 +12,7 @@
 #include "common/net/net.h"
 #include "common/net/server_certificates.h"
 #include "common/net/stream.h"
+#include "common/net/tls.h"
 #include "common/system/file.h"
 #include "common/system/network_fault.h"
 
@@ -209,8 +210,15 @@ bool Connection::is_proxied() const { return pq_ && pq_->proxied; }
 
 // PgBouncer drops a server's session if its client leaves in the middle of a request. This one begins no transaction.
 void Connection::CloseAtServer() {
-  if (open() && shares_session()) PQsendFlushRequest(pq_->conn);
+  constexpr Duration kLongestWaitForPooler = 250ms;
+  if (!open() || !shares_session()) return Close();
+  PQsendFlushRequest(pq_->conn);
+  // It may have to open a session for the request, and would keep that one if it found its client gone by then.
+  // So neither TCP nor TLS ends before the pooler has hung up.
+  const Descriptor socket(fcntl(fd(), F_DUPFD_CLOEXEC, 0));
+  OmitCloseNotify(static_cast<ssl_st*>(PQsslStruct(pq_->conn, "OpenSSL")));
   Close();
+  Deadline::In(kLongestWaitForPooler).Wait(socket.fd(), POLLIN);
 }
 
 bool Connection::HasNewBackend(const Deadline& deadline) {

@@ -66,9 +66,8 @@ Next RouteEye::LookFresh(const Deadline& deadline) {
     const SqlLook landed = Poll(deadline);
     const bool is_right = landed.answer == Answer::kAnswered && LandsRight(kind_, accepts_primary_, landed);
     if (!is_right) InvalidateAddress(connection.host());  // the name may follow the leader
-    const bool kept_uses_fallback =
-        board_->With([&](const DataSet& d) { return d.routes().Kept(site_.site, kind_).uses_fallback; });
-    if (!IsTimeout(landed.answer)) connection.EndLogin(kept_uses_fallback, deadline);
+    const bool kept_is_confined = board_->With([&](const DataSet& d) { return d.routes().Kept(site_.site, kind_).is_confined; });
+    if (!IsTimeout(landed.answer)) connection.EndLogin(/*spares_database=*/!kept_is_confined, deadline);
   }
   // Each poll of the open session may bring the next login forward.
   const Instant recheck = NextMoment(begin, kKeptInterval);
@@ -130,14 +129,14 @@ Next BackendEye::Look(const Deadline& deadline) {
     return {.status = {}, .at = due == Instant::max() ? NextMoment(begin, 1s) : due, .tried = false};
   last_login_ = begin;
   BackendLook look{name_, {}};
-  const auto [responds, uses_fallback] = board_->With([&](const DataSet& d) {
+  const auto [responds, polls_are_confined] = board_->With([&](const DataSet& d) {
     const auto backend = d.backends().all().find(name_);
     const bool answers = backend != d.backends().all().end() && d.AnswersSql(backend->second.member, begin);
-    return std::pair(answers, answers && d.members().all().at(backend->second.member).sql->uses_fallback);
+    return std::pair(answers, answers && d.members().all().at(backend->second.member).sql->IsConfined());
   });
   connection.NoteStall(responds ? LoginStall::kAtServer : LoginStall::kUnknown);
   const absl::Status status = as_application_ ? LogIn(deadline, look.landed) : session_.See(deadline, look.landed);
-  if (look.landed.answer != Answer::kTimeout) connection.EndLogin(uses_fallback, deadline);
+  if (look.landed.answer != Answer::kTimeout) connection.EndLogin(/*spares_database=*/!polls_are_confined, deadline);
   board_->Post({{"backend " + name_, begin, Clock::now()}, {}, std::move(look)});
   // The address may be open only to HAProxy, which is no fault of the exporter's configuration.
   has_worked_ = has_worked_ || status.ok();

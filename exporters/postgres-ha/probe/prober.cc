@@ -158,7 +158,7 @@ PostgresProber::Polled PostgresProber::ReadPolls() const {
     const SqlLook& poll = *member.sql;
     Polled polled{absl::OkStatus(), poll.version, member.server.start_unix_seconds};
     polled.uses_fallback = poll.uses_fallback;
-    polled.is_confined = poll.answer == Answer::kAnswered && !poll.uses_fallback && !poll.is_leaving;
+    polled.is_confined = poll.IsConfined();
     if (!member.poll.failing_since) return polled;
     const bool may_be_busy = IsTimeout(poll.answer) || !poll.direct_path_error.empty();
     if (!may_be_busy || Clock::now() - *member.poll.failing_since >= kSilenceUntilDown)

@@ -211,7 +211,7 @@ bool Routes::Step(const Evidence& e, const RouteLook& look, const Landing& lande
   if (look.landed.answer == Answer::kAnswered) w.pooler_error.reset();
   w.client_address = look.landed.client_address;
   w.yields_to_pool = look.landed.yields_to_pool;
-  w.uses_fallback = look.landed.uses_fallback || look.landed.is_leaving;
+  if (look.landed.answer == Answer::kAnswered) w.is_confined = look.landed.IsConfined();
   w.pooled = look.landed.pooled;
   w.error = look.landed.error;
   if (look.fresh && landed_on.kind != Landing::Kind::kUnknown)

@@ -57,6 +57,23 @@ struct Watch {
   }
 };
 
+// The first test login may end before the first poll of the kept session, and must then leave nothing in a pool.
+TEST(Routes, KeptSessionIsConfinedOnlyOnceItHasRespondedAndStays) {
+  Watch watch;
+  const auto is_confined = [&] { return watch.routes.Kept("on-premise", kRw).is_confined; };
+  EXPECT_FALSE(is_confined());
+  watch.See(0, 1, kRw, false, Failed(Answer::kTimeout));
+  EXPECT_FALSE(is_confined());
+  SqlLook leaving = Primary(1), moved = Primary(1);
+  leaving.is_leaving = moved.uses_fallback = true;
+  watch.See(1, 0.001, kRw, false, leaving);
+  EXPECT_FALSE(is_confined());
+  watch.See(2, 0.001, kRw, false, moved);
+  EXPECT_FALSE(is_confined());
+  watch.See(3, 0.001, kRw, false, Primary(1));
+  EXPECT_TRUE(is_confined());
+}
+
 TEST(Routes, ANewSessionDecidesAKeptOneDatesTheStart) {
   Watch watch;
   for (double t = 0; t < 20; t += 0.25) {

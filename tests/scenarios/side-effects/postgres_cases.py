@@ -5,6 +5,7 @@ import signal
 from contextlib import closing
 
 from rig import patroni
+from rig.certificates import NEW_CERTIFICATE
 from rig.postgres import PASSWORD, POOLER_PORT, Postgres, connect, initdb, postgres_config, sql
 from rig.proxies import add_tcp_route, drain_tcp_route, reload_haproxy
 from rig.waiting import happens, until
@@ -236,13 +237,22 @@ def pgbouncer(trial: Trial, mode: str) -> None:
     trial.compare("RECONNECT and WAIT_CLOSE", lambda: console("reconnect", "wait_close"))
 
 
-@case()
-def pooler_as_route(trial: Trial) -> None:
-    """PgBouncer keeps a server connection long after the login that has caused it."""
+@case({"plain": "disable", "tls": "require"})
+def pooler_as_route(trial: Trial, sslmode: str) -> None:
+    """PgBouncer keeps a server connection long after the login that has caused it. At each start, three logins race for them."""
     shop = Shop(trial)
-    pooler = shop.add_pooler(stats_users="exporter")
+    shop.machine.run(*NEW_CERTIFICATE, "-subj", "/CN=db1", "-keyout", "key", "-out", "certificate")
+    pooler = shop.add_pooler(stats_users="exporter", client_tls_sslmode=sslmode, client_tls_key_file="key",
+                             client_tls_cert_file="certificate")
     shop.watch(SETUPS["routes"], routes={"rw": pooler}, pgbouncer={"addresses": [pooler]})
     shop.confirm_login()
+    for start in range(10):
+        trial.compare(f"createdb --template after start {start}", lambda: shop.tool("createdb", "--template", "shop", "copy"))
+        shop.tool("dropdb", "--if-exists", "copy")
+        if trial.exporter:
+            trial.exporter.stop()
+            trial.exporter.start()
+            trial.confirm_healthy()
     trial.compare("dropdb", lambda: shop.tool("dropdb", "shop"))
 
 
