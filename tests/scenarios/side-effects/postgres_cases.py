@@ -291,6 +291,8 @@ def patroni_cluster(trial: Trial, setup: Setup) -> None:
     trial.compare("dead rows after VACUUM", lambda: dead_rows_kept(lambda *statements: sql(first.address, *statements, dbname="shop")))
     trial.compare("switchover", lambda: cluster.request("POST", "/switchover", {"leader": first.name, "candidate": second.name}))
     trial.compare("the former leader streams", lambda: until("it streams", cluster.is_complete))
+    # Patroni refuses a restart until it has finished the demotion, which may be seconds later.
+    until("its Patroni follows", lambda: f"following a leader ({second.name})" in first.read("patroni.log"))
     trial.compare("restart of the standby", lambda: patroni.request(first, "/restart", "POST", {}))
     trial.confirm_healthy()
     trial.compare("rows", lambda: sql(second.address, ROWS, dbname="shop"))
