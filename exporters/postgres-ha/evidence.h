@@ -88,7 +88,7 @@ struct SqlLook {
   bool is_leaving = false;              // A lasting session is about to move there.
   // Whether it has the role of the one that is written to.
   bool Writable() const { return answer == Answer::kAnswered && !in_recovery && !read_only; }
-  // Whether a lasting session is known to stay in the configured database. Only then need short logins not spare it.
+  // Whether a lasting session is known to stay in the configured database. Otherwise short logins must leave nothing there.
   bool IsConfined() const { return answer == Answer::kAnswered && !uses_fallback && !is_leaving; }
 };
 

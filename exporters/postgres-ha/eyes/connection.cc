@@ -213,8 +213,8 @@ void Connection::CloseAtServer() {
   constexpr Duration kLongestWaitForPooler = 250ms;
   if (!open() || !shares_session()) return Close();
   PQsendFlushRequest(pq_->conn);
-  // It may have to open a session for the request, and would keep that one if it found its client gone by then.
-  // So neither TCP nor TLS ends before the pooler has hung up.
+  // The pooler may have to open a session for the request, and keeps that one if its client has gone by then.
+  // So the TCP and TLS connections stay open until the pooler hangs up.
   const Descriptor socket(fcntl(fd(), F_DUPFD_CLOEXEC, 0));
   OmitCloseNotify(static_cast<ssl_st*>(PQsslStruct(pq_->conn, "OpenSSL")));
   Close();

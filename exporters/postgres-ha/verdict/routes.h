@@ -41,7 +41,7 @@ struct RoutePolls {
   std::map<std::string, Instant> reached; // The members that new sessions have reached lately, and when.
   double other_sessions = 0;              // that reached no member
   bool yields_to_pool = false;            // see SqlLook
-  bool is_confined = false;               // see SqlLook; of the last poll that was answered
+  bool is_confined = false;               // See SqlLook. A failed poll does not change it.
   bool has_room = false;                  // for a new session beside the one that is kept
   std::optional<Instant> timing_out_since;
   bool lacks_replica = false;             // A read port closes each connection, and its site has no replica to offer.
