@@ -26,10 +26,7 @@ struct Summary {
     const bool has_unverified_file = snapshot.last_run && snapshot.last_run->outcome == LastRun::kUnverified;
     return snapshot.recovery.has_valid_backup.IsUnknown() || has_unverified_file;
   }
-  bool AwaitsFirstDownload() const {
-    const bool is_in_s3 = !snapshot.options.places.empty() && snapshot.options.places.at(0).source.s3;
-    return is_in_s3 && !snapshot.last_run && snapshot.newest_state == FileState::kUnchecked;
-  }
+  bool AwaitsFirstRead() const { return !snapshot.last_run && snapshot.unchecked_since; }
   bool MayLackData() const { return is_in_danger || !snapshot.shrunk.empty() || snapshot.damaged; }
   bool HasOffsitePlace() const {
     const auto& places = snapshot.options.places;
@@ -213,8 +210,8 @@ Report BackupsPage::Describe(const Now& now) {
     const bool is_in_danger = !faults.empty() && faults.at(0).cause->level == FaultLevel::kDanger;
     backups.push_back({snapshot, StatusCardOf(snapshot, now), is_in_danger});
     const Grade grade = LastOf(backups).card.grade;
-    const bool is_downloading = LastOf(backups).AwaitsFirstDownload() && faults.size() == 1;
-    has_other_doubt |= grade == Grade::kUnknown && !is_downloading;
+    const bool only_awaits_read = LastOf(backups).AwaitsFirstRead() && faults.size() == 1;
+    has_other_doubt |= grade == Grade::kUnknown && !only_awaits_read;
     report.is_unprotected |= is_in_danger && IsUnprotected(snapshot, *faults.at(0).cause, now);
     for (const std::string& notice : {ArchivingNoticeOf(snapshot), DownloadNoticeOf(snapshot, now)})
       if (!notice.empty()) report.unmet_objectives.push_back(notice);

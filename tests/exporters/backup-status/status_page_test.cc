@@ -92,17 +92,18 @@ TEST(BackupPage, ManyHealthyBackupsAreSummarised) {
   EXPECT_EQ(report.events.size(), 5u);  // The 75 good runs are left out.
 }
 
-TEST(BackupPage, OnlyADownloadExcusesAnUnknownStatus) {
+TEST(BackupPage, OnlyAFirstReadExcusesAnUnknownStatus) {
   const auto report_on = [](const std::string& source, const std::vector<BackupFile>& files) {
     Watched w("backups: [{name: orders, schedule: {every: 6h}, places: [{name: a, " + source + "}]}]");
     w.List(6.5, "a", files);
     return BackupsPage({BoardOf(w)}, nullptr).Describe(HourNow(6.5));
   };
-  const std::string bucket = "s3: {url: 'https://s3.example', bucket: backups}";
-  EXPECT_EQ(report_on(bucket, {FileOf(6)}).now.grade, Grade::kUnknown);
-  EXPECT_TRUE(report_on(bucket, {FileOf(6)}).awaits_download);
-  EXPECT_FALSE(report_on(bucket, {}).awaits_download);
-  EXPECT_FALSE(report_on("directory: /backups", {FileOf(6)}).awaits_download);
+  for (const char* source : {"s3: {url: 'https://s3.example', bucket: backups}", "directory: /backups"}) {
+    SCOPED_TRACE(source);
+    EXPECT_EQ(report_on(source, {FileOf(6)}).now.grade, Grade::kUnknown);
+    EXPECT_TRUE(report_on(source, {FileOf(6)}).awaits_download);
+    EXPECT_FALSE(report_on(source, {}).awaits_download);
+  }
 }
 
 // A run fails at 06:12, and the backup of 06:00 must be complete by 07:00.
