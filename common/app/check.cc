@@ -107,7 +107,7 @@ int PrintReports(const std::vector<Report>& reports) {
                 report.now.lead.empty() ? "" : (". " + report.now.lead).c_str());
     for (auto& sentence : report.unmet_objectives) std::printf("    Warning: %s\n", OneLine(sentence).c_str());
     if (report.now.grade == Grade::kGood) continue;
-    const bool is_tolerated = report.now.grade == Grade::kWarn || report.awaits_download;
+    const bool is_tolerated = report.now.grade == Grade::kWarn || report.awaits_first_read;
     if (!is_tolerated || report.is_unprotected) ++bad;
     for (auto& [what, words] : report.now.rows) std::printf("    %s: %s\n", what.c_str(), OneLine(words).c_str());
   }

@@ -134,8 +134,8 @@ struct Report {
   // One sentence for each objective that the servers' own settings cannot meet, for --check-config=connect.
   std::vector<std::string> unmet_objectives = {};
   std::vector<std::string> failed_machines = {};  // See failed_machines.h.
-  bool is_unprotected = false;   // Backups lack data. That is no outage, but fails --check-config=connect.
-  bool awaits_download = false;  // The status is unknown only until a download ends, for which that check cannot wait.
+  bool is_unprotected = false;     // Backups lack data. That is no outage, but fails --check-config=connect.
+  bool awaits_first_read = false;  // The status is unknown only until a backup has been read. That check passes.
 };
 
 std::vector<Story> NewestFirst(std::vector<Story> stories);

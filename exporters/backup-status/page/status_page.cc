@@ -232,7 +232,7 @@ Report BackupsPage::Describe(const Now& now) {
   std::vector<DrillSnapshot> drills;
   if (drills_) drills = drills_->With([&](const Drills& all) { return all.Snapshot(now); });
   report.now = WithDrills(NowCardOf(backups), drills, now);
-  report.awaits_download = report.now.grade == Grade::kUnknown && !has_other_doubt;
+  report.awaits_first_read = report.now.grade == Grade::kUnknown && !has_other_doubt;
   report.next = NextCardOf(backups, drills, now);
   report.tables.push_back(TableOf(backups, now));
   return report;

@@ -101,8 +101,8 @@ TEST(BackupPage, OnlyAFirstReadExcusesAnUnknownStatus) {
   for (const char* source : {"s3: {url: 'https://s3.example', bucket: backups}", "directory: /backups"}) {
     SCOPED_TRACE(source);
     EXPECT_EQ(report_on(source, {FileOf(6)}).now.grade, Grade::kUnknown);
-    EXPECT_TRUE(report_on(source, {FileOf(6)}).awaits_download);
-    EXPECT_FALSE(report_on(source, {}).awaits_download);
+    EXPECT_TRUE(report_on(source, {FileOf(6)}).awaits_first_read);
+    EXPECT_FALSE(report_on(source, {}).awaits_first_read);
   }
 }
 
