@@ -75,7 +75,8 @@ TEST(SiteIsolatedLab, AnIsolatedExporterReportsNoSiteAsDown) {
   SiteProgram program(SiteLab::The().Config());
   AwaitUp(program);
   std::deque<SiteFault> faults;
-  for (auto* server : {"authoritative", "cache1", "cache2", "pinned", "on-premise", "cloud"})
+  // Unbound comes right after its upstream. Without that server it backs off, and its clients have a real outage.
+  for (auto* server : {"authoritative", "pinned", "cache1", "cache2", "on-premise", "cloud"})
     faults.emplace_back(server, "hung");
   program.Await(30 * kSlower, "it knows that it is cut off",
                 [](const Page& p) { return p.Is("site_observer_isolated", {}, 1); });
