@@ -93,11 +93,12 @@ checks(incidents_returns ${notifications} tests/alerts COMMAND ${idle} ${tests}/
 checks(incidents_many_checks ${notifications} tests/alerts COMMAND ${idle} ${tests}/alerts/incidents/many_checks)
 checks(scrape_phases ${notifications} tests/alerts tests/alerts/scrape-phases COMMAND ${idle} ${tests}/alerts/scrape-phases/run)
 checks(scrape_phases_judge tests/alerts/incidents tests/alerts/scrape-phases COMMAND ${idle} ${tests}/alerts/scrape-phases/run_test)
-checks(alerts alerts packaging/examples tests/alerts ${golden} tests/compatibility/releases COMMAND ${idle} ${tests}/alerts/run)
+checks(alerts alerts packaging/examples tests/alerts ${golden} COMMAND ${idle} ${tests}/alerts/run)
 checks(alerts_and_metrics basic COMMAND ${tests}/alerts/check)
 checks(alerts_and_causes basic COMMAND ${tests}/alerts/causes_test)
 checks(alerts_and_healthy_cases basic COMMAND ${tests}/alerts/healthy_cases_test)
 checks(alerts_size basic COMMAND ${tests}/alerts/size_test)
+checks(alerts_and_target_labels programs COMMAND ${tests}/alerts/target_labels_test ${PROJECT_BINARY_DIR})
 checks(month_rules alerts tests/alerts tests/alerts/month COMMAND ${idle} ${tests}/alerts/month/rules)
 checks(sentinelctl_commands programs COMMAND ${tests}/exporters/sentinelctl/commands_test ${PROJECT_BINARY_DIR})
 checks(coverage_gaps programs COMMAND ${tests}/common/coverage_test ${PROJECT_BINARY_DIR})
@@ -112,10 +113,11 @@ checks(month_reports exporters/sentinelctl tests/alerts/month COMMAND ${tests}/a
 checks(month_totals alerts exporters/sentinelctl tests/alerts/month COMMAND ${idle} ${tests}/alerts/month/totals ${PROJECT_BINARY_DIR})
 checks(lint always COMMAND ${idle} ${tests}/lint)
 checks(odr always COMMAND ${tests}/tools/check-odr ${PROJECT_BINARY_DIR})
-checks(released programs COMMAND ${tests}/compatibility/releases/check ${PROJECT_BINARY_DIR})
-checks(released_manifests always COMMAND ${tests}/compatibility/releases/manifests_test)
-checks(released_probes ${lab} ${drop_ins} exporters/site-probe tests/compatibility/releases
-  COMMAND ${tests}/compatibility/releases/probes ${PROJECT_BINARY_DIR})
+checks(released_interfaces programs COMMAND ${tests}/compatibility/interfaces/check ${PROJECT_BINARY_DIR})
+checks(released_data programs COMMAND ${tests}/compatibility/releases/check ${PROJECT_BINARY_DIR})
+checks(released_exceptions always COMMAND ${tests}/compatibility/exceptions_test)
+checks(released_probes ${lab} ${drop_ins} exporters/site-probe tests/compatibility/interfaces tests/compatibility/exceptions.yml
+  COMMAND ${tests}/compatibility/interfaces/probes ${PROJECT_BINARY_DIR})
 checks(replacing ${lab} ${drop_ins} alerts tests/compatibility/drop-in
   COMMAND ${tests}/compatibility/drop-in/run ${PROJECT_BINARY_DIR} PROPERTIES COST 300 PROCESSORS ${lab_slots})
 checks(replacing_exposure ${lab} ${drop_ins} packaging/healthy tests/compatibility/drop-in
@@ -123,7 +125,6 @@ checks(replacing_exposure ${lab} ${drop_ins} packaging/healthy tests/compatibili
 checks(replacing_graphs ${lab} exporters/postgres-ha exporters/redis-sentinel tests/compatibility/drop-in
   COMMAND ${tests}/compatibility/drop-in/graphs ${PROJECT_BINARY_DIR} PROPERTIES COST 100 PROCESSORS ${lab_slots})
 checks(released_pages always COMMAND ${tests}/compatibility/pages/pages_test)
-checks(released_chart release COMMAND ${tests}/compatibility/releases/chart)
 checks(gate always COMMAND ${tests}/tools/gate_test)
 checks(docs programs COMMAND ${tests}/packaging/docs/check ${PROJECT_BINARY_DIR})
 checks(runbooks always COMMAND ${tests}/packaging/docs/runbooks)

@@ -14,7 +14,7 @@ import yaml
 from rules import as_strings
 
 OTHER = {15: 60, 60: 15}
-UNITS = {"s": 1, "m": 60, "h": 3600}
+UNITS = {"s": 1, "m": 60, "h": 3600, "d": 86400}
 
 
 def seconds(text):

@@ -57,7 +57,7 @@ TEST(ReportJson, KeepsTheReleasedKeys) {
   const Report report{card, {card, Survival::kNo}, {}, {}, {}, "orders", "", {forecast}};
   const auto json = Json::Parse(ReportJson({report}, {"exporter", "1.0"}, {Instant(), 1.7e9}));
   ASSERT_TRUE(json.ok()) << json.status();
-  const std::string released = SourceText("tests/compatibility/releases/0.1.0-1404fe6/report-keys.txt");
+  const std::string released = SourceText("tests/compatibility/interfaces/recorded/report-keys.txt");
   for (std::string_view line : SplitWords(released, "\n")) {
     const auto words = SplitWords(line);
     EXPECT_EQ(TypeOf(ValueAt(json->view(), words.at(0))), words.at(1)) << line;

@@ -2,7 +2,6 @@
 import collections
 import math
 import pathlib
-import re
 from typing import Iterator, NamedTuple, Optional
 
 import yaml
@@ -27,7 +26,6 @@ class Tree(NamedTuple):
     """What one checkout expects and defines."""
     faults: dict[str, list[Expectation]]
     priorities: dict[str, str]
-    successors: dict[str, str]  # Of merged alerts.
 
 
 def read_tree(root: pathlib.Path) -> Tree:
@@ -37,9 +35,7 @@ def read_tree(root: pathlib.Path) -> Tree:
             for rule in group["rules"]:
                 if "alert" in rule:  # If several rules share a name, the least urgent one counts.
                     priorities[rule["alert"]] = max(rule["labels"]["priority"], priorities.get(rule["alert"], ""))
-    successors = {path.stem: found[1] for path in (root / "alerts/runbooks").glob("*.md") if path.stem not in priorities
-                  if (found := re.search(r"Replaced by \[(\w+)\]\(\1\.md\)", path.read_text(encoding="utf-8")))}
-    return Tree(read_suites(root), priorities, successors)
+    return Tree(read_suites(root), priorities)
 
 
 def record_of(tree: Tree) -> str:
@@ -60,7 +56,6 @@ def limit(seconds: Optional[float]) -> float:
 def shortfalls(recorded: list[Page], tree: Tree) -> Iterator[str]:
     """Judges the pages of one alert in one fault. There are several if the alert had to page more than once."""
     fault, alert, priority, _ = recorded[0]
-    alert = tree.successors.get(alert, alert)
     if fault not in tree.faults:
         yield "has lost its fault"
         return
@@ -86,9 +81,3 @@ def losses(record: str, tree: Tree) -> set[str]:
     for page in pages_in(record):
         groups[page.fault, page.alert].append(page)
     return {f"{fault} {alert} {text}" for (fault, alert), pages in groups.items() for text in shortfalls(pages, tree)}
-
-
-def complaints(lost: set[str], exceptions: dict[str, Optional[str]]) -> list[str]:
-    excused = {loss for loss, reason in exceptions.items() if reason and reason.strip()}
-    return [*(f"LOST: {loss}" for loss in sorted(lost - excused)),
-            *(f"STALE EXCEPTION: {loss}" for loss in sorted(exceptions.keys() - lost))]

@@ -31,22 +31,26 @@ TOLERANCE = 0.01
 YEAR = 365 * 86400
 
 
-def as_of_now(state: dict[str, Any]) -> dict[str, Any]:
-    """Moves all times, as if the file had just been saved before a reboot. Some facts expire within minutes."""
-    if "saved_unix_seconds" not in state:
-        return state
-    saved = state["saved_unix_seconds"]
-    shift = math.floor(time.time() - saved)
+def shifted_to_now(value: Any, moment: float) -> Any:
+    """Moves all times by the same whole seconds, so that `moment` has just passed."""
+    shift = math.floor(time.time() - moment)
 
     def moved(value: Any) -> Any:
         if isinstance(value, dict):
             return {key: moved(member) for key, member in value.items()}
         if isinstance(value, list):
             return [moved(item) for item in value]
-        is_time = isinstance(value, (int, float)) and abs(value - saved) < YEAR
+        is_time = isinstance(value, (int, float)) and abs(value - moment) < YEAR
         return value + shift if is_time else value
 
-    return {**moved(state), "boot_id": "another"}
+    return moved(value)
+
+
+def as_of_now(state: dict[str, Any]) -> dict[str, Any]:
+    """Moves all times, as if the file had just been saved before a reboot. Some facts expire within minutes."""
+    if "saved_unix_seconds" not in state:
+        return state
+    return {**shifted_to_now(state, state["saved_unix_seconds"]), "boot_id": "another"}
 
 
 def values_below(value: Any) -> list[Any]:
