@@ -82,10 +82,12 @@ scrapeConfig:
     site-probe: blackbox
   relabelings: []            # Applied after the chart's own.
 
-# Enable the rules in one release for each Prometheus. They cover exporters in all namespaces.
+# Enable the rules in one release for each Prometheus. They cover all kinds of exporters, in all namespaces.
 prometheusRule:
   enabled: false
-  exporters: []              # The kinds of exporters that run in other releases, such as redis-sentinel.
+  # The kinds of exporters that run in other releases, such as redis-sentinel. The dashboards then show them, and an alert
+  # fires if Prometheus has never had a target for one.
+  exporters: []
   labels: {}
   links:                     # The addresses with which the links in alerts begin.
     runbooks: ""             # Any exporter serves the runbooks. Default: the Ingress of this release.

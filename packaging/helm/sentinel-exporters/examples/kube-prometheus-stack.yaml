@@ -1,5 +1,5 @@
 # Add this to the values of your exporters if kube-prometheus-stack is installed as the release "monitoring".
-# Further releases need only serviceMonitor and alertmanagerConfig. List their kinds of exporters in prometheusRule.exporters.
+# Further releases need only serviceMonitor and alertmanagerConfig. For the dashboards, list their kinds of exporters in prometheusRule.exporters.
 serviceMonitor: {enabled: true, labels: {release: monitoring}}
 prometheusRule:
   enabled: true

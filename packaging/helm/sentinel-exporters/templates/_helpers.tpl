@@ -58,8 +58,8 @@ http://{{ $exporter.fullname }}.{{ (index . 0).Release.Namespace }}.svc:{{ $expo
 {{- kindIs "string" $config | ternary $config (toYaml $config) -}}
 {{- end -}}
 
-{{/* The exporters whose rules this release installs, as a JSON list. */}}
-{{- define "sentinel.exportersWithRules" -}}
+{{/* The exporters that the rules of this release expect to exist, as a JSON list. */}}
+{{- define "sentinel.expectedExporters" -}}
 {{- $own := include "sentinel.exporters" . | fromYaml | keys -}}
 {{- $names := concat $own (.Values.prometheusRule.exporters | default list) | uniq | sortAlpha -}}
 {{- .Values.prometheusRule.enabled | ternary $names list | toJson -}}

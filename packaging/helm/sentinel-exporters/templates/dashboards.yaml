@@ -3,8 +3,8 @@
 {{- /* The chart provisions no data source, so its dashboards start with Grafana's default. */}}
 {{- $provisioned := `"text":"Sentinel","value":"sentinel-prometheus"` }}
 {{- if $values.enabled }}
-{{- /* They fit the exporters that have rules. Without rules the exporters of other releases are unknown, so every panel stays. */}}
-{{- $exporters := include "sentinel.exportersWithRules" . | fromJsonArray | join "," }}
+{{- /* They fit the exporters that the rules expect. Without rules the exporters of other releases are unknown, so every panel stays. */}}
+{{- $exporters := include "sentinel.expectedExporters" . | fromJsonArray | join "," }}
 {{- $layouts := .Files.Get "dashboard-layouts.json" | mustFromJson }}
 {{- range $path, $_ := .Files.Glob "dashboards/*.json" }}
 {{- $name := base $path | trimSuffix ".json" }}

@@ -1,11 +1,14 @@
 {{- /* rules/ links to alerts/. The files are read as data, because Helm would take their {{ $labels }} for its own. */}}
 {{- $values := .Values.prometheusRule }}
-{{- $exporters := include "sentinel.exportersWithRules" . | fromJsonArray }}
+{{- $expected := include "sentinel.expectedExporters" . | fromJsonArray }}
 {{- if $values.enabled }}
-{{- if not $exporters }}{{ fail "prometheusRule needs an enabled exporter, or the names of those in other releases in prometheusRule.exporters" }}{{ end }}
-{{- range $name := concat $exporters (list "nodes" "month" "links") }}
+{{- range $name := list "backup-status" "pihole" "postgres-ha" "redis-sentinel" "site-probe" "nodes" "month" "links" }}
 {{- $rules := get $values.files $name | default ($.Files.Get (printf "rules/%s.yml" $name)) | fromYaml }}
 {{- if not $rules.groups }}{{ fail (printf "prometheusRule.files.%s is not a rule file" $name) }}{{ end }}
+{{- /* Another release may have any exporter. One that is not expected is missed only once Prometheus has had a target for it. */}}
+{{- range $rules.groups }}{{ range .rules }}{{ if and (hasSuffix "NoExporter" (get . "alert")) (not (has $name $expected)) }}
+  {{- $_ := set . "expr" (regexReplaceAll `absent\(\s*up\{[^}]*\}\s*\)` .expr "(vector(0) > 0)") }}
+{{- end }}{{ end }}{{ end }}
 {{- range $rules.groups }}{{ range .rules }}{{ if eq (get . "record") "sentinel:links" }}
   {{- $labels := .labels }}
   {{- $ingress := include "sentinel.ingressUrl" $ }}
