@@ -332,10 +332,7 @@ groups:
             count_over_time(ha_service_up{exported_service=""}[90s])
             < count_over_time(ha_service_up{exported_service=""}[90s] offset 90s) - 1
           )
-          unless on (namespace, env, environment, team, job, instance) (
-            changes(sentinel_exporter_start_time_seconds[4m]) > 0
-            or changes(process_start_time_seconds{job=~"postgres-ha|redis-sentinel|pihole|backup-status|site-probe"}[4m]) > 0
-          )
+          unless on (namespace, env, environment, team, job, instance) changes(sentinel_exporter_start_time_seconds[4m]) > 0
 
       # The sum according to each exporter, also if it was blind or out of reach. A new exporter continues the merged sum.
       - record: month:candidate_seconds

@@ -825,12 +825,8 @@ groups:
                   )
                   + on (namespace, env, environment, team, job, instance) group_left ()
                     max by (namespace, env, environment, team, job, instance) (
-                      (
-                        sentinel_exporter_start_time_seconds - sentinel_exporter_time_seconds
-                        + timestamp(sentinel_exporter_time_seconds)
-                      )
-                      or sentinel_exporter_start_time_seconds
-                      or process_start_time_seconds{job="pihole"}
+                      sentinel_exporter_start_time_seconds - sentinel_exporter_time_seconds
+                      + timestamp(sentinel_exporter_time_seconds)
                     )
                 )
                 < on (namespace, env, environment, team, service, scope) group_left ()

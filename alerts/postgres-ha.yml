@@ -6,22 +6,6 @@ groups:
   - name: postgres-ha
     interval: 5s
     rules:
-      # Older exporters do not report how long an outage has lasted, and their clock may be wrong. Their outages count from
-      # the first scrape that showed them.
-      - record: postgres:seen_down_since:old_exporters
-        expr: >-
-          (postgres:seen_down_since:old_exporters or timestamp(ha_service_up{service=~"postgres.*",exported_service=""}))
-          and last_over_time(ha_service_up{service=~"postgres.*",exported_service=""}[3m]) == 0
-          unless ha_open_outage_seconds{service=~"postgres.*",exported_service=""}
-
-      - record: postgres:outage_seconds:old_exporters
-        expr: >-
-          (
-            timestamp(ha_service_up{service=~"postgres.*",exported_service=""})
-            - (postgres:seen_down_since:old_exporters and present_over_time(postgres:seen_down_since:old_exporters[89s]))
-          )
-          and (ha_service_up{service=~"postgres.*",exported_service=""} and present_over_time(ha_service_up[89s]))
-
       # The time that an automatic failover needs: the configured failover_time, or the time for Patroni's lock to expire and
       # its loop to notice. It is 0 without either, and never longer than the RTO. The threshold
       # postgres:promotion_margin_seconds (15 s) is added, so raise that if a single server may be down for longer.
@@ -389,14 +373,8 @@ groups:
           (
             (
               min by (namespace, env, environment, team, service, scope) (
-                (
-                  ha_open_outage_seconds{service="postgres",exported_service=""}
-                  and present_over_time(ha_open_outage_seconds[89s])
-                )
-                or (
-                  postgres:outage_seconds:old_exporters{service="postgres"}
-                  and present_over_time(postgres:outage_seconds:old_exporters[89s])
-                )
+                ha_open_outage_seconds{service="postgres",exported_service=""}
+                and present_over_time(ha_open_outage_seconds[89s])
               )
               and (
                 max by (namespace, env, environment, team, service, scope) (
@@ -471,14 +449,8 @@ groups:
           (
             (
               min by (namespace, env, environment, team, service, scope) (
-                (
-                  ha_open_outage_seconds{service="postgres",exported_service=""}
-                  and present_over_time(ha_open_outage_seconds[89s])
-                )
-                or (
-                  postgres:outage_seconds:old_exporters{service="postgres"}
-                  and present_over_time(postgres:outage_seconds:old_exporters[89s])
-                )
+                ha_open_outage_seconds{service="postgres",exported_service=""}
+                and present_over_time(ha_open_outage_seconds[89s])
               )
               and (
                 max by (namespace, env, environment, team, service, scope) (
@@ -562,13 +534,7 @@ groups:
             or (
               ha_split_brain_seconds_total{service="postgres",exported_service=""} > 0
               and on (namespace, env, environment, team, job, instance) (
-                (
-                  (
-                    sentinel_exporter_time_seconds
-                    - (sentinel_exporter_start_time_seconds or process_start_time_seconds{job="postgres-ha"})
-                  )
-                  or time() - process_start_time_seconds{job="postgres-ha"}
-                ) < 300
+                sentinel_exporter_time_seconds - sentinel_exporter_start_time_seconds < 300
               )
             )
             or (
@@ -694,14 +660,8 @@ groups:
           (
             (
               min by (namespace, env, environment, team, service, scope) (
-                (
-                  ha_open_outage_seconds{service="postgres_rw",exported_service=""}
-                  and present_over_time(ha_open_outage_seconds[89s])
-                )
-                or (
-                  postgres:outage_seconds:old_exporters{service="postgres_rw"}
-                  and present_over_time(postgres:outage_seconds:old_exporters[89s])
-                )
+                ha_open_outage_seconds{service="postgres_rw",exported_service=""}
+                and present_over_time(ha_open_outage_seconds[89s])
               )
               and (
                 max by (namespace, env, environment, team, service, scope) (
@@ -770,14 +730,8 @@ groups:
             (
               (
                 min by (namespace, env, environment, team, service, scope) (
-                  (
-                    ha_open_outage_seconds{service="postgres_rw",exported_service=""}
-                    and present_over_time(ha_open_outage_seconds[89s])
-                  )
-                  or (
-                    postgres:outage_seconds:old_exporters{service="postgres_rw"}
-                    and present_over_time(postgres:outage_seconds:old_exporters[89s])
-                  )
+                  ha_open_outage_seconds{service="postgres_rw",exported_service=""}
+                  and present_over_time(ha_open_outage_seconds[89s])
                 )
                 and (
                   max by (namespace, env, environment, team, service, scope) (
@@ -819,72 +773,6 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # When the site failed behind whose link the service was. Its downtime begins only then. The value stays for a day.
-      - record: postgres:site_lost_timestamp_seconds
-        expr: >-
-          (
-            0 * last_over_time(postgres:behind_link[1m])
-            + on (namespace, env, environment, team) group_left () max by (namespace, env, environment, team) (
-              (
-                (
-                  ha_open_outage_start_timestamp_seconds{service="site",exported_service=""}
-                  - on (namespace, env, environment, team, job, instance) group_left ()
-                    max by (namespace, env, environment, team, job, instance) (
-                      sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
-                    )
-                )
-                or ha_open_outage_start_timestamp_seconds{service="site",exported_service=""}
-              )
-              and on (namespace, env, environment, team, scope) label_join(
-                postgres:unreached_sites and present_over_time(postgres:unreached_sites[89s])
-                and (postgres:site_up:fresh and present_over_time(postgres:site_up:fresh[89s])) == 0,
-                "scope", "", "target_site"
-              )
-            )
-          )
-          or last_over_time(postgres:site_lost_timestamp_seconds[5m]) > time() - 86400
-
-      # What the exporters report that were there when the last one saw the service fail. An exporter that joins later was
-      # blind, and would shorten the outage. Thresholds: postgres:same_failure_seconds = 15.
-      - record: postgres:witnessed_outage_seconds
-        expr: >-
-          (
-            (
-              (
-                timestamp(ha_open_outage_seconds)
-                - on (namespace, env, environment, team, scope) group_left ()
-                  max by (namespace, env, environment, team, scope) (
-                    postgres:site_lost_timestamp_seconds and present_over_time(postgres:site_lost_timestamp_seconds[89s])
-                  )
-              ) >= 0
-              < (
-                (
-                  ha_open_outage_seconds{service=~"postgres.*",exported_service=""}
-                  and present_over_time(ha_open_outage_seconds[89s])
-                ) - 15
-              )
-            )
-            or (
-              ha_open_outage_seconds{service=~"postgres.*",exported_service=""}
-              and present_over_time(ha_open_outage_seconds[89s])
-            )
-          )
-          and (
-            postgres:witnessed_outage_seconds
-            or on (namespace, env, environment, team, service, scope) ha_open_outage_seconds{exported_service=""}
-          )
-          and on (namespace, env, environment, team, service, scope) (
-            max by (namespace, env, environment, team, service, scope) (
-              ha_service_up{service=~"postgres.*",exported_service=""} and present_over_time(ha_service_up[89s])
-            ) == 0
-          )
-          unless on (namespace, env, environment, team, scope) (
-            postgres:behind_link and present_over_time(postgres:behind_link[89s])
-          )
-
-  - name: postgres-ha-2
-    interval: 5s
-    rules:
       # The lowest share of downtime if all exporters have just seen a failure, or else 0. One exporter may have a broken
       # network. Thresholds: postgres:recent_failure_seconds = 75.
       - record: postgres:failing_again
@@ -992,6 +880,69 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
+      # When the site failed behind whose link the service was. Its downtime begins only then. The value stays for a day.
+      - record: postgres:site_lost_timestamp_seconds
+        expr: >-
+          (
+            0 * last_over_time(postgres:behind_link[1m])
+            + on (namespace, env, environment, team) group_left () max by (namespace, env, environment, team) (
+              (
+                (
+                  ha_open_outage_start_timestamp_seconds{service="site",exported_service=""}
+                  - on (namespace, env, environment, team, job, instance) group_left ()
+                    max by (namespace, env, environment, team, job, instance) (
+                      sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
+                    )
+                )
+                or ha_open_outage_start_timestamp_seconds{service="site",exported_service=""}
+              )
+              and on (namespace, env, environment, team, scope) label_join(
+                postgres:unreached_sites and present_over_time(postgres:unreached_sites[89s])
+                and (postgres:site_up:fresh and present_over_time(postgres:site_up:fresh[89s])) == 0,
+                "scope", "", "target_site"
+              )
+            )
+          )
+          or last_over_time(postgres:site_lost_timestamp_seconds[5m]) > time() - 86400
+
+      # What the exporters report that were there when the last one saw the service fail. An exporter that joins later was
+      # blind, and would shorten the outage. Thresholds: postgres:same_failure_seconds = 15.
+      - record: postgres:witnessed_outage_seconds
+        expr: >-
+          (
+            (
+              (
+                timestamp(ha_open_outage_seconds)
+                - on (namespace, env, environment, team, scope) group_left ()
+                  max by (namespace, env, environment, team, scope) (
+                    postgres:site_lost_timestamp_seconds and present_over_time(postgres:site_lost_timestamp_seconds[89s])
+                  )
+              ) >= 0
+              < (
+                (
+                  ha_open_outage_seconds{service=~"postgres.*",exported_service=""}
+                  and present_over_time(ha_open_outage_seconds[89s])
+                ) - 15
+              )
+            )
+            or (
+              ha_open_outage_seconds{service=~"postgres.*",exported_service=""}
+              and present_over_time(ha_open_outage_seconds[89s])
+            )
+          )
+          and (
+            postgres:witnessed_outage_seconds
+            or on (namespace, env, environment, team, service, scope) ha_open_outage_seconds{exported_service=""}
+          )
+          and on (namespace, env, environment, team, service, scope) (
+            max by (namespace, env, environment, team, service, scope) (
+              ha_service_up{service=~"postgres.*",exported_service=""} and present_over_time(ha_service_up[89s])
+            ) == 0
+          )
+          unless on (namespace, env, environment, team, scope) (
+            postgres:behind_link and present_over_time(postgres:behind_link[89s])
+          )
+
   - name: postgres-ha-normal
     interval: 15s
     rules:
@@ -1022,13 +973,7 @@ groups:
             or (
               ha_split_brain_seconds_total{service="postgres",exported_service=""} > 0
               and on (namespace, env, environment, team, job, instance) (
-                (
-                  (
-                    sentinel_exporter_time_seconds
-                    - (sentinel_exporter_start_time_seconds or process_start_time_seconds{job="postgres-ha"})
-                  )
-                  or time() - process_start_time_seconds{job="postgres-ha"}
-                ) < 300
+                sentinel_exporter_time_seconds - sentinel_exporter_start_time_seconds < 300
               )
             )
             or (
@@ -2956,12 +2901,8 @@ groups:
                   )
                   + on (namespace, env, environment, team, job, instance) group_left ()
                     max by (namespace, env, environment, team, job, instance) (
-                      (
-                        sentinel_exporter_start_time_seconds - sentinel_exporter_time_seconds
-                        + timestamp(sentinel_exporter_time_seconds)
-                      )
-                      or sentinel_exporter_start_time_seconds
-                      or process_start_time_seconds{job="postgres-ha"}
+                      sentinel_exporter_start_time_seconds - sentinel_exporter_time_seconds
+                      + timestamp(sentinel_exporter_time_seconds)
                     )
                 )
                 < on (namespace, env, environment, team, service, scope) group_left ()
@@ -3296,14 +3237,13 @@ groups:
                   max_over_time(postgres:loss_timestamp_seconds{kind="timeline_regression"}[1h])
                 )
             )
-            unless on (namespace, env, environment, team, pg_cluster, kind) label_replace(
-              label_replace(
-                last_over_time(ha_downtime_ratio{service="postgres",exported_service=""}[65m])
-                unless on (namespace, env, environment, team, scope)
+            unless (
+              postgres:lost_bytes:max1h{kind="older_data"}
+              unless on (namespace, env, environment, team, pg_cluster)
+                label_replace(
                   ha_cause_level_info{cause="older_data",exported_service=""},
-                "pg_cluster", "$1", "scope", "(.+)"
-              ),
-              "kind", "older_data", "", ""
+                  "pg_cluster", "$1", "scope", "(.+)"
+                )
             )
           )
           or (
@@ -3418,14 +3358,8 @@ groups:
       - alert: PostgresReadRouteDown
         expr: >-
           min by (namespace, env, environment, team, service, scope) (
-            (
-              ha_open_outage_seconds{service="postgres_ro",exported_service=""}
-              and present_over_time(ha_open_outage_seconds[89s])
-            )
-            or (
-              postgres:outage_seconds:old_exporters{service="postgres_ro"}
-              and present_over_time(postgres:outage_seconds:old_exporters[89s])
-            )
+            ha_open_outage_seconds{service="postgres_ro",exported_service=""}
+            and present_over_time(ha_open_outage_seconds[89s])
           )
           and (
             max by (namespace, env, environment, team, service, scope) (

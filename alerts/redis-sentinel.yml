@@ -9,22 +9,6 @@ groups:
   - name: redis-sentinel
     interval: 5s
     rules:
-      # Older exporters do not report how long an outage has lasted, and their clock may be wrong. Their outages count from
-      # the first scrape that showed them.
-      - record: redis:seen_down_since:old_exporters
-        expr: >-
-          (redis:seen_down_since:old_exporters or timestamp(ha_service_up{service="redis",exported_service=""}))
-          and last_over_time(ha_service_up{service="redis",exported_service=""}[3m]) == 0
-          unless ha_open_outage_seconds{service="redis",exported_service=""}
-
-      - record: redis:outage_seconds:old_exporters
-        expr: >-
-          (
-            timestamp(ha_service_up{service="redis",exported_service=""})
-            - (redis:seen_down_since:old_exporters and present_over_time(redis:seen_down_since:old_exporters[89s]))
-          )
-          and (ha_service_up{service="redis",exported_service=""} and present_over_time(ha_service_up[89s]))
-
       # The site of the master, or of the last one.
       - record: redis:master_site
         expr: >-
@@ -460,11 +444,8 @@ groups:
             (
               (
                 min by (namespace, env, environment, team, service, scope) (
-                  (
-                    ha_open_outage_seconds{service="redis",exported_service=""}
-                    and present_over_time(ha_open_outage_seconds[89s])
-                  )
-                  or (redis:outage_seconds:old_exporters and present_over_time(redis:outage_seconds:old_exporters[89s]))
+                  ha_open_outage_seconds{service="redis",exported_service=""}
+                  and present_over_time(ha_open_outage_seconds[89s])
                 )
                 and (
                   max by (namespace, env, environment, team, service, scope) (
@@ -643,13 +624,7 @@ groups:
             or (
               0 * ha_split_brain_seconds_total{service="redis",exported_service=""}
               and on (namespace, env, environment, team, job, instance) (
-                (
-                  (
-                    sentinel_exporter_time_seconds
-                    - (sentinel_exporter_start_time_seconds or process_start_time_seconds{job="redis-sentinel"})
-                  )
-                  or time() - process_start_time_seconds{job="redis-sentinel"}
-                ) < 300
+                sentinel_exporter_time_seconds - sentinel_exporter_start_time_seconds < 300
               )
             )
           )
@@ -672,13 +647,7 @@ groups:
                 or (
                   0 * ha_split_brain_seconds_total{service="redis",exported_service=""}
                   and on (namespace, env, environment, team, job, instance) (
-                    (
-                      (
-                        sentinel_exporter_time_seconds
-                        - (sentinel_exporter_start_time_seconds or process_start_time_seconds{job="redis-sentinel"})
-                      )
-                      or time() - process_start_time_seconds{job="redis-sentinel"}
-                    ) < 300
+                    sentinel_exporter_time_seconds - sentinel_exporter_start_time_seconds < 300
                   )
                 )
               )
@@ -1323,16 +1292,6 @@ groups:
           unless on (namespace, env, environment, team, master_name, node) (
             (redis:harmful_rejections{kind="clients"} and present_over_time(redis:harmful_rejections[89s])) == 0
           )
-          unless (
-            max by (namespace, env, environment, team, master_name, node, error) (
-              redis_sentinel_node_errors_total{error="NOAUTH"}
-              * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
-                topk by (namespace, env, environment, team, job, instance, node) (1, redis_sentinel_node_up >= bool 0)
-            )
-            unless on (namespace, env, environment, team, master_name, node) (
-              redis:harmful_rejections and present_over_time(redis:harmful_rejections[89s])
-            )
-          )
           unless on (namespace, env, environment, team, master_name) (
             redis:failover_blocked:fresh{reason="sentinels_rejected"}
             and present_over_time(redis:failover_blocked:fresh[89s])
@@ -1497,13 +1456,7 @@ groups:
                 or (
                   redis_sentinel_dataset_resets_total > 0
                   and on (namespace, env, environment, team, job, instance) (
-                    (
-                      (
-                        sentinel_exporter_time_seconds
-                        - (sentinel_exporter_start_time_seconds or process_start_time_seconds{job="redis-sentinel"})
-                      )
-                      or time() - process_start_time_seconds{job="redis-sentinel"}
-                    ) < 300
+                    sentinel_exporter_time_seconds - sentinel_exporter_start_time_seconds < 300
                   )
                 )
               )
@@ -1931,13 +1884,7 @@ groups:
               or (
                 redis_sentinel_canary_lost_writes_total > 0
                 and on (namespace, env, environment, team, job, instance) (
-                  (
-                    (
-                      sentinel_exporter_time_seconds
-                      - (sentinel_exporter_start_time_seconds or process_start_time_seconds{job="redis-sentinel"})
-                    )
-                    or time() - process_start_time_seconds{job="redis-sentinel"}
-                  ) < 300
+                  sentinel_exporter_time_seconds - sentinel_exporter_start_time_seconds < 300
                 )
               ),
               "scope", "$1", "master_name", "(.+)"
@@ -2597,12 +2544,8 @@ groups:
                   )
                   + on (namespace, env, environment, team, job, instance) group_left ()
                     max by (namespace, env, environment, team, job, instance) (
-                      (
-                        sentinel_exporter_start_time_seconds - sentinel_exporter_time_seconds
-                        + timestamp(sentinel_exporter_time_seconds)
-                      )
-                      or sentinel_exporter_start_time_seconds
-                      or process_start_time_seconds{job="redis-sentinel"}
+                      sentinel_exporter_start_time_seconds - sentinel_exporter_time_seconds
+                      + timestamp(sentinel_exporter_time_seconds)
                     )
                 )
                 < on (namespace, env, environment, team, service, scope) group_left ()
@@ -2783,13 +2726,7 @@ groups:
             or (
               redis_sentinel_incidents_total{kind=~"failover_.+"} > 0
               and on (namespace, env, environment, team, job, instance) (
-                (
-                  (
-                    sentinel_exporter_time_seconds
-                    - (sentinel_exporter_start_time_seconds or process_start_time_seconds{job="redis-sentinel"})
-                  )
-                  or time() - process_start_time_seconds{job="redis-sentinel"}
-                ) < 300
+                sentinel_exporter_time_seconds - sentinel_exporter_start_time_seconds < 300
               )
             )
           )

@@ -115,17 +115,8 @@ groups:
           (
             min by (namespace, env, environment, team, target_site) (
               label_join(
-                (
-                  ha_open_outage_seconds{service="site",scope!="all",exported_service=""}
-                  and present_over_time(ha_open_outage_seconds[89s])
-                )
-                or (
-                  timestamp(ha_open_outage_start_timestamp_seconds{service="site",scope!="all",exported_service=""})
-                  - (
-                    ha_open_outage_start_timestamp_seconds{exported_service=""}
-                    and present_over_time(ha_open_outage_start_timestamp_seconds[89s])
-                  )
-                ),
+                ha_open_outage_seconds{service="site",scope!="all",exported_service=""}
+                and present_over_time(ha_open_outage_seconds[89s]),
                 "target_site", "", "scope"
               )
             )
@@ -183,17 +174,8 @@ groups:
             (
               min by (namespace, env, environment, team, target_site) (
                 label_join(
-                  (
-                    ha_open_outage_seconds{service="site",scope!="all",exported_service=""}
-                    and present_over_time(ha_open_outage_seconds[89s])
-                  )
-                  or (
-                    timestamp(ha_open_outage_start_timestamp_seconds{service="site",scope!="all",exported_service=""})
-                    - (
-                      ha_open_outage_start_timestamp_seconds{exported_service=""}
-                      and present_over_time(ha_open_outage_start_timestamp_seconds[89s])
-                    )
-                  ),
+                  ha_open_outage_seconds{service="site",scope!="all",exported_service=""}
+                  and present_over_time(ha_open_outage_seconds[89s]),
                   "target_site", "", "scope"
                 )
               )
@@ -312,17 +294,8 @@ groups:
             time()
             - min by (namespace, env, environment, team, target_site) (
               label_join(
-                (
-                  ha_open_outage_seconds{service="site",scope!="all",exported_service=""}
-                  and present_over_time(ha_open_outage_seconds[89s])
-                )
-                or (
-                  timestamp(ha_open_outage_start_timestamp_seconds{service="site",scope!="all",exported_service=""})
-                  - (
-                    ha_open_outage_start_timestamp_seconds{exported_service=""}
-                    and present_over_time(ha_open_outage_start_timestamp_seconds[89s])
-                  )
-                ),
+                ha_open_outage_seconds{service="site",scope!="all",exported_service=""}
+                and present_over_time(ha_open_outage_seconds[89s]),
                 "target_site", "", "scope"
               )
             )
@@ -333,17 +306,8 @@ groups:
               time()
               - min by (namespace, env, environment, team, target_site) (
                 label_join(
-                  (
-                    ha_open_outage_seconds{service="site",scope!="all",exported_service=""}
-                    and present_over_time(ha_open_outage_seconds[89s])
-                  )
-                  or (
-                    timestamp(ha_open_outage_start_timestamp_seconds{service="site",scope!="all",exported_service=""})
-                    - (
-                      ha_open_outage_start_timestamp_seconds{exported_service=""}
-                      and present_over_time(ha_open_outage_start_timestamp_seconds[89s])
-                    )
-                  ),
+                  ha_open_outage_seconds{service="site",scope!="all",exported_service=""}
+                  and present_over_time(ha_open_outage_seconds[89s]),
                   "target_site", "", "scope"
                 )
               )
@@ -363,17 +327,8 @@ groups:
                   and on (namespace, env, environment, team) (
                     min by (namespace, env, environment, team) (
                       label_join(
-                        (
-                          ha_open_outage_seconds{service="site",scope!="all",exported_service=""}
-                          and present_over_time(ha_open_outage_seconds[89s])
-                        )
-                        or (
-                          timestamp(ha_open_outage_start_timestamp_seconds{service="site",scope!="all",exported_service=""})
-                          - (
-                            ha_open_outage_start_timestamp_seconds{exported_service=""}
-                            and present_over_time(ha_open_outage_start_timestamp_seconds[89s])
-                          )
-                        ),
+                        ha_open_outage_seconds{service="site",scope!="all",exported_service=""}
+                        and present_over_time(ha_open_outage_seconds[89s]),
                         "target_site", "", "scope"
                       )
                     )
@@ -402,17 +357,8 @@ groups:
         expr: >-
           min by (namespace, env, environment, team, target_site) (
             label_join(
-              (
-                ha_open_outage_seconds{service="site",scope!="all",exported_service=""}
-                and present_over_time(ha_open_outage_seconds[89s])
-              )
-              or (
-                timestamp(ha_open_outage_start_timestamp_seconds{service="site",scope!="all",exported_service=""})
-                - (
-                  ha_open_outage_start_timestamp_seconds{exported_service=""}
-                  and present_over_time(ha_open_outage_start_timestamp_seconds[89s])
-                )
-              ),
+              ha_open_outage_seconds{service="site",scope!="all",exported_service=""}
+              and present_over_time(ha_open_outage_seconds[89s]),
               "target_site", "", "scope"
             )
           )
@@ -561,17 +507,8 @@ groups:
               time()
               - min by (namespace, env, environment, team, target_site) (
                 label_join(
-                  (
-                    ha_open_outage_seconds{service="site",scope!="all",exported_service=""}
-                    and present_over_time(ha_open_outage_seconds[89s])
-                  )
-                  or (
-                    timestamp(ha_open_outage_start_timestamp_seconds{service="site",scope!="all",exported_service=""})
-                    - (
-                      ha_open_outage_start_timestamp_seconds{exported_service=""}
-                      and present_over_time(ha_open_outage_start_timestamp_seconds[89s])
-                    )
-                  ),
+                  ha_open_outage_seconds{service="site",scope!="all",exported_service=""}
+                  and present_over_time(ha_open_outage_seconds[89s]),
                   "target_site", "", "scope"
                 )
               )
@@ -895,17 +832,8 @@ groups:
                 time()
                 - min by (namespace, env, environment, team, target_site) (
                   label_join(
-                    (
-                      ha_open_outage_seconds{service="site",scope!="all",exported_service=""}
-                      and present_over_time(ha_open_outage_seconds[89s])
-                    )
-                    or (
-                      timestamp(ha_open_outage_start_timestamp_seconds{service="site",scope!="all",exported_service=""})
-                      - (
-                        ha_open_outage_start_timestamp_seconds{exported_service=""}
-                        and present_over_time(ha_open_outage_start_timestamp_seconds[89s])
-                      )
-                    ),
+                    ha_open_outage_seconds{service="site",scope!="all",exported_service=""}
+                    and present_over_time(ha_open_outage_seconds[89s]),
                     "target_site", "", "scope"
                   )
                 )
@@ -1065,17 +993,8 @@ groups:
                 time()
                 - min by (namespace, env, environment, team, target_site) (
                   label_join(
-                    (
-                      ha_open_outage_seconds{service="site",scope!="all",exported_service=""}
-                      and present_over_time(ha_open_outage_seconds[89s])
-                    )
-                    or (
-                      timestamp(ha_open_outage_start_timestamp_seconds{service="site",scope!="all",exported_service=""})
-                      - (
-                        ha_open_outage_start_timestamp_seconds{exported_service=""}
-                        and present_over_time(ha_open_outage_start_timestamp_seconds[89s])
-                      )
-                    ),
+                    ha_open_outage_seconds{service="site",scope!="all",exported_service=""}
+                    and present_over_time(ha_open_outage_seconds[89s]),
                     "target_site", "", "scope"
                   )
                 )
@@ -1127,17 +1046,8 @@ groups:
                 time()
                 - min by (namespace, env, environment, team, target_site) (
                   label_join(
-                    (
-                      ha_open_outage_seconds{service="site",scope!="all",exported_service=""}
-                      and present_over_time(ha_open_outage_seconds[89s])
-                    )
-                    or (
-                      timestamp(ha_open_outage_start_timestamp_seconds{service="site",scope!="all",exported_service=""})
-                      - (
-                        ha_open_outage_start_timestamp_seconds{exported_service=""}
-                        and present_over_time(ha_open_outage_start_timestamp_seconds[89s])
-                      )
-                    ),
+                    ha_open_outage_seconds{service="site",scope!="all",exported_service=""}
+                    and present_over_time(ha_open_outage_seconds[89s]),
                     "target_site", "", "scope"
                   )
                 )
@@ -3147,28 +3057,12 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # Older exporters do not report when renewal is overdue. For them the objective applies to the public name.
       - alert: SiteCertificateExpiring
         expr: >-
-          (
-            min by (namespace, env, environment, team, target_site) (
-              site_certificate_chain_expiry_timestamp_seconds and site_certificate_warning_timestamp_seconds < time()
-            )
-            - time()
+          min by (namespace, env, environment, team, target_site) (
+            site_certificate_chain_expiry_timestamp_seconds and site_certificate_warning_timestamp_seconds < time()
           )
-          or (
-            (
-              (
-                min by (namespace, env, environment, team, target_site) (
-                  site_certificate_chain_expiry_timestamp_seconds{check="public"}
-                )
-                - time()
-              )
-              < on (namespace, env, environment, team) group_left ()
-                max by (namespace, env, environment, team) (site_certificate_objective_seconds)
-            )
-            unless on (namespace, env, environment, team, target_site) site_certificate_warning_timestamp_seconds
-          )
+          - time()
         for: 5m
         keep_firing_for: 2m
         labels:

@@ -261,53 +261,31 @@ def name_conflict(expr: str, name: str, why: str, of: str = "") -> Alert:
         dashboard=OVERVIEW, of=of)
 
 
-def start_time(prefix: str, job: str) -> Named:
+def start_time(prefix: str) -> Named:
     return define(
         f"{prefix}:start_time_seconds",
-        expr=f"""
-            sentinel_exporter_start_time_seconds - sentinel_exporter_time_seconds + timestamp(sentinel_exporter_time_seconds)
-            or sentinel_exporter_start_time_seconds or process_start_time_seconds{{job="{job}"}}""")
+        "sentinel_exporter_start_time_seconds - sentinel_exporter_time_seconds + timestamp(sentinel_exporter_time_seconds)")
 
 
-def young_exporters(prefix: str, job: str, window: str) -> Named:
-    older = f'process_start_time_seconds{{job="{job}"}}'
+def young_exporters(prefix: str, window: str) -> Named:
     return define(
         f"{prefix}:young_exporters",
         why="The counters of an exporter that has just started began at 0, so their first sample is new, too.",
-        # Older exporters have only process_start_time_seconds.
-        expr=f"""
-            (
-              sentinel_exporter_time_seconds - (sentinel_exporter_start_time_seconds or {older})
-              or time() - {older}
-            ) < scalar({prefix}:{window})""")
+        expr=f"sentinel_exporter_time_seconds - sentinel_exporter_start_time_seconds < scalar({prefix}:{window})")
 
 
-def open_outage(prefix: str, match: str) -> list[Rule]:
+def open_outage(prefix: str, match: str) -> Named:
     """match: of the services."""
-    up = f"ha_service_up{{{match}}}"
-    return [
-        record(
-            f"{prefix}:seen_down_since:old_exporters",
-            why="""
-                Older exporters do not report how long an outage has lasted, and their clock may be wrong. Their outages count
-                from the first scrape that showed them.""",
-            expr=f"""
-                ({prefix}:seen_down_since:old_exporters or timestamp({up}))
-                and last_over_time({up}[3m]) == 0
-                unless ha_open_outage_seconds{{{match}}}"""),
-        record(
-            f"{prefix}:outage_seconds:old_exporters",
-            expr=f"timestamp({up}) - {prefix}:seen_down_since:old_exporters and fresh({up})"),
-        define(
-            f"{prefix}:open_outage_seconds:fresh",
-            why="The service is down if no exporter sees it up. The value is the shortest outage that one of them reports.",
-            expr=f"""
-                min by (service, scope) (fresh(ha_open_outage_seconds{{{match}}}) or {prefix}:outage_seconds:old_exporters)
-                and on (service, scope) {prefix}:service_up:fresh == 0""")]
+    return define(
+        f"{prefix}:open_outage_seconds:fresh",
+        why="The service is down if no exporter sees it up. The value is the shortest outage that one of them reports.",
+        expr=f"""
+            min by (service, scope) (fresh(ha_open_outage_seconds{{{match}}}))
+            and on (service, scope) {prefix}:service_up:fresh == 0""")
 
 
 def reported_outage(prefix: str, match: str, seconds: str = "", unless: str = "") -> list[Rule]:
-    """As `open_outage`, for alerts that can wait until an older exporter reports the end of the outage."""
+    """As `open_outage`, for alerts on the whole length of an outage."""
     seconds = seconds or f"fresh(ha_open_outage_seconds{{{match}}})"
     witnessed = f"{prefix}:witnessed_outage_seconds"
     return [
@@ -384,7 +362,7 @@ def last_outage(prefix: str, job: str, match: str, spans_sites: bool = False) ->
         + on (job, instance) group_left () {prefix}:start_time_seconds
         < on (service, scope) group_left () {prefix}:outage_start_timestamp_seconds"""
     return [
-        start_time(prefix, job),
+        start_time(prefix),
         *(site_loss(prefix) if spans_sites else []),
         *reported_outage(prefix, match, open_seconds, open_behind_link),
         define(f"{prefix}:overdue_outage_seconds",

@@ -159,9 +159,7 @@ RULES: list[Rule] = [
             )
             and month:watching
             unless count_over_time(ha_service_up[90s]) < count_over_time(ha_service_up[90s] offset 90s) - 1
-            unless on (job, instance) (
-              changes(sentinel_exporter_start_time_seconds[4m]) > 0 or changes(process_start_time_seconds{{job=~"JOBS"}}[4m]) > 0
-            )"""),
+            unless on (job, instance) changes(sentinel_exporter_start_time_seconds[4m]) > 0"""),
 
     record(
         "month:candidate_seconds",

@@ -131,7 +131,7 @@ RULES: list[Rule] = [
     threshold("postgres:repeated_crashes", 3, "How many crashes of the leader within an hour, without a failover, raise a warning."),
     threshold("postgres:split_brain_window_seconds", 300, """
         How long after an exporter's start its whole split-brain counter counts as new."""),
-    young_exporters("postgres", "postgres-ha", "split_brain_window_seconds"),
+    young_exporters("postgres", "split_brain_window_seconds"),
 
     # Faults that were measured.
 
@@ -141,7 +141,7 @@ RULES: list[Rule] = [
         expr="""
             max by (pg_cluster) (label_join(
               fresh(ha_service_up{service="postgres"}), "pg_cluster", "", "scope"))"""),
-    *open_outage("postgres", 'service=~"postgres.*"'),
+    open_outage("postgres", 'service=~"postgres.*"'),
     record(
         "postgres:promotion_patience_seconds",
         why="""
@@ -1408,15 +1408,14 @@ RULES: list[Rule] = [
         why="""
             The next backup or rewind may replace the last copy. A failover to an older timeline is reported once, as a timeline
             regression. The alert on an older copy ends when the exporter stops reporting it.""",
-        # Exporters before version 0.5 have neither the cause older_data nor ha_downtime_ratio.
         expr="""
             postgres:lost_bytes:max1h > 0
             unless on (pg_cluster, kind) (
               max_over_time(postgres:loss_timestamp_seconds{kind="failover"}[1h])
               <= on (pg_cluster) group_left () max_over_time(postgres:loss_timestamp_seconds{kind="timeline_regression"}[1h]))
-            unless on (pg_cluster, kind) label_replace(label_replace(
-              last_over_time(ha_downtime_ratio{service="postgres"}[65m]) unless on (scope) ha_cause_level_info{cause="older_data"},
-              "pg_cluster", "$1", "scope", "(.+)"), "kind", "older_data", "", "")
+            unless on (pg_cluster, kind) (
+              postgres:lost_bytes:max1h{kind="older_data"}
+              unless on (pg_cluster) label_replace(ha_cause_level_info{cause="older_data"}, "pg_cluster", "$1", "scope", "(.+)"))
             or postgres:missing_data or postgres:timeline_went_back""",
         summary="""
             {{ $labels.pg_cluster }}: {{ if gt $value 0.0 }}at least {{ $value | humanize1024 }}B of WAL was lost"""

@@ -113,7 +113,7 @@ RULES: list[Rule] = [
               """
         How long after an exporter's start its whole counters count as new, and how far apart two reports of one
         failover may be."""),
-    young_exporters("redis", "redis-sentinel", "counter_window_seconds"),
+    young_exporters("redis", "counter_window_seconds"),
 
     # Faults that were measured.
 
@@ -123,7 +123,7 @@ RULES: list[Rule] = [
         expr="""
             max by (master_name) (label_join(
               redis:service_up:fresh, "master_name", "", "scope"))"""),
-    *open_outage("redis", 'service="redis"'),
+    open_outage("redis", 'service="redis"'),
     define("redis:rto_objective_seconds", 'max by (service, scope) (ha_rto_objective_seconds{service="redis"})', recorded=True),
     define(
         "redis:set_of_node",
@@ -542,7 +542,6 @@ RULES: list[Rule] = [
     record(
         "redis:harmful_rejections",
         why="Whether the rejections are a large share of the work. Without this series, all rejections count.",
-        # Older exporters do not compare rejections with the accepted work.
         expr="max by (master_name, node, kind) (redis_sentinel_rejections_harmful)"),
     _single_burst("redis:refusals_have_ended", "RedisWritesRefused"),
     alert(
@@ -588,7 +587,6 @@ RULES: list[Rule] = [
     record(
         "redis:refused_clients:increase3m",
         why="The requests that a master has rejected in three minutes. Sentinels that cannot log in have an alert of their own.",
-        # Health checks cause NOAUTH, which an older exporter cannot tell apart.
         expr=f"""
             (
               max by (master_name, node, error) ((
@@ -597,9 +595,6 @@ RULES: list[Rule] = [
             )
             and on (master_name, node) redis:masters
             unless on (master_name, node) redis:harmful_rejections{{kind="clients"}} == 0
-            unless on (master_name, node, error) (
-              max by (master_name, node, error) (redis_sentinel_node_errors_total{{error="NOAUTH"}} {WITH_MASTER})
-              unless on (master_name, node) redis:harmful_rejections)
             unless on (master_name) redis:failover_blocked:fresh{{reason="sentinels_rejected"}}"""),
     _single_burst("redis:rejections_have_ended", "RedisClientsRefused"),
     alert(

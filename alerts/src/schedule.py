@@ -4,7 +4,7 @@ A page is in the same group as all recording rules behind it, so it never waits 
 if a recorded value that is one evaluation old could raise it falsely. Otherwise it is evaluated less often, because every
 evaluation costs Prometheus the same whether or not anything has changed.
 
-The P0 alerts make up a third of the evaluated bytes. At the interval of the P1 alerts, they would page up to 10 s later.
+The P0 alerts make up a third of the evaluated selectors. At the interval of the P1 alerts, they would page up to 10 s later.
 tests/alerts/schedule_test checks the intervals.
 """
 from __future__ import annotations

@@ -181,13 +181,7 @@ RULES: list[Rule] = [
     define(
         "site:outage_seconds",
         why="The shortest outage that an exporter reports.",
-        # Older exporters report only its start, by their own clock.
-        expr="""
-            min by (target_site) (label_join(
-              fresh(ha_open_outage_seconds{service="site",scope!="all"})
-              or timestamp(ha_open_outage_start_timestamp_seconds{service="site",scope!="all"})
-                - fresh(ha_open_outage_start_timestamp_seconds),
-              "target_site", "", "scope"))"""),
+        expr='min by (target_site) (label_join(fresh(ha_open_outage_seconds{service="site",scope!="all"}), "target_site", "", "scope"))'),
     define("site:down", "site:up:fresh == 0"),
     record(
         "site:up_timestamp_seconds",
@@ -689,13 +683,7 @@ RULES: list[Rule] = [
     define("site:overdue_certificates", "site_certificate_warning_timestamp_seconds < time()"),
     alert(
         "SiteCertificateExpiring", P2, for_="5m", site=TARGET_SITE,
-        why="""
-            Older exporters do not report when renewal is overdue. For them the objective applies to the public name.""",
-        expr="""
-            min by (target_site) (site_certificate_chain_expiry_timestamp_seconds and site:overdue_certificates) - time()
-            or min by (target_site) (site_certificate_chain_expiry_timestamp_seconds{check="public"}) - time()
-              < on () group_left () max(site_certificate_objective_seconds)
-              unless on (target_site) site_certificate_warning_timestamp_seconds""",
+        expr="min by (target_site) (site_certificate_chain_expiry_timestamp_seconds and site:overdue_certificates) - time()",
         summary=AT_SITE + """{{ if lt $value 0.0 }}a certificate has expired{{ else }}a certificate expires in {{ $value |
             humanizeDuration }}{{ end }}""" + first_names(
                 'printf "group by (check) (site:overdue_certificates{target_site=%q})" $labels.target_site', "check", "; checks:", ","),

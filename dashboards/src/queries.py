@@ -43,10 +43,9 @@ def last_seen(series: str, by: str) -> str:
 
 
 def ago(series: str) -> str:
-    """Returns the age of an exporter's timestamp by that exporter's own clock. Old exporters do not export their clock,
-    so Prometheus' clock is used for them."""
+    """Returns the age of an exporter's timestamp by that exporter's own clock."""
     clock = "max by (job, instance) (sentinel_exporter_time_seconds)"
-    return f"({clock} - on (job, instance) group_right () {series} or time() - {series})"
+    return f"({clock} - on (job, instance) group_right () {series})"
 
 
 def watched(series: str, by: str, value: int = -1) -> str:

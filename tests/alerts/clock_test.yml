@@ -22,35 +22,6 @@ tests:
         expr: 'count by (scope) (ALERTS{alertname="RedisNoMaster",alertstate="firing"})'
         exp_samples: [{labels: '{scope="a"}', value: 1}]
 
-  - name: "RedisNoMaster: fires for an old exporter, whose clock is 5 minutes ahead: that does not say how long"
-    interval: 15s
-    input_series:
-      - {series: 'ha_service_up{service="redis",scope="a",job="redis-sentinel",instance="x"}', values: 1x3 0x40}
-      - {series: 'ha_rto_objective_seconds{service="redis",scope="a",job="redis-sentinel",instance="x"}', values: 10x44}
-      - series: 'ha_open_outage_start_timestamp_seconds{service="redis",scope="a",job="redis-sentinel",instance="x"}'
-        values: _x4 360x40
-    promql_expr_test:
-      - {eval_time: 75s, expr: 'ALERTS{alertname="RedisNoMaster",alertstate="firing"}'}
-      - eval_time: 90s
-        expr: 'count by (scope) (ALERTS{alertname="RedisNoMaster",alertstate="firing"})'
-        exp_samples: [{labels: '{scope="a"}', value: 1}]
-
-  - name: "RedisNoMaster: two short outages of an old exporter, a minute behind, are not one; a failed scrape begins none"
-    interval: 15s
-    input_series:
-      - {series: 'ha_service_up{service="redis",scope="a",job="redis-sentinel",instance="x"}', values: 1x3 0 1 0 1x40}
-      - {series: 'ha_service_up{service="redis",scope="b",job="redis-sentinel",instance="x"}', values: 1x3 0 stale 0x40}
-      - {series: 'ha_rto_objective_seconds{service="redis",scope="a",job="redis-sentinel",instance="x"}', values: 10x44}
-      - {series: 'ha_rto_objective_seconds{service="redis",scope="b",job="redis-sentinel",instance="x"}', values: 10x44}
-      - series: 'ha_open_outage_start_timestamp_seconds{service="redis",scope="a",job="redis-sentinel",instance="x"}'
-        values: _x4 -5 stale 25 stale
-    promql_expr_test:
-      - {eval_time: 60s, expr: 'ALERTS{alertname="RedisNoMaster",alertstate="firing"}'}
-      - {eval_time: 75s, expr: 'ALERTS{alertname="RedisNoMaster",alertstate="firing"}'}
-      - eval_time: 90s
-        expr: 'count by (scope) (ALERTS{alertname="RedisNoMaster",alertstate="firing"})'
-        exp_samples: [{labels: '{scope="b"}', value: 1}]
-
   - name: "RedisFailover: a tells of it for an hour, though the observer's clock is two hours behind, b ahead"
     interval: 1m
     input_series:

@@ -161,6 +161,7 @@ tests:
       - series: 'ha_look_interval_seconds{service="postgres",scope="d",instance="y",job="j"}'
         values: 0.25x80
       - {series: 'sentinel_exporter_start_time_seconds{instance="y",job="j"}', values: -9000x80}
+      - {series: 'sentinel_exporter_time_seconds{instance="y",job="j"}', values: 0+60x80}
       - series: 'ha_last_outage_low_seconds{service="postgres",scope="e",instance="x",job="j"}'
         values: 999x80
       - series: 'ha_last_outage_end_timestamp_seconds{service="postgres",scope="e",instance="x",job="j"}'

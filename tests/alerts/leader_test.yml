@@ -152,7 +152,8 @@ tests:
         values: 11x60
       - series: 'ha_split_brain{service="postgres",scope="c",job="postgres-ha",instance="x"}'
         values: 0x60
-      - {series: 'process_start_time_seconds{job="postgres-ha",instance="x"}', values: -9000x60}
+      - {series: 'sentinel_exporter_start_time_seconds{job="postgres-ha",instance="x"}', values: -9000x60}
+      - {series: 'sentinel_exporter_time_seconds{job="postgres-ha",instance="x"}', values: 0+15x60}
     alert_rule_test:
       - {eval_time: 30s, alertname: PostgresSplitBrain}
       - eval_time: 45s
@@ -172,10 +173,12 @@ tests:
     input_series:
       - series: 'ha_split_brain_seconds_total{service="postgres",scope="a",job="postgres-ha",instance="x"}'
         values: 11x60
-      - {series: 'process_start_time_seconds{job="postgres-ha",instance="x"}', values: -20x60}
+      - {series: 'sentinel_exporter_start_time_seconds{job="postgres-ha",instance="x"}', values: -20x60}
+      - {series: 'sentinel_exporter_time_seconds{job="postgres-ha",instance="x"}', values: 0+15x60}
       - series: 'ha_split_brain_seconds_total{service="postgres",scope="b",job="postgres-ha",instance="y"}'
         values: 9x2 4x60
-      - {series: 'process_start_time_seconds{job="postgres-ha",instance="y"}', values: -9000x2 30x60}
+      - {series: 'sentinel_exporter_start_time_seconds{job="postgres-ha",instance="y"}', values: -9000x2 30x60}
+      - {series: 'sentinel_exporter_time_seconds{job="postgres-ha",instance="y"}', values: 0+15x63}
       - series: 'ha_split_brain{service="postgres",scope="c",job="postgres-ha",instance="y"}'
         values: 0 0 1x4 0x60
       - series: 'ha_split_brain{service="postgres",scope="d",job="postgres-ha",instance="y"}'

@@ -954,9 +954,7 @@
    old: "unless on () min_over_time(max(site:up:fresh)[5m:15s]) == 0", new: ""}
 - {rule: SiteFailoverOverdue, name: no margin,
    old: "on () group_left () max(site_failover_overdue_objective_seconds)", new: "0"}
-- {rule: SiteCertificateExpiring, name: of any check, old: '{check="public"}', new: ""}
-- {rule: SiteCertificateExpiring, name: only once it has expired,
-   old: "on () group_left () max(site_certificate_objective_seconds)", new: "0"}
+- {rule: SiteCertificateExpiring, name: of any certificate, old: " and site:overdue_certificates", new: ""}
 - {rule: SiteResolverStale, name: also where the record leads, old: "unless on (target_site) site:record:fresh", new: ""}
 - {rule: SiteResolverStale, name: of any resolver, old: 'role="clients"', new: 'role=~".+"'}
 - {rule: SiteCheckDown, name: one observer is enough, old: max by, new: min by}
@@ -1003,12 +1001,6 @@
 # ---- Clocks of exporters, in one file for all
 - {rule: "redis:change_timestamp_seconds", alert: RedisFailover, name: nothing is put right,
    old: "true_time(", new: "("}
-- {rule: "redis:seen_down_since:old_exporters", alert: RedisNoMaster, name: two outages of an old exporter are one,
-   old: "and last_over_time(ha_service_up{service=\"redis\"}[3m]) == 0", new: ""}
-- {rule: "redis:seen_down_since:old_exporters", alert: RedisNoMaster, name: a failed scrape begins a new outage,
-   old: "last_over_time(ha_service_up{service=\"redis\"}[3m])", new: "ha_service_up{service=\"redis\"}"}
-- {rule: "redis:outage_seconds:old_exporters", alert: RedisNoMaster, name: old exporters are not heard,
-   old: "timestamp(ha_service_up{service=\"redis\"}) - redis:seen", new: "0 * redis:seen"}
 - {rule: NodeClockOffset, name: only ahead, old: "abs(", new: "("}
 - {rule: NodeClockOffset, name: boundary, old: "> scalar", new: ">= scalar"}
 - {rule: NodeClockOffset, name: each exporter there tells of it, old: "(.+):[0-9]+", new: "(.+):[a-z]+"}

@@ -127,7 +127,8 @@ tests:
         values: -400x30
       - series: 'ha_look_interval_seconds{service="dns",scope="all",job="pihole",instance="y"}'
         values: 15x30
-      - {series: 'process_start_time_seconds{job="pihole",instance="y"}', values: -9000x30}
+      - {series: 'sentinel_exporter_start_time_seconds{job="pihole",instance="y"}', values: -9000x30}
+      - {series: 'sentinel_exporter_time_seconds{job="pihole",instance="y"}', values: 0+15x30}
       - {series: 'pihole_resolving{job="pihole",instance="x"}', values: 0x25 3x5}
       - {series: 'ha_service_up{service="dns",scope="all",job="pihole",instance="y"}', values: 1x30}
     promql_expr_test:
@@ -194,7 +195,8 @@ tests:
         values: -400x30
       - series: 'ha_look_interval_seconds{service="dns",scope="all",job="pihole",instance="y"}'
         values: 15x30
-      - {series: 'process_start_time_seconds{job="pihole",instance="y"}', values: -100x30}
+      - {series: 'sentinel_exporter_start_time_seconds{job="pihole",instance="y"}', values: -100x30}
+      - {series: 'sentinel_exporter_time_seconds{job="pihole",instance="y"}', values: 0+15x30}
       - {series: 'pihole_resolving{job="pihole",instance="x"}', values: 0x25 3x5}
       - {series: 'ha_service_up{service="dns",scope="all",job="pihole",instance="y"}', values: 1x30}
     promql_expr_test:

@@ -19,7 +19,7 @@ TIME = re.compile(r"_(timestamp|start_time)_seconds(\{|$)")
 READ = set(re.findall(r"\b[a-z_]+\b", "".join(path.read_text() for path in pathlib.Path(ROOT).glob("alerts/**/*.yml"))))
 READ -= {"ha_open_outage_seconds", "sentinel_exporter_time_seconds",  # These only track the passage of time.
          "sentinel_exporter_start_time_seconds"}  # The replay derives this from process_start_time_seconds.
-READ |= {"ha_open_outage_start_timestamp_seconds"}
+READ |= {"ha_open_outage_start_timestamp_seconds", "process_start_time_seconds"}
 
 
 class Recorder(NamedTuple):

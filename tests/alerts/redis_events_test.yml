@@ -270,7 +270,8 @@ tests:
         values: -99x80
       - series: 'ha_look_interval_seconds{service="redis",scope="d",job="redis-sentinel",instance="y"}'
         values: 1x80
-      - {series: 'process_start_time_seconds{job="redis-sentinel",instance="y"}', values: -9000x80}
+      - {series: 'sentinel_exporter_start_time_seconds{job="redis-sentinel",instance="y"}', values: -9000x80}
+      - {series: 'sentinel_exporter_time_seconds{job="redis-sentinel",instance="y"}', values: 0+60x80}
       - series: 'ha_last_outage_low_seconds{service="redis",scope="e",job="redis-sentinel",instance="x"}'
         values: 99x80
       - series: 'ha_last_outage_end_timestamp_seconds{service="redis",scope="e",job="redis-sentinel",instance="x"}'
@@ -459,8 +460,10 @@ tests:
         values: 3x22
       - series: 'redis_sentinel_canary_writes_total{master_name="d",job="redis-sentinel",instance="x"}'
         values: 0+60x22
-      - {series: 'process_start_time_seconds{job="redis-sentinel",instance="x"}', values: -9000x22}
-      - {series: 'process_start_time_seconds{job="redis-sentinel",instance="y"}', values: -9000x22}
+      - {series: 'sentinel_exporter_start_time_seconds{job="redis-sentinel",instance="x"}', values: -9000x22}
+      - {series: 'sentinel_exporter_time_seconds{job="redis-sentinel",instance="x"}', values: 0+60x22}
+      - {series: 'sentinel_exporter_start_time_seconds{job="redis-sentinel",instance="y"}', values: -9000x22}
+      - {series: 'sentinel_exporter_time_seconds{job="redis-sentinel",instance="y"}', values: 0+60x22}
     alert_rule_test:
       - eval_time: 3m
         alertname: RedisWritesLost
@@ -489,10 +492,12 @@ tests:
     input_series:
       - series: 'redis_sentinel_canary_lost_writes_total{master_name="a",job="redis-sentinel",instance="x"}'
         values: 2x22
-      - {series: 'process_start_time_seconds{job="redis-sentinel",instance="x"}', values: -20x22}
+      - {series: 'sentinel_exporter_start_time_seconds{job="redis-sentinel",instance="x"}', values: -20x22}
+      - {series: 'sentinel_exporter_time_seconds{job="redis-sentinel",instance="x"}', values: 0+60x22}
       - series: 'redis_sentinel_canary_lost_writes_total{master_name="b",job="redis-sentinel",instance="y"}'
         values: 2x22
-      - {series: 'process_start_time_seconds{job="redis-sentinel",instance="y"}', values: -301x22}
+      - {series: 'sentinel_exporter_start_time_seconds{job="redis-sentinel",instance="y"}', values: -301x22}
+      - {series: 'sentinel_exporter_time_seconds{job="redis-sentinel",instance="y"}', values: 0+60x22}
     promql_expr_test:
       - eval_time: 0m
         expr: 'count by (scope) (ALERTS{alertname="RedisWritesLost",alertstate="firing"})'
@@ -515,8 +520,10 @@ tests:
         values: 3x22
       - series: 'redis_sentinel_known_sentinels{master_name="d",job="redis-sentinel",instance="x"}'
         values: 3x22
-      - {series: 'process_start_time_seconds{job="redis-sentinel",instance="x"}', values: -9000x22}
-      - {series: 'process_start_time_seconds{job="redis-sentinel",instance="y"}', values: -9000x22}
+      - {series: 'sentinel_exporter_start_time_seconds{job="redis-sentinel",instance="x"}', values: -9000x22}
+      - {series: 'sentinel_exporter_time_seconds{job="redis-sentinel",instance="x"}', values: 0+60x22}
+      - {series: 'sentinel_exporter_start_time_seconds{job="redis-sentinel",instance="y"}', values: -9000x22}
+      - {series: 'sentinel_exporter_time_seconds{job="redis-sentinel",instance="y"}', values: 0+60x22}
     alert_rule_test:
       - {eval_time: 2m, alertname: RedisFailoverAborted}
       - eval_time: 3m
@@ -537,10 +544,12 @@ tests:
     input_series:
       - series: 'redis_sentinel_incidents_total{master_name="a",kind="failover_not_elected",job="redis-sentinel",instance="x"}'
         values: 2x22
-      - {series: 'process_start_time_seconds{job="redis-sentinel",instance="x"}', values: -20x22}
+      - {series: 'sentinel_exporter_start_time_seconds{job="redis-sentinel",instance="x"}', values: -20x22}
+      - {series: 'sentinel_exporter_time_seconds{job="redis-sentinel",instance="x"}', values: 0+60x22}
       - series: 'redis_sentinel_incidents_total{master_name="b",kind="failover_not_elected",job="redis-sentinel",instance="y"}'
         values: 2x22
-      - {series: 'process_start_time_seconds{job="redis-sentinel",instance="y"}', values: -301x22}
+      - {series: 'sentinel_exporter_start_time_seconds{job="redis-sentinel",instance="y"}', values: -301x22}
+      - {series: 'sentinel_exporter_time_seconds{job="redis-sentinel",instance="y"}', values: 0+60x22}
     promql_expr_test:
       - eval_time: 0m
         expr: 'count by (master_name) (ALERTS{alertname="RedisFailoverAborted",alertstate="firing"})'

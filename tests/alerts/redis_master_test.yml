@@ -139,8 +139,10 @@ tests:
         values: 0x66
       - series: 'ha_split_brain_seconds_total{service="postgres",scope="p",job="redis-sentinel",instance="x"}'
         values: 0x4 99x60
-      - {series: 'process_start_time_seconds{job="redis-sentinel",instance="x"}', values: -9000x66}
-      - {series: 'process_start_time_seconds{job="redis-sentinel",instance="y"}', values: -9000x66}
+      - {series: 'sentinel_exporter_start_time_seconds{job="redis-sentinel",instance="x"}', values: -9000x66}
+      - {series: 'sentinel_exporter_time_seconds{job="redis-sentinel",instance="x"}', values: 0+15x66}
+      - {series: 'sentinel_exporter_start_time_seconds{job="redis-sentinel",instance="y"}', values: -9000x66}
+      - {series: 'sentinel_exporter_time_seconds{job="redis-sentinel",instance="y"}', values: 0+15x66}
     alert_rule_test:
       - {eval_time: 75s, alertname: RedisSplitBrain}
       - eval_time: 90s
@@ -169,8 +171,10 @@ tests:
         values: 20x30
       - series: 'ha_split_brain_seconds_total{service="redis",scope="c",job="redis-sentinel",instance="y"}'
         values: 31x30
-      - {series: 'process_start_time_seconds{job="redis-sentinel",instance="x"}', values: -40x30}
-      - {series: 'process_start_time_seconds{job="redis-sentinel",instance="y"}', values: -400x30}
+      - {series: 'sentinel_exporter_start_time_seconds{job="redis-sentinel",instance="x"}', values: -40x30}
+      - {series: 'sentinel_exporter_time_seconds{job="redis-sentinel",instance="x"}', values: 0+15x30}
+      - {series: 'sentinel_exporter_start_time_seconds{job="redis-sentinel",instance="y"}', values: -400x30}
+      - {series: 'sentinel_exporter_time_seconds{job="redis-sentinel",instance="y"}', values: 0+15x30}
     promql_expr_test:
       - eval_time: 0s
         expr: 'count by (scope) (ALERTS{alertname="RedisSplitBrain",alertstate="firing"})'

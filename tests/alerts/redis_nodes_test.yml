@@ -144,12 +144,14 @@ tests:
       - {series: 'redis_sentinel_node_up{master_name="n",node="b"}', values: 1x60}
       - {series: 'ha_active{service="redis",scope="n",holder="b"}', values: 1x60}
       - {series: 'redis_sentinel_node_errors_total{node="b",error="NOAUTH"}', values: 0+1x60}
+      - {series: 'redis_sentinel_rejections_harmful{master_name="n",node="b",kind="clients"}', values: 0x60}
       - {series: 'redis_sentinel_node_up{master_name="m",node="c"}', values: 1x60}
       - {series: 'redis_sentinel_node_errors_total{node="c",error="NOPERM"}', values: 0+30x60}
       - {series: 'redis_sentinel_node_up{master_name="m",node="d"}', values: 1x60}
       - {series: 'redis_sentinel_node_up{master_name="o",node="e"}', values: 1x60}
       - {series: 'ha_active{service="redis",scope="o",holder="e"}', values: 1x60}
       - {series: 'redis_sentinel_node_errors_total{node="e",error="NOAUTH"}', values: 0+30x60}
+      - {series: 'redis_sentinel_rejections_harmful{master_name="o",node="e",kind="clients"}', values: 0x60}
       - {series: 'redis_sentinel_replication_link_up{master_name="o",node="f"}', values: 0x60}
     alert_rule_test:
       - {eval_time: 345s, alertname: RedisClientsRefused}
@@ -215,8 +217,10 @@ tests:
       - series: 'redis_sentinel_dataset_resets_total{master_name="b",node="r1",job="redis-sentinel",instance="x"}'
         values: 3x80
       - {series: 'redis_sentinel_node_up{master_name="c",node="r1"}', values: 1x60}
-      - {series: 'process_start_time_seconds{job="redis-sentinel",instance="x"}', values: -9000x80}
-      - {series: 'process_start_time_seconds{job="redis-sentinel",instance="y"}', values: -9000x80}
+      - {series: 'sentinel_exporter_start_time_seconds{job="redis-sentinel",instance="x"}', values: -9000x80}
+      - {series: 'sentinel_exporter_time_seconds{job="redis-sentinel",instance="x"}', values: 0+15x80}
+      - {series: 'sentinel_exporter_start_time_seconds{job="redis-sentinel",instance="y"}', values: -9000x80}
+      - {series: 'sentinel_exporter_time_seconds{job="redis-sentinel",instance="y"}', values: 0+15x80}
     alert_rule_test:
       - {eval_time: 30s, alertname: RedisDatasetReset}
       - eval_time: 45s
@@ -237,10 +241,12 @@ tests:
     input_series:
       - series: 'redis_sentinel_dataset_resets_total{master_name="a",node="r1",job="redis-sentinel",instance="x"}'
         values: 1x30
-      - {series: 'process_start_time_seconds{job="redis-sentinel",instance="x"}', values: -20x30}
+      - {series: 'sentinel_exporter_start_time_seconds{job="redis-sentinel",instance="x"}', values: -20x30}
+      - {series: 'sentinel_exporter_time_seconds{job="redis-sentinel",instance="x"}', values: 0+15x30}
       - series: 'redis_sentinel_dataset_resets_total{master_name="b",node="r1",job="redis-sentinel",instance="y"}'
         values: 1x30
-      - {series: 'process_start_time_seconds{job="redis-sentinel",instance="y"}', values: -301x30}
+      - {series: 'sentinel_exporter_start_time_seconds{job="redis-sentinel",instance="y"}', values: -301x30}
+      - {series: 'sentinel_exporter_time_seconds{job="redis-sentinel",instance="y"}', values: 0+15x30}
     promql_expr_test:
       - eval_time: 0s
         expr: 'count by (master_name) (ALERTS{alertname="RedisDatasetReset",alertstate="firing"})'

@@ -30,7 +30,7 @@ tests:
       - {series: 'ha_service_up{service="site",scope="home",instance="x"}', values: 0x30 1x30}
       - {series: 'ha_service_up{service="site",scope="cloud",instance="x"}', values: 1x60}
       - {series: 'ha_active{service="site",scope="all",holder="home",instance="x"}', values: 1x60}
-      - {series: 'ha_open_outage_start_timestamp_seconds{service="site",scope="home",instance="x"}', values: 0x30 stale}
+      - {series: 'ha_open_outage_seconds{service="site",scope="home",instance="x"}', values: 0+15x30 stale}
       - {series: 'ha_service_up{service="site_path",scope="a",instance="y"}', values: _x30 1x30}
       - {series: 'ha_open_outage_seconds{service="site_path",scope="a",instance="x"}', values: 0+15x60}
     alert_rule_test:

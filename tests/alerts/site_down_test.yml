@@ -459,7 +459,7 @@ tests:
       - {series: 'site_info{target_site="home",role="preferred",instance="x"}', values: 1x60}
       - {series: 'site_info{target_site="cloud",role="standby",instance="x"}', values: 1x60}
       - {series: 'ha_service_up{service="site",scope="home",instance="x"}', values: 0x20 1x40}
-      - {series: 'ha_open_outage_start_timestamp_seconds{service="site",scope="home",instance="x"}', values: 0x20 stale}
+      - {series: 'ha_open_outage_seconds{service="site",scope="home",instance="x"}', values: 0+15x20 stale}
       - {series: 'ha_service_up{service="site",scope="cloud",instance="x"}', values: 1x60}
     alert_rule_test:
       - eval_time: 60s

@@ -2,18 +2,23 @@
 rule_files: [../../alerts/site-probe.yml, addresses.rules]
 evaluation_interval: 15s
 tests:
-  - name: "SiteCertificateExpiring: fires after 5 min; b valid for longer, c another check's, d
+  - name: "SiteCertificateExpiring: fires after 5 min; b valid for longer, c the provider's check, d
       missing, for each observer; resolves"
     interval: 15s
     input_series:
-      - {series: 'site_certificate_objective_seconds{instance="x"}', values: 86400x60}
+      - series: 'site_certificate_warning_timestamp_seconds{target_site="home",check="public",instance="x"}'
+        values: -78900x24 813600x40
+      - series: 'site_certificate_warning_timestamp_seconds{target_site="home",check="public",instance="y"}'
+        values: -78900x24 813600x40
+      - series: 'site_certificate_warning_timestamp_seconds{target_site="b",check="public",instance="x"}'
+        values: 813600x60
       - series: 'site_certificate_chain_expiry_timestamp_seconds{target_site="home",check="public",instance="x"}'
         values: 7500x24 900000x40
       - series: 'site_certificate_chain_expiry_timestamp_seconds{target_site="home",check="public",instance="y"}'
         values: 7500x24 900000x40
       - series: 'site_certificate_chain_expiry_timestamp_seconds{target_site="b",check="public",instance="x"}'
         values: 900000x60
-      - series: 'site_certificate_chain_expiry_timestamp_seconds{target_site="c",check="grafana",instance="x"}'
+      - series: 'site_certificate_chain_expiry_timestamp_seconds{target_site="c",check="provider",instance="x"}'
         values: 7500x60
     alert_rule_test:
       - {eval_time: 285s, alertname: SiteCertificateExpiring}
@@ -23,7 +28,7 @@ tests:
           - exp_labels: {target_site: home, severity: warning, priority: P2, component: site, site:
                          home}
             exp_annotations:
-              summary: "home: a certificate expires in 2h 0m 0s"
+              summary: "home: a certificate expires in 2h 0m 0s; checks: public"
       - {eval_time: 10m, alertname: SiteCertificateExpiring}
     promql_expr_test:
       - eval_time: 300s
@@ -33,7 +38,8 @@ tests:
   - name: "SiteCertificateExpiring: one that has expired, for each observer; missing before"
     interval: 15s
     input_series:
-      - {series: 'site_certificate_objective_seconds{instance="x"}', values: 86400x60}
+      - series: 'site_certificate_warning_timestamp_seconds{target_site="home",check="public",instance="x"}'
+        values: _x4 -86390x24 813600x40
       - series: 'site_certificate_chain_expiry_timestamp_seconds{target_site="home",check="public",instance="x"}'
         values: _x4 10x24 900000x40
     alert_rule_test:
@@ -44,7 +50,7 @@ tests:
           - exp_labels: {target_site: home, severity: warning, priority: P2, component: site, site:
                          home}
             exp_annotations:
-              summary: "home: a certificate has expired"
+              summary: "home: a certificate has expired; checks: public"
       - {eval_time: 12m, alertname: SiteCertificateExpiring}
 
   - name: "SiteDependencyDown: a dependency; those that another observer sees, of a dead site, or

@@ -87,6 +87,7 @@ explained:
   redis_sentinel_view_master_{down,last_ok_timestamp_seconds}: The verdict weighs them against the exporter's own polls.
   redis_sentinel_writes_refused: The verdict makes it an outage with this cause.
 
+  site_certificate_objective_seconds: The exporter applies it in site_certificate_warning_timestamp_seconds.
   site_certificate_{expiry,start}_timestamp_seconds: The alert reads the whole chain. An invalid certificate fails its check.
   site_certificate_chain_certificates: A missing intermediate certificate fails the check.
   site_dns_{failures_total,duration_seconds}: >-
@@ -104,7 +105,7 @@ neutral:
   - "*_info"
   - "*_interval_seconds"
   - "*_start_timestamp_seconds"
-  - process_{cpu_seconds_total,threads,resident_memory_bytes,virtual_memory_bytes}
+  - process_{cpu_seconds_total,start_time_seconds,threads,resident_memory_bytes,virtual_memory_bytes}
   - sentinel_exporter_{collector,scrape}_duration_seconds
   - sentinel_exporter_{config_last_reload_success_timestamp_seconds,http_requests_total,scrapes_shared_total}
   - backup_drill_{rows,tables,successes_in_row,timestamp_seconds}
