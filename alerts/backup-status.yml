@@ -820,20 +820,20 @@ groups:
       # When the fault began, also if its alert is held back.
       - record: backup:cause_since_timestamp_seconds
         expr: >-
-          (
-            last_over_time(backup:cause_since_timestamp_seconds[2m])
-            and group by (namespace, env, environment, team, scope, cause_alert) (
-              ha_cause_level_info{service=~"backup",cause_level!="note",exported_service=""}
-            )
-          )
-          or (
-            time()
-            + (
-              0
-              * group by (namespace, env, environment, team, scope, cause_alert) (
-                ha_cause_level_info{service=~"backup",cause_level!="note",exported_service=""}
+          time() + 1e9
+          - (
+            sum without (is_mark) (
+              label_replace(
+                (
+                  0
+                  * group by (namespace, env, environment, team, scope, cause_alert) (
+                    ha_cause_level_info{service=~"backup",cause_level!="note",exported_service=""}
+                  )
+                ) + 1e9,
+                "is_mark", "yes", "", ""
               )
-            )
+              or time() - last_over_time(backup:cause_since_timestamp_seconds[2m])
+            ) >= 1e9
           )
 
       # A service that alternates between faults always has one, but each ends before its own alert fires. Any other fault

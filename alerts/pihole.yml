@@ -39,112 +39,66 @@ groups:
       # address has failed, too. The label `further` makes that a page of its own.
       - record: pihole:since_timestamp_seconds:piholes_down
         expr: >-
-          (
-            last_over_time(pihole:since_timestamp_seconds:piholes_down[2m])
-            and (
-              count by (namespace, env, environment, team) (pihole:not_resolving) > 1
-              or (
+          time() + 1e9
+          - (
+            sum without (is_mark) (
+              label_replace(
                 (
-                  count by (namespace, env, environment, team) (pihole:not_resolving)
-                  == count by (namespace, env, environment, team) (
-                    max by (namespace, env, environment, team, pihole) (
-                      pihole_dns_up and present_over_time(pihole_dns_up[89s])
-                    )
-                  )
-                )
-                unless max by (namespace, env, environment, team) (pihole_configured) > 1
-              )
-              or count by (namespace, env, environment, team) (pihole:route_down)
-              or (
-                (
-                  label_replace(
-                    count by (namespace, env, environment, team) (pihole:not_resolving)
-                    == count by (namespace, env, environment, team) (
-                      max by (namespace, env, environment, team, pihole) (
-                        pihole_dns_up and present_over_time(pihole_dns_up[89s])
-                      )
-                    ),
-                    "further", "all", "", ""
-                  )
-                  or
-                    label_replace(
-                      count by (namespace, env, environment, team) (pihole:route_down),
-                      "further", "route", "", ""
-                    )
-                )
-                and on (namespace, env, environment, team, further) (
-                  ALERTS{alertname="PiholesDown"}
-                  or (
-                    (
-                      label_replace(
-                        max by (namespace, env, environment, team) (pihole_resolving offset 1m) > 0,
-                        "further", "all", "", ""
-                      )
-                      or label_replace(
-                        min by (namespace, env, environment, team) (pihole_route_dns_up offset 1m) > 0,
-                        "further", "route", "", ""
-                      )
-                    )
-                    and on (namespace, env, environment, team) ALERTS{alertname="PiholesDown",alertstate="firing"} offset 1m
-                  )
-                )
-              )
-            )
-          )
-          or (
-            time()
-            + (
-              0
-              * (
-                count by (namespace, env, environment, team) (pihole:not_resolving) > 1
-                or (
-                  (
-                    count by (namespace, env, environment, team) (pihole:not_resolving)
-                    == count by (namespace, env, environment, team) (
-                      max by (namespace, env, environment, team, pihole) (
-                        pihole_dns_up and present_over_time(pihole_dns_up[89s])
-                      )
-                    )
-                  )
-                  unless max by (namespace, env, environment, team) (pihole_configured) > 1
-                )
-                or count by (namespace, env, environment, team) (pihole:route_down)
-                or (
-                  (
-                    label_replace(
-                      count by (namespace, env, environment, team) (pihole:not_resolving)
-                      == count by (namespace, env, environment, team) (
-                        max by (namespace, env, environment, team, pihole) (
-                          pihole_dns_up and present_over_time(pihole_dns_up[89s])
+                  0
+                  * (
+                    count by (namespace, env, environment, team) (pihole:not_resolving) > 1
+                    or (
+                      (
+                        count by (namespace, env, environment, team) (pihole:not_resolving)
+                        == count by (namespace, env, environment, team) (
+                          max by (namespace, env, environment, team, pihole) (
+                            pihole_dns_up and present_over_time(pihole_dns_up[89s])
+                          )
                         )
-                      ),
-                      "further", "all", "", ""
+                      )
+                      unless max by (namespace, env, environment, team) (pihole_configured) > 1
                     )
-                    or label_replace(
-                      count by (namespace, env, environment, team) (pihole:route_down),
-                      "further", "route", "", ""
-                    )
-                  )
-                  and on (namespace, env, environment, team, further) (
-                    ALERTS{alertname="PiholesDown"}
+                    or count by (namespace, env, environment, team) (pihole:route_down)
                     or (
                       (
                         label_replace(
-                          max by (namespace, env, environment, team) (pihole_resolving offset 1m) > 0,
+                          count by (namespace, env, environment, team) (pihole:not_resolving)
+                          == count by (namespace, env, environment, team) (
+                            max by (namespace, env, environment, team, pihole) (
+                              pihole_dns_up and present_over_time(pihole_dns_up[89s])
+                            )
+                          ),
                           "further", "all", "", ""
                         )
                         or label_replace(
-                          min by (namespace, env, environment, team) (pihole_route_dns_up offset 1m) > 0,
+                          count by (namespace, env, environment, team) (pihole:route_down),
                           "further", "route", "", ""
                         )
                       )
-                      and on (namespace, env, environment, team)
-                        ALERTS{alertname="PiholesDown",alertstate="firing"} offset 1m
+                      and on (namespace, env, environment, team, further) (
+                        ALERTS{alertname="PiholesDown"}
+                        or (
+                          (
+                            label_replace(
+                              max by (namespace, env, environment, team) (pihole_resolving offset 1m) > 0,
+                              "further", "all", "", ""
+                            )
+                            or label_replace(
+                              min by (namespace, env, environment, team) (pihole_route_dns_up offset 1m) > 0,
+                              "further", "route", "", ""
+                            )
+                          )
+                          and on (namespace, env, environment, team)
+                            ALERTS{alertname="PiholesDown",alertstate="firing"} offset 1m
+                        )
+                      )
                     )
                   )
-                )
+                ) + 1e9,
+                "is_mark", "yes", "", ""
               )
-            )
+              or time() - last_over_time(pihole:since_timestamp_seconds:piholes_down[2m])
+            ) >= 1e9
           )
 
       # Clients often know only two Pi-holes, so two that are down can leave them without DNS. A single one is only a ticket,
@@ -336,42 +290,31 @@ groups:
       # When the fault began, also if its alert is held back. Thresholds: pihole:fails_often_ratio = 0.025.
       - record: pihole:since_timestamp_seconds:service_fails_often
         expr: >-
-          (
-            last_over_time(pihole:since_timestamp_seconds:service_fails_often[2m])
-            and label_join(
-              max by (namespace, env, environment, team, scope) (
-                min by (namespace, env, environment, team, service, scope) (
-                  ha_downtime_ratio{service=~"dns|dns_route|dns_redundancy",exported_service=""}
-                  and present_over_time(ha_downtime_ratio[89s])
-                  and on (namespace, env, environment, team, job, instance, service, scope)
-                    ha_cause_level_info{cause_alert="ServiceFailsOften",exported_service=""}
-                )
-                and on (namespace, env, environment, team, scope) (
-                  pihole:failing_again > 0.025 or ALERTS{alertname="ServiceFailsOften",component="dns"}
-                )
-              ),
-              "pihole", "", "scope"
-            )
-          )
-          or (
-            time()
-            + (
-              0
-              * label_join(
-                max by (namespace, env, environment, team, scope) (
-                  min by (namespace, env, environment, team, service, scope) (
-                    ha_downtime_ratio{service=~"dns|dns_route|dns_redundancy",exported_service=""}
-                    and present_over_time(ha_downtime_ratio[89s])
-                    and on (namespace, env, environment, team, job, instance, service, scope)
-                      ha_cause_level_info{cause_alert="ServiceFailsOften",exported_service=""}
+          time() + 1e9
+          - (
+            sum without (is_mark) (
+              label_replace(
+                (
+                  0
+                  * label_join(
+                    max by (namespace, env, environment, team, scope) (
+                      min by (namespace, env, environment, team, service, scope) (
+                        ha_downtime_ratio{service=~"dns|dns_route|dns_redundancy",exported_service=""}
+                        and present_over_time(ha_downtime_ratio[89s])
+                        and on (namespace, env, environment, team, job, instance, service, scope)
+                          ha_cause_level_info{cause_alert="ServiceFailsOften",exported_service=""}
+                      )
+                      and on (namespace, env, environment, team, scope) (
+                        pihole:failing_again > 0.025 or ALERTS{alertname="ServiceFailsOften",component="dns"}
+                      )
+                    ),
+                    "pihole", "", "scope"
                   )
-                  and on (namespace, env, environment, team, scope) (
-                    pihole:failing_again > 0.025 or ALERTS{alertname="ServiceFailsOften",component="dns"}
-                  )
-                ),
-                "pihole", "", "scope"
+                ) + 1e9,
+                "is_mark", "yes", "", ""
               )
-            )
+              or time() - last_over_time(pihole:since_timestamp_seconds:service_fails_often[2m])
+            ) >= 1e9
           )
 
       # Thresholds: pihole:fails_often_ratio = 0.025.
@@ -593,8 +536,13 @@ groups:
       # When the fault began, also if its alert is held back.
       - record: pihole:since_timestamp_seconds:pihole_nobody_looking
         expr: >-
-          (last_over_time(pihole:since_timestamp_seconds:pihole_nobody_looking[2m]) and pihole:without_verdict)
-          or time() + 0 * pihole:without_verdict
+          time() + 1e9
+          - (
+            sum without (is_mark) (
+              label_replace(0 * pihole:without_verdict + 1e9, "is_mark", "yes", "", "")
+              or time() - last_over_time(pihole:since_timestamp_seconds:pihole_nobody_looking[2m])
+            ) >= 1e9
+          )
 
       # An outage would go unnoticed. PiholeBlockingUnknown covers a Pi-hole that is known to resolve.
       - alert: PiholeNobodyLooking
@@ -1015,24 +963,22 @@ groups:
       # it.
       - record: pihole:since_timestamp_seconds:pihole_upstream_dead
         expr: >-
-          (
-            last_over_time(pihole:since_timestamp_seconds:pihole_upstream_dead[2m])
-            and (
-              min by (namespace, env, environment, team, pihole, state) (
-                pihole_state{state="upstream_dead"} and present_over_time(pihole_state[89s])
-              ) == 1
-            )
-          )
-          or (
-            time()
-            + (
-              0
-              * (
-                min by (namespace, env, environment, team, pihole, state) (
-                  pihole_state{state="upstream_dead"} and present_over_time(pihole_state[89s])
-                ) == 1
+          time() + 1e9
+          - (
+            sum without (is_mark) (
+              label_replace(
+                (
+                  0
+                  * (
+                    min by (namespace, env, environment, team, pihole, state) (
+                      pihole_state{state="upstream_dead"} and present_over_time(pihole_state[89s])
+                    ) == 1
+                  )
+                ) + 1e9,
+                "is_mark", "yes", "", ""
               )
-            )
+              or time() - last_over_time(pihole:since_timestamp_seconds:pihole_upstream_dead[2m])
+            ) >= 1e9
           )
 
       # A state counts if every exporter that sees the Pi-hole reports it.
@@ -1576,20 +1522,20 @@ groups:
       # When the fault began, also if its alert is held back.
       - record: pihole:cause_since_timestamp_seconds
         expr: >-
-          (
-            last_over_time(pihole:cause_since_timestamp_seconds[2m])
-            and group by (namespace, env, environment, team, scope, cause_alert) (
-              ha_cause_level_info{service=~"dns|dns_route|dns_redundancy",cause_level!="note",exported_service=""}
-            )
-          )
-          or (
-            time()
-            + (
-              0
-              * group by (namespace, env, environment, team, scope, cause_alert) (
-                ha_cause_level_info{service=~"dns|dns_route|dns_redundancy",cause_level!="note",exported_service=""}
+          time() + 1e9
+          - (
+            sum without (is_mark) (
+              label_replace(
+                (
+                  0
+                  * group by (namespace, env, environment, team, scope, cause_alert) (
+                    ha_cause_level_info{service=~"dns|dns_route|dns_redundancy",cause_level!="note",exported_service=""}
+                  )
+                ) + 1e9,
+                "is_mark", "yes", "", ""
               )
-            )
+              or time() - last_over_time(pihole:cause_since_timestamp_seconds[2m])
+            ) >= 1e9
           )
 
       # A service that alternates between faults always has one, but each ends before its own alert fires. Any other fault

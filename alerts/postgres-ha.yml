@@ -1589,74 +1589,47 @@ groups:
       # one member or if members of other sites are eligible.
       - record: postgres:since_timestamp_seconds:postgres_no_failover_candidate
         expr: >-
-          (
-            last_over_time(postgres:since_timestamp_seconds:postgres_no_failover_candidate[2m])
-            and (
-              (
+          time() + 1e9
+          - (
+            sum without (is_mark) (
+              label_replace(
                 (
-                  max by (namespace, env, environment, team, pg_cluster, target_site) (
-                    postgres_ha_patroni_failover_candidates
-                    and present_over_time(postgres_ha_patroni_failover_candidates[89s])
-                  )
-                  and on (namespace, env, environment, team, pg_cluster, target_site) (
-                    (postgres_ha_member_writable and present_over_time(postgres_ha_member_writable[89s])) == 1
-                  )
-                  and on (namespace, env, environment, team, pg_cluster, target_site) (
-                    postgres:sites_expecting_standby
-                    or (
-                      postgres_ha_expected_members
-                      and on (namespace, env, environment, team, pg_cluster) (
-                        postgres:own_replicas
-                        unless on (namespace, env, environment, team, pg_cluster) postgres:sites_without_standby
-                      )
-                    )
-                  )
-                ) == 0
-              )
-              * on (namespace, env, environment, team, pg_cluster) group_left (failed_machine)
-                topk by (namespace, env, environment, team, pg_cluster) (
-                  1,
-                  postgres:failed_machine:postgres_no_failover_candidate
-                  or on (namespace, env, environment, team, pg_cluster)
-                    group by (namespace, env, environment, team, pg_cluster) (postgres_ha_expected_members)
-                )
-            )
-          )
-          or (
-            time()
-            + (
-              0
-              * (
-                (
-                  (
-                    max by (namespace, env, environment, team, pg_cluster, target_site) (
-                      postgres_ha_patroni_failover_candidates
-                      and present_over_time(postgres_ha_patroni_failover_candidates[89s])
-                    )
-                    and on (namespace, env, environment, team, pg_cluster, target_site) (
-                      (postgres_ha_member_writable and present_over_time(postgres_ha_member_writable[89s])) == 1
-                    )
-                    and on (namespace, env, environment, team, pg_cluster, target_site) (
-                      postgres:sites_expecting_standby
-                      or (
-                        postgres_ha_expected_members
-                        and on (namespace, env, environment, team, pg_cluster) (
-                          postgres:own_replicas
-                          unless on (namespace, env, environment, team, pg_cluster) postgres:sites_without_standby
+                  0
+                  * (
+                    (
+                      (
+                        max by (namespace, env, environment, team, pg_cluster, target_site) (
+                          postgres_ha_patroni_failover_candidates
+                          and present_over_time(postgres_ha_patroni_failover_candidates[89s])
                         )
-                      )
+                        and on (namespace, env, environment, team, pg_cluster, target_site) (
+                          (postgres_ha_member_writable and present_over_time(postgres_ha_member_writable[89s])) == 1
+                        )
+                        and on (namespace, env, environment, team, pg_cluster, target_site) (
+                          postgres:sites_expecting_standby
+                          or (
+                            postgres_ha_expected_members
+                            and on (namespace, env, environment, team, pg_cluster) (
+                              postgres:own_replicas
+                              unless on (namespace, env, environment, team, pg_cluster) postgres:sites_without_standby
+                            )
+                          )
+                        )
+                      ) == 0
                     )
-                  ) == 0
-                )
-                * on (namespace, env, environment, team, pg_cluster) group_left (failed_machine)
-                  topk by (namespace, env, environment, team, pg_cluster) (
-                    1,
-                    postgres:failed_machine:postgres_no_failover_candidate
-                    or on (namespace, env, environment, team, pg_cluster)
-                      group by (namespace, env, environment, team, pg_cluster) (postgres_ha_expected_members)
+                    * on (namespace, env, environment, team, pg_cluster) group_left (failed_machine)
+                      topk by (namespace, env, environment, team, pg_cluster) (
+                        1,
+                        postgres:failed_machine:postgres_no_failover_candidate
+                        or on (namespace, env, environment, team, pg_cluster)
+                          group by (namespace, env, environment, team, pg_cluster) (postgres_ha_expected_members)
+                      )
                   )
+                ) + 1e9,
+                "is_mark", "yes", "", ""
               )
-            )
+              or time() - last_over_time(postgres:since_timestamp_seconds:postgres_no_failover_candidate[2m])
+            ) >= 1e9
           )
 
       # The next failure of the leader would last until an operator repairs it. Candidates on the leader's site, if it should
@@ -1761,38 +1734,29 @@ groups:
       # When the fault began, also if its alert is held back.
       - record: postgres:since_timestamp_seconds:postgres_site_without_standby
         expr: >-
-          (
-            last_over_time(postgres:since_timestamp_seconds:postgres_site_without_standby[2m])
-            and (
-              postgres:sites_without_standby
-              and on (namespace, env, environment, team, pg_cluster) (
-                max by (namespace, env, environment, team, pg_cluster) (
-                  label_join(
-                    ha_service_up{service="postgres",exported_service=""} and present_over_time(ha_service_up[89s]),
-                    "pg_cluster", "", "scope"
-                  )
-                ) == 1
-              )
-              unless postgres:sites_never_polled
-            )
-          )
-          or (
-            time()
-            + (
-              0
-              * (
-                postgres:sites_without_standby
-                and on (namespace, env, environment, team, pg_cluster) (
-                  max by (namespace, env, environment, team, pg_cluster) (
-                    label_join(
-                      ha_service_up{service="postgres",exported_service=""} and present_over_time(ha_service_up[89s]),
-                      "pg_cluster", "", "scope"
+          time() + 1e9
+          - (
+            sum without (is_mark) (
+              label_replace(
+                (
+                  0
+                  * (
+                    postgres:sites_without_standby
+                    and on (namespace, env, environment, team, pg_cluster) (
+                      max by (namespace, env, environment, team, pg_cluster) (
+                        label_join(
+                          ha_service_up{service="postgres",exported_service=""} and present_over_time(ha_service_up[89s]),
+                          "pg_cluster", "", "scope"
+                        )
+                      ) == 1
                     )
-                  ) == 1
-                )
-                unless postgres:sites_never_polled
+                    unless postgres:sites_never_polled
+                  )
+                ) + 1e9,
+                "is_mark", "yes", "", ""
               )
-            )
+              or time() - last_over_time(postgres:since_timestamp_seconds:postgres_site_without_standby[2m])
+            ) >= 1e9
           )
 
       # That site's copy grows older, so it could not replace the leader's site without losing data.
@@ -1867,22 +1831,21 @@ groups:
       # When the fault began, also if its alert is held back.
       - record: postgres:since_timestamp_seconds:postgres_member_diverged
         expr: >-
-          (
-            last_over_time(postgres:since_timestamp_seconds:postgres_member_diverged[2m])
-            and max by (namespace, env, environment, team, pg_cluster, target_site, member) (
-              postgres_ha_member_ahead_bytes and present_over_time(postgres_ha_member_ahead_bytes[89s])
-              and postgres_ha_member_diverged == 1
-            )
-          )
-          or (
-            time()
-            + (
-              0
-              * max by (namespace, env, environment, team, pg_cluster, target_site, member) (
-                postgres_ha_member_ahead_bytes and present_over_time(postgres_ha_member_ahead_bytes[89s])
-                and postgres_ha_member_diverged == 1
+          time() + 1e9
+          - (
+            sum without (is_mark) (
+              label_replace(
+                (
+                  0
+                  * max by (namespace, env, environment, team, pg_cluster, target_site, member) (
+                    postgres_ha_member_ahead_bytes and present_over_time(postgres_ha_member_ahead_bytes[89s])
+                    and postgres_ha_member_diverged == 1
+                  )
+                ) + 1e9,
+                "is_mark", "yes", "", ""
               )
-            )
+              or time() - last_over_time(postgres:since_timestamp_seconds:postgres_member_diverged[2m])
+            ) >= 1e9
           )
 
       # That member cannot follow the leader, and may hold the only copy of some commits.
@@ -2239,32 +2202,28 @@ groups:
       # When the fault began, also if its alert is held back.
       - record: postgres:since_timestamp_seconds:postgres_archiver_failing
         expr: >-
-          (
-            last_over_time(postgres:since_timestamp_seconds:postgres_archiver_failing[2m])
-            and (
-              postgres:unarchived_seconds
-              and on (namespace, env, environment, team, pg_cluster, target_site, member) postgres_ha_archiver_enabled == 1
-              and (
-                max by (namespace, env, environment, team, pg_cluster, target_site, member) (
-                  postgres_ha_member_writable and present_over_time(postgres_ha_member_writable[89s])
-                ) == 1
+          time() + 1e9
+          - (
+            sum without (is_mark) (
+              label_replace(
+                (
+                  0
+                  * (
+                    postgres:unarchived_seconds
+                    and on (namespace, env, environment, team, pg_cluster, target_site, member) (
+                      postgres_ha_archiver_enabled == 1
+                    )
+                    and (
+                      max by (namespace, env, environment, team, pg_cluster, target_site, member) (
+                        postgres_ha_member_writable and present_over_time(postgres_ha_member_writable[89s])
+                      ) == 1
+                    )
+                  )
+                ) + 1e9,
+                "is_mark", "yes", "", ""
               )
-            )
-          )
-          or (
-            time()
-            + (
-              0
-              * (
-                postgres:unarchived_seconds
-                and on (namespace, env, environment, team, pg_cluster, target_site, member) postgres_ha_archiver_enabled == 1
-                and (
-                  max by (namespace, env, environment, team, pg_cluster, target_site, member) (
-                    postgres_ha_member_writable and present_over_time(postgres_ha_member_writable[89s])
-                  ) == 1
-                )
-              )
-            )
+              or time() - last_over_time(postgres:since_timestamp_seconds:postgres_archiver_failing[2m])
+            ) >= 1e9
           )
 
       # WAL that is not archived cannot be restored, and fills the disk. Only the leader counts, because a former leader
@@ -2362,32 +2321,26 @@ groups:
       # When the fault began, also if its alert is held back.
       - record: postgres:since_timestamp_seconds:postgres_nobody_looking
         expr: >-
-          (
-            last_over_time(postgres:since_timestamp_seconds:postgres_nobody_looking[2m])
-            and (
-              max by (namespace, env, environment, team, scope) (postgres:without_verdict)
-              unless on (namespace, env, environment, team, scope) (
-                ha_cause_level_info{cause_alert="PostgresDataLost",cause=~"role_gone|size_collapsed",exported_service=""}
-                and present_over_time(ha_cause_level_info[89s])
-                unless on (namespace, env, environment, team, scope)
-                  ha_cause_level_info{cause_alert="PostgresNobodyLooking",exported_service=""}
+          time() + 1e9
+          - (
+            sum without (is_mark) (
+              label_replace(
+                (
+                  0
+                  * (
+                    max by (namespace, env, environment, team, scope) (postgres:without_verdict)
+                    unless on (namespace, env, environment, team, scope) (
+                      ha_cause_level_info{cause_alert="PostgresDataLost",cause=~"role_gone|size_collapsed",exported_service=""}
+                      and present_over_time(ha_cause_level_info[89s])
+                      unless on (namespace, env, environment, team, scope)
+                        ha_cause_level_info{cause_alert="PostgresNobodyLooking",exported_service=""}
+                    )
+                  )
+                ) + 1e9,
+                "is_mark", "yes", "", ""
               )
-            )
-          )
-          or (
-            time()
-            + (
-              0
-              * (
-                max by (namespace, env, environment, team, scope) (postgres:without_verdict)
-                unless on (namespace, env, environment, team, scope) (
-                  ha_cause_level_info{cause_alert="PostgresDataLost",cause=~"role_gone|size_collapsed",exported_service=""}
-                  and present_over_time(ha_cause_level_info[89s])
-                  unless on (namespace, env, environment, team, scope)
-                    ha_cause_level_info{cause_alert="PostgresNobodyLooking",exported_service=""}
-                )
-              )
-            )
+              or time() - last_over_time(postgres:since_timestamp_seconds:postgres_nobody_looking[2m])
+            ) >= 1e9
           )
 
       # An outage would go unnoticed. PostgresDataLost reports a leader that has lost the exporter's database.
@@ -3646,30 +3599,25 @@ groups:
       # When the fault began, also if its alert is held back.
       - record: postgres:since_timestamp_seconds:postgres_weakened
         expr: >-
-          (
-            last_over_time(postgres:since_timestamp_seconds:postgres_weakened[2m])
-            and (
-              count by (namespace, env, environment, team, service, scope) (postgres:new_weakness:fresh)
-              and (
-                max by (namespace, env, environment, team, service, scope) (
-                  ha_service_up{service=~"postgres.*",exported_service=""} and present_over_time(ha_service_up[89s])
-                ) == 1
+          time() + 1e9
+          - (
+            sum without (is_mark) (
+              label_replace(
+                (
+                  0
+                  * (
+                    count by (namespace, env, environment, team, service, scope) (postgres:new_weakness:fresh)
+                    and (
+                      max by (namespace, env, environment, team, service, scope) (
+                        ha_service_up{service=~"postgres.*",exported_service=""} and present_over_time(ha_service_up[89s])
+                      ) == 1
+                    )
+                  )
+                ) + 1e9,
+                "is_mark", "yes", "", ""
               )
-            )
-          )
-          or (
-            time()
-            + (
-              0
-              * (
-                count by (namespace, env, environment, team, service, scope) (postgres:new_weakness:fresh)
-                and (
-                  max by (namespace, env, environment, team, service, scope) (
-                    ha_service_up{service=~"postgres.*",exported_service=""} and present_over_time(ha_service_up[89s])
-                  ) == 1
-                )
-              )
-            )
+              or time() - last_over_time(postgres:since_timestamp_seconds:postgres_weakened[2m])
+            ) >= 1e9
           )
 
       # Most causes have an alert of their own, which inhibits this one.
@@ -4213,20 +4161,20 @@ groups:
       # When the fault began, also if its alert is held back.
       - record: postgres:cause_since_timestamp_seconds
         expr: >-
-          (
-            last_over_time(postgres:cause_since_timestamp_seconds[2m])
-            and group by (namespace, env, environment, team, scope, cause_alert) (
-              ha_cause_level_info{service=~"postgres.*",cause_level!="note",exported_service=""}
-            )
-          )
-          or (
-            time()
-            + (
-              0
-              * group by (namespace, env, environment, team, scope, cause_alert) (
-                ha_cause_level_info{service=~"postgres.*",cause_level!="note",exported_service=""}
+          time() + 1e9
+          - (
+            sum without (is_mark) (
+              label_replace(
+                (
+                  0
+                  * group by (namespace, env, environment, team, scope, cause_alert) (
+                    ha_cause_level_info{service=~"postgres.*",cause_level!="note",exported_service=""}
+                  )
+                ) + 1e9,
+                "is_mark", "yes", "", ""
               )
-            )
+              or time() - last_over_time(postgres:cause_since_timestamp_seconds[2m])
+            ) >= 1e9
           )
 
       # A service that alternates between faults always has one, but each ends before its own alert fires. Any other fault

@@ -931,50 +931,35 @@ groups:
       # reaches more Sentinels takes precedence.
       - record: redis:since_timestamp_seconds:redis_failover_not_possible
         expr: >-
-          (
-            last_over_time(redis:since_timestamp_seconds:redis_failover_not_possible[2m])
-            and (
-              (
+          time() + 1e9
+          - (
+            sum without (is_mark) (
+              label_replace(
                 (
-                  max by (namespace, env, environment, team, master_name) (
-                    redis_sentinel_failover_possible and present_over_time(redis_sentinel_failover_possible[89s])
-                  ) == 0
-                )
-                unless redis:alone
-                unless on (namespace, env, environment, team, master_name) redis:failover_blocked:fresh{reason="pause"}
-              )
-              * on (namespace, env, environment, team, master_name) group_left (failed_machine)
-                topk by (namespace, env, environment, team, master_name) (
-                  1,
-                  redis:failed_machine:redis_failover_not_possible
-                  or on (namespace, env, environment, team, master_name)
-                    group by (namespace, env, environment, team, master_name) (redis_sentinel_failover_possible)
-                )
-            )
-          )
-          or (
-            time()
-            + (
-              0
-              * (
-                (
-                  (
-                    max by (namespace, env, environment, team, master_name) (
-                      redis_sentinel_failover_possible and present_over_time(redis_sentinel_failover_possible[89s])
-                    ) == 0
+                  0
+                  * (
+                    (
+                      (
+                        max by (namespace, env, environment, team, master_name) (
+                          redis_sentinel_failover_possible and present_over_time(redis_sentinel_failover_possible[89s])
+                        ) == 0
+                      )
+                      unless redis:alone
+                      unless on (namespace, env, environment, team, master_name) redis:failover_blocked:fresh{reason="pause"}
+                    )
+                    * on (namespace, env, environment, team, master_name) group_left (failed_machine)
+                      topk by (namespace, env, environment, team, master_name) (
+                        1,
+                        redis:failed_machine:redis_failover_not_possible
+                        or on (namespace, env, environment, team, master_name)
+                          group by (namespace, env, environment, team, master_name) (redis_sentinel_failover_possible)
+                      )
                   )
-                  unless redis:alone
-                  unless on (namespace, env, environment, team, master_name) redis:failover_blocked:fresh{reason="pause"}
-                )
-                * on (namespace, env, environment, team, master_name) group_left (failed_machine)
-                  topk by (namespace, env, environment, team, master_name) (
-                    1,
-                    redis:failed_machine:redis_failover_not_possible
-                    or on (namespace, env, environment, team, master_name)
-                      group by (namespace, env, environment, team, master_name) (redis_sentinel_failover_possible)
-                  )
+                ) + 1e9,
+                "is_mark", "yes", "", ""
               )
-            )
+              or time() - last_over_time(redis:since_timestamp_seconds:redis_failover_not_possible[2m])
+            ) >= 1e9
           )
 
       # The next failure of the master would last until an operator repairs it. After a failed attempt the Sentinels pause
@@ -1709,8 +1694,13 @@ groups:
       # When the fault began, also if its alert is held back.
       - record: redis:since_timestamp_seconds:redis_nobody_looking
         expr: >-
-          (last_over_time(redis:since_timestamp_seconds:redis_nobody_looking[2m]) and redis:without_verdict)
-          or time() + 0 * redis:without_verdict
+          time() + 1e9
+          - (
+            sum without (is_mark) (
+              label_replace(0 * redis:without_verdict + 1e9, "is_mark", "yes", "", "")
+              or time() - last_over_time(redis:since_timestamp_seconds:redis_nobody_looking[2m])
+            ) >= 1e9
+          )
 
       # An outage would go unnoticed.
       - alert: RedisNobodyLooking
@@ -1977,11 +1967,16 @@ groups:
       # When the fault began, also if its alert is held back.
       - record: redis:since_timestamp_seconds:redis_no_sentinel_answers
         expr: >-
-          (
-            last_over_time(redis:since_timestamp_seconds:redis_no_sentinel_answers[2m])
-            and max by (namespace, env, environment, team, deployment) (redis_sentinel_answering_sentinels) == 0
+          time() + 1e9
+          - (
+            sum without (is_mark) (
+              label_replace(
+                0 * (max by (namespace, env, environment, team, deployment) (redis_sentinel_answering_sentinels) == 0) + 1e9,
+                "is_mark", "yes", "", ""
+              )
+              or time() - last_over_time(redis:since_timestamp_seconds:redis_no_sentinel_answers[2m])
+            ) >= 1e9
           )
-          or time() + 0 * (max by (namespace, env, environment, team, deployment) (redis_sentinel_answering_sentinels) == 0)
 
       # After a start this may be the only alert, because the exporter learns the masters from the Sentinels. All exporters
       # give a deployment the same name.
@@ -3683,20 +3678,20 @@ groups:
       # When the fault began, also if its alert is held back.
       - record: redis:cause_since_timestamp_seconds
         expr: >-
-          (
-            last_over_time(redis:cause_since_timestamp_seconds[2m])
-            and group by (namespace, env, environment, team, scope, cause_alert) (
-              ha_cause_level_info{service=~"redis|redis_rw",cause_level!="note",exported_service=""}
-            )
-          )
-          or (
-            time()
-            + (
-              0
-              * group by (namespace, env, environment, team, scope, cause_alert) (
-                ha_cause_level_info{service=~"redis|redis_rw",cause_level!="note",exported_service=""}
+          time() + 1e9
+          - (
+            sum without (is_mark) (
+              label_replace(
+                (
+                  0
+                  * group by (namespace, env, environment, team, scope, cause_alert) (
+                    ha_cause_level_info{service=~"redis|redis_rw",cause_level!="note",exported_service=""}
+                  )
+                ) + 1e9,
+                "is_mark", "yes", "", ""
               )
-            )
+              or time() - last_over_time(redis:cause_since_timestamp_seconds[2m])
+            ) >= 1e9
           )
 
       # A service that alternates between faults always has one, but each ends before its own alert fires. Any other fault

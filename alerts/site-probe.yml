@@ -1445,11 +1445,13 @@ groups:
       # When the fault began, also if its alert is held back.
       - record: site:since_timestamp_seconds:site_requests_fail
         expr: >-
-          (
-            last_over_time(site:since_timestamp_seconds:site_requests_fail[2m])
-            and (site:single_failures:ratio or site:often_down:ratio)
+          time() + 1e9
+          - (
+            sum without (is_mark) (
+              label_replace(0 * (site:single_failures:ratio or site:often_down:ratio) + 1e9, "is_mark", "yes", "", "")
+              or time() - last_over_time(site:since_timestamp_seconds:site_requests_fail[2m])
+            ) >= 1e9
           )
-          or time() + 0 * (site:single_failures:ratio or site:often_down:ratio)
 
       # Users notice these failures, although each is too short for an alert of its own.
       - alert: SiteRequestsFail
@@ -1509,58 +1511,39 @@ groups:
       # = 0.05.
       - record: site:since_timestamp_seconds:service_fails_often
         expr: >-
-          (
-            last_over_time(site:since_timestamp_seconds:service_fails_often[2m])
-            and label_join(
-              max by (namespace, env, environment, team, scope) (
-                min by (namespace, env, environment, team, service, scope) (
-                  ha_downtime_ratio{service=~"site|site_path",exported_service=""}
-                  and present_over_time(ha_downtime_ratio[89s])
-                  and on (namespace, env, environment, team, job, instance, service, scope)
-                    ha_cause_level_info{cause_alert="ServiceFailsOften",exported_service=""}
-                )
-                and on (namespace, env, environment, team, scope) (
-                  (
-                    site:failing_again > 0.025
-                    and (
-                      site:lowest_downtime > 0.05
-                      unless on (namespace, env, environment, team, service, scope)
-                        ha_open_outage_seconds{exported_service=""}
-                    )
-                  )
-                  or ALERTS{alertname="ServiceFailsOften",component="site"}
-                )
-              ),
-              "target_site", "", "scope"
-            )
-          )
-          or (
-            time()
-            + (
-              0
-              * label_join(
-                max by (namespace, env, environment, team, scope) (
-                  min by (namespace, env, environment, team, service, scope) (
-                    ha_downtime_ratio{service=~"site|site_path",exported_service=""}
-                    and present_over_time(ha_downtime_ratio[89s])
-                    and on (namespace, env, environment, team, job, instance, service, scope)
-                      ha_cause_level_info{cause_alert="ServiceFailsOften",exported_service=""}
-                  )
-                  and on (namespace, env, environment, team, scope) (
-                    (
-                      site:failing_again > 0.025
-                      and (
-                        site:lowest_downtime > 0.05
-                        unless on (namespace, env, environment, team, service, scope)
-                          ha_open_outage_seconds{exported_service=""}
+          time() + 1e9
+          - (
+            sum without (is_mark) (
+              label_replace(
+                (
+                  0
+                  * label_join(
+                    max by (namespace, env, environment, team, scope) (
+                      min by (namespace, env, environment, team, service, scope) (
+                        ha_downtime_ratio{service=~"site|site_path",exported_service=""}
+                        and present_over_time(ha_downtime_ratio[89s])
+                        and on (namespace, env, environment, team, job, instance, service, scope)
+                          ha_cause_level_info{cause_alert="ServiceFailsOften",exported_service=""}
                       )
-                    )
-                    or ALERTS{alertname="ServiceFailsOften",component="site"}
+                      and on (namespace, env, environment, team, scope) (
+                        (
+                          site:failing_again > 0.025
+                          and (
+                            site:lowest_downtime > 0.05
+                            unless on (namespace, env, environment, team, service, scope)
+                              ha_open_outage_seconds{exported_service=""}
+                          )
+                        )
+                        or ALERTS{alertname="ServiceFailsOften",component="site"}
+                      )
+                    ),
+                    "target_site", "", "scope"
                   )
-                ),
-                "target_site", "", "scope"
+                ) + 1e9,
+                "is_mark", "yes", "", ""
               )
-            )
+              or time() - last_over_time(site:since_timestamp_seconds:service_fails_often[2m])
+            ) >= 1e9
           )
 
       # Thresholds: site:fails_often_ratio = 0.025, site:failure_ratio = 0.05.
@@ -1698,36 +1681,28 @@ groups:
       # When the fault began, also if its alert is held back.
       - record: site:since_timestamp_seconds:site_check_down
         expr: >-
-          (
-            last_over_time(site:since_timestamp_seconds:site_check_down[2m])
-            and (
-              site:check_often_down:ratio
-              or (
+          time() + 1e9
+          - (
+            sum without (is_mark) (
+              label_replace(
                 (
-                  max by (namespace, env, environment, team, target_site, check) (
-                    site_check_up and present_over_time(site_check_up[89s])
-                  ) == 0
-                )
-                and on (namespace, env, environment, team, target_site, check) site_check_pages
-              )
-            )
-          )
-          or (
-            time()
-            + (
-              0
-              * (
-                site:check_often_down:ratio
-                or (
-                  (
-                    max by (namespace, env, environment, team, target_site, check) (
-                      site_check_up and present_over_time(site_check_up[89s])
-                    ) == 0
+                  0
+                  * (
+                    site:check_often_down:ratio
+                    or (
+                      (
+                        max by (namespace, env, environment, team, target_site, check) (
+                          site_check_up and present_over_time(site_check_up[89s])
+                        ) == 0
+                      )
+                      and on (namespace, env, environment, team, target_site, check) site_check_pages
+                    )
                   )
-                  and on (namespace, env, environment, team, target_site, check) site_check_pages
-                )
+                ) + 1e9,
+                "is_mark", "yes", "", ""
               )
-            )
+              or time() - last_over_time(site:since_timestamp_seconds:site_check_down[2m])
+            ) >= 1e9
           )
 
       # The configuration asks for this page. The first failure takes about 15 s to reach Prometheus. A check that fails with
@@ -1796,137 +1771,79 @@ groups:
       # = 0.05.
       - record: site:since_timestamp_seconds:site_dependency_down
         expr: >-
-          (
-            last_over_time(site:since_timestamp_seconds:site_dependency_down[2m])
-            and (
-              (
+          time() + 1e9
+          - (
+            sum without (is_mark) (
+              label_replace(
                 (
-                  max by (namespace, env, environment, team, target_site, check) (
-                    label_replace(
-                      label_replace(
-                        max by (namespace, env, environment, team, scope) (
-                          min by (namespace, env, environment, team, service, scope) (
-                            ha_downtime_ratio{service=~"site|site_path|site_check",exported_service=""}
-                            and present_over_time(ha_downtime_ratio[89s])
-                            and on (namespace, env, environment, team, job, instance, service, scope)
-                              ha_cause_level_info{cause_alert="SiteCheckFailsOften",exported_service=""}
-                          )
-                          and on (namespace, env, environment, team, scope) (
-                            (site:failing_again > 0.025 and site:lowest_downtime > 0.05)
-                            or label_join(
-                              ALERTS{alertname="SiteDependencyDown",alertstate="firing"},
-                              "scope", "/", "target_site", "check"
-                            )
-                            or (
-                              label_join(
-                                ALERTS{alertname="SiteDependencyDown",alertstate="pending"},
-                                "scope", "/", "target_site", "check"
-                              )
-                              and on (namespace, env, environment, team, scope) site:lowest_downtime > 0.05
-                            )
-                          )
-                        ),
-                        "target_site", "$1", "scope", "([^/]+)/(.+)"
-                      ),
-                      "check", "$2", "scope", "([^/]+)/(.+)"
-                    )
-                  )
-                  * on (namespace, env, environment, team, target_site, check) group_right ()
-                    group by (namespace, env, environment, team, target_site, check, dependency) (
-                      ALERTS{alertname="SiteDependencyDown",alertstate="firing"}
-                    )
-                )
-                or (
-                  max by (namespace, env, environment, team, target_site, check, dependency) (
-                    site_dependency_up and present_over_time(site_dependency_up[89s])
-                  ) == 0
-                )
-                or (
-                  (
-                    max by (namespace, env, environment, team, target_site, check) (site_check_up{check!~"public|provider"})
-                    == 0
-                  )
-                  unless on (namespace, env, environment, team, target_site, check) site_check_pages
-                )
-                or (
                   0
-                  * max by (namespace, env, environment, team, target_site, check) (
-                    site_check_cause_info{cause="address_fails"} and present_over_time(site_check_cause_info[89s])
-                  )
-                )
-              )
-              unless on (namespace, env, environment, team, target_site, check)
-                site_check_cause_info{cause=~"tunnel_down|tunnel_mtu"}
-              unless on (namespace, env, environment, team, target_site) site:not_serving
-            )
-          )
-          or (
-            time()
-            + (
-              0
-              * (
-                (
-                  (
-                    max by (namespace, env, environment, team, target_site, check) (
-                      label_replace(
-                        label_replace(
-                          max by (namespace, env, environment, team, scope) (
-                            min by (namespace, env, environment, team, service, scope) (
-                              ha_downtime_ratio{service=~"site|site_path|site_check",exported_service=""}
-                              and present_over_time(ha_downtime_ratio[89s])
-                              and on (namespace, env, environment, team, job, instance, service, scope)
-                                ha_cause_level_info{cause_alert="SiteCheckFailsOften",exported_service=""}
-                            )
-                            and on (namespace, env, environment, team, scope) (
-                              (site:failing_again > 0.025 and site:lowest_downtime > 0.05)
-                              or label_join(
-                                ALERTS{alertname="SiteDependencyDown",alertstate="firing"},
-                                "scope", "/", "target_site", "check"
-                              )
-                              or (
-                                label_join(
-                                  ALERTS{alertname="SiteDependencyDown",alertstate="pending"},
-                                  "scope", "/", "target_site", "check"
-                                )
-                                and on (namespace, env, environment, team, scope) site:lowest_downtime > 0.05
-                              )
-                            )
-                          ),
-                          "target_site", "$1", "scope", "([^/]+)/(.+)"
-                        ),
-                        "check", "$2", "scope", "([^/]+)/(.+)"
-                      )
-                    )
-                    * on (namespace, env, environment, team, target_site, check) group_right ()
-                      group by (namespace, env, environment, team, target_site, check, dependency) (
-                        ALERTS{alertname="SiteDependencyDown",alertstate="firing"}
-                      )
-                  )
-                  or (
-                    max by (namespace, env, environment, team, target_site, check, dependency) (
-                      site_dependency_up and present_over_time(site_dependency_up[89s])
-                    ) == 0
-                  )
-                  or (
+                  * (
                     (
-                      max by (namespace, env, environment, team, target_site, check) (
-                        site_check_up{check!~"public|provider"}
-                      ) == 0
+                      (
+                        max by (namespace, env, environment, team, target_site, check) (
+                          label_replace(
+                            label_replace(
+                              max by (namespace, env, environment, team, scope) (
+                                min by (namespace, env, environment, team, service, scope) (
+                                  ha_downtime_ratio{service=~"site|site_path|site_check",exported_service=""}
+                                  and present_over_time(ha_downtime_ratio[89s])
+                                  and on (namespace, env, environment, team, job, instance, service, scope)
+                                    ha_cause_level_info{cause_alert="SiteCheckFailsOften",exported_service=""}
+                                )
+                                and on (namespace, env, environment, team, scope) (
+                                  (site:failing_again > 0.025 and site:lowest_downtime > 0.05)
+                                  or label_join(
+                                    ALERTS{alertname="SiteDependencyDown",alertstate="firing"},
+                                    "scope", "/", "target_site", "check"
+                                  )
+                                  or (
+                                    label_join(
+                                      ALERTS{alertname="SiteDependencyDown",alertstate="pending"},
+                                      "scope", "/", "target_site", "check"
+                                    )
+                                    and on (namespace, env, environment, team, scope) site:lowest_downtime > 0.05
+                                  )
+                                )
+                              ),
+                              "target_site", "$1", "scope", "([^/]+)/(.+)"
+                            ),
+                            "check", "$2", "scope", "([^/]+)/(.+)"
+                          )
+                        )
+                        * on (namespace, env, environment, team, target_site, check) group_right ()
+                          group by (namespace, env, environment, team, target_site, check, dependency) (
+                            ALERTS{alertname="SiteDependencyDown",alertstate="firing"}
+                          )
+                      )
+                      or (
+                        max by (namespace, env, environment, team, target_site, check, dependency) (
+                          site_dependency_up and present_over_time(site_dependency_up[89s])
+                        ) == 0
+                      )
+                      or (
+                        (
+                          max by (namespace, env, environment, team, target_site, check) (
+                            site_check_up{check!~"public|provider"}
+                          ) == 0
+                        )
+                        unless on (namespace, env, environment, team, target_site, check) site_check_pages
+                      )
+                      or (
+                        0
+                        * max by (namespace, env, environment, team, target_site, check) (
+                          site_check_cause_info{cause="address_fails"} and present_over_time(site_check_cause_info[89s])
+                        )
+                      )
                     )
-                    unless on (namespace, env, environment, team, target_site, check) site_check_pages
+                    unless on (namespace, env, environment, team, target_site, check)
+                      site_check_cause_info{cause=~"tunnel_down|tunnel_mtu"}
+                    unless on (namespace, env, environment, team, target_site) site:not_serving
                   )
-                  or (
-                    0
-                    * max by (namespace, env, environment, team, target_site, check) (
-                      site_check_cause_info{cause="address_fails"} and present_over_time(site_check_cause_info[89s])
-                    )
-                  )
-                )
-                unless on (namespace, env, environment, team, target_site, check)
-                  site_check_cause_info{cause=~"tunnel_down|tunnel_mtu"}
-                unless on (namespace, env, environment, team, target_site) site:not_serving
+                ) + 1e9,
+                "is_mark", "yes", "", ""
               )
-            )
+              or time() - last_over_time(site:since_timestamp_seconds:site_dependency_down[2m])
+            ) >= 1e9
           )
 
   - name: site-probe-normal-2
@@ -2122,42 +2039,31 @@ groups:
       # When the fault began, also if its alert is held back.
       - record: site:since_timestamp_seconds:site_nobody_looking
         expr: >-
-          (
-            last_over_time(site:since_timestamp_seconds:site_nobody_looking[2m])
-            and (
-              (
-                max by (namespace, env, environment, team, scope) (
-                  ha_look_interval_seconds{service="site",exported_service=""}
-                )
-                unless on (namespace, env, environment, team, scope) (
-                  ha_service_up{service="site",exported_service=""} and present_over_time(ha_service_up[89s])
-                )
-              )
-              or label_replace(
-                count by (namespace, env, environment, team) (site:paging_check_unknown),
-                "scope", "none", "", ""
-              )
-            )
-          )
-          or (
-            time()
-            + (
-              0
-              * (
+          time() + 1e9
+          - (
+            sum without (is_mark) (
+              label_replace(
                 (
-                  max by (namespace, env, environment, team, scope) (
-                    ha_look_interval_seconds{service="site",exported_service=""}
+                  0
+                  * (
+                    (
+                      max by (namespace, env, environment, team, scope) (
+                        ha_look_interval_seconds{service="site",exported_service=""}
+                      )
+                      unless on (namespace, env, environment, team, scope) (
+                        ha_service_up{service="site",exported_service=""} and present_over_time(ha_service_up[89s])
+                      )
+                    )
+                    or label_replace(
+                      count by (namespace, env, environment, team) (site:paging_check_unknown),
+                      "scope", "none", "", ""
+                    )
                   )
-                  unless on (namespace, env, environment, team, scope) (
-                    ha_service_up{service="site",exported_service=""} and present_over_time(ha_service_up[89s])
-                  )
-                )
-                or label_replace(
-                  count by (namespace, env, environment, team) (site:paging_check_unknown),
-                  "scope", "none", "", ""
-                )
+                ) + 1e9,
+                "is_mark", "yes", "", ""
               )
-            )
+              or time() - last_over_time(site:since_timestamp_seconds:site_nobody_looking[2m])
+            ) >= 1e9
           )
 
       # All checks share one alert, because they usually become unknown together.
@@ -3136,23 +3042,22 @@ groups:
       # When the fault began, also if its alert is held back.
       - record: site:since_timestamp_seconds:site_anchor_down
         expr: >-
-          (
-            last_over_time(site:since_timestamp_seconds:site_anchor_down[2m])
-            and (
-              max by (namespace, env, environment, team, anchor) (site_anchor_up and present_over_time(site_anchor_up[89s]))
-              == 0
-            )
-          )
-          or (
-            time()
-            + (
-              0
-              * (
-                max by (namespace, env, environment, team, anchor) (
-                  site_anchor_up and present_over_time(site_anchor_up[89s])
-                ) == 0
+          time() + 1e9
+          - (
+            sum without (is_mark) (
+              label_replace(
+                (
+                  0
+                  * (
+                    max by (namespace, env, environment, team, anchor) (
+                      site_anchor_up and present_over_time(site_anchor_up[89s])
+                    ) == 0
+                  )
+                ) + 1e9,
+                "is_mark", "yes", "", ""
               )
-            )
+              or time() - last_over_time(site:since_timestamp_seconds:site_anchor_down[2m])
+            ) >= 1e9
           )
 
       - alert: SiteAnchorDown
@@ -3311,20 +3216,20 @@ groups:
       # When the fault began, also if its alert is held back.
       - record: site:cause_since_timestamp_seconds
         expr: >-
-          (
-            last_over_time(site:cause_since_timestamp_seconds[2m])
-            and group by (namespace, env, environment, team, scope, cause_alert) (
-              ha_cause_level_info{service=~"site|site_path|site_check",cause_level!="note",exported_service=""}
-            )
-          )
-          or (
-            time()
-            + (
-              0
-              * group by (namespace, env, environment, team, scope, cause_alert) (
-                ha_cause_level_info{service=~"site|site_path|site_check",cause_level!="note",exported_service=""}
+          time() + 1e9
+          - (
+            sum without (is_mark) (
+              label_replace(
+                (
+                  0
+                  * group by (namespace, env, environment, team, scope, cause_alert) (
+                    ha_cause_level_info{service=~"site|site_path|site_check",cause_level!="note",exported_service=""}
+                  )
+                ) + 1e9,
+                "is_mark", "yes", "", ""
               )
-            )
+              or time() - last_over_time(site:cause_since_timestamp_seconds[2m])
+            ) >= 1e9
           )
 
       # A service that alternates between faults always has one, but each ends before its own alert fires. Any other fault

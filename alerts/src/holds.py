@@ -29,9 +29,13 @@ def _already_firing(alert: Alert) -> str:
 
 
 def since(name: str, fault: str) -> Named:
-    """Records when each series of `fault` began. The range bridges a failed scrape."""
-    return record(name, f"last_over_time({name}[2m]) and ({fault}) or time() + 0 * ({fault})",
-                  why="When the fault began, also if its alert is held back.")
+    """Records when each series of `fault` began. The range bridges a failed scrape.
+
+    A fault may be a long expression, so it stands here only once: it adds a mark, which exceeds any age, to its age so far."""
+    mark = "1e9"
+    marked_age = f"""
+        sum without (is_mark) (label_replace(0 * ({fault}) + {mark}, "is_mark", "yes", "", "") or time() - last_over_time({name}[2m]))"""
+    return record(name, f"time() + {mark} - ({marked_age} >= {mark})", why="When the fault began, also if its alert is held back.")
 
 
 def _since_name(alert: Alert, prefix: str) -> str:
