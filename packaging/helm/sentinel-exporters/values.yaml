@@ -35,7 +35,7 @@ defaults:
     storageClass: ""         # Default: that of the cluster.
   resources:
     requests: {cpu: 10m, memory: 64Mi}
-    limits: {memory: 256Mi}
+    limits: {memory: 512Mi}
   # On OpenShift, set this to {runAsNonRoot: true, seccompProfile: {type: RuntimeDefault}} for each exporter.
   podSecurityContext:
     runAsNonRoot: true
