@@ -8,6 +8,7 @@
 #include <sys/un.h>
 
 #include "common/endpoint/host_port.h"
+#include "common/net/half_open.h"
 #include "common/system/network_fault.h"
 
 namespace {
@@ -32,8 +33,20 @@ int ConnectionError(int fd) {
   return error == 0 && IsConnectedToItself(fd) ? ECONNREFUSED : error;
 }
 
+enum class TcpHandshake { kComplete, kHalfOpen };
+
+// Linux then reports the connection at the server's SYN-ACK as usual, but holds back its own ACK for 200 ms. Closing
+// the socket within that time sends a reset in its place.
+void WithholdLastAck(int fd) {
+  const int off = 0;
+  const linger reset{.l_onoff = 1, .l_linger = 0};
+  setsockopt(fd, IPPROTO_TCP, TCP_QUICKACK, &off, sizeof off);
+  setsockopt(fd, SOL_SOCKET, SO_LINGER, &reset, sizeof reset);
+}
+
 // A socket on its way to `address`.
-absl::StatusOr<Socket> BeginConnect(const std::string& address, int port, const std::string& what) {
+absl::StatusOr<Socket> BeginConnect(const std::string& address, int port, TcpHandshake handshake,
+                                    const std::string& what) {
   addrinfo hints{}, *to = nullptr;
   hints.ai_socktype = SOCK_STREAM;
   hints.ai_flags = AI_NUMERICHOST | AI_NUMERICSERV;
@@ -44,6 +57,7 @@ absl::StatusOr<Socket> BeginConnect(const std::string& address, int port, const 
   error = s.open() ? 0 : errno;
   int on = 1;
   if (s.open()) setsockopt(s.fd(), IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
+  if (s.open() && handshake == TcpHandshake::kHalfOpen) WithholdLastAck(s.fd());
   if (s.open() && connect(s.fd(), to->ai_addr, to->ai_addrlen) != 0) error = errno;
   freeaddrinfo(to);
   if (error != 0 && error != EINPROGRESS && error != EINTR) return SystemError(what, error);
@@ -52,25 +66,25 @@ absl::StatusOr<Socket> BeginConnect(const std::string& address, int port, const 
 
 std::string Connecting(const std::string& address, int port) { return "connect " + ToText({address, port}); }
 
-absl::StatusOr<Socket> ConnectTo(const std::string& address, int port, const Deadline& deadline) {
+absl::StatusOr<Socket> ConnectTo(const std::string& address, int port, TcpHandshake handshake,
+                                 const Deadline& deadline) {
   const std::string what = Connecting(address, port);
-  auto begun = BeginConnect(address, port, what);
+  auto begun = BeginConnect(address, port, handshake, what);
   if (!begun.ok()) return begun;
   if (deadline.Wait(begun->fd(), POLLOUT) == 0) return absl::DeadlineExceededError(what + ": no response in time");
   if (const int error = ConnectionError(begun->fd()); error != 0) return SystemError(what, error);
   return begun;
 }
 
-}  // namespace
-
-absl::StatusOr<Socket> Dial(const std::string& host, int port, const Deadline& deadline) {
+absl::StatusOr<Socket> ConnectToAny(const std::string& host, int port, TcpHandshake handshake,
+                                    const Deadline& deadline) {
   auto addresses = ResolveRoutable(host, deadline);
   if (!addresses.ok()) return addresses.status();
   std::string errors;
   NetworkFault fault = NetworkFault::kNone;  // Of the last error in the message.
   for (std::size_t i = 0; i < addresses->size(); ++i) {
     auto share = (deadline.at() - Clock::now()) / static_cast<int>(addresses->size() - i);
-    auto socket = ConnectTo((*addresses)[i], port, deadline.AtMost(share));
+    auto socket = ConnectTo((*addresses)[i], port, handshake, deadline.AtMost(share));
     if (socket.ok() || absl::IsResourceExhausted(socket.status())) return socket;
     if (i >= kMaxErrorsTold) continue;
     errors += (i > 0 ? "; " : "") + std::string(socket.status().message());
@@ -80,6 +94,16 @@ absl::StatusOr<Socket> Dial(const std::string& host, int port, const Deadline& d
     errors = std::to_string(addresses->size()) + " addresses failed, beginning with " + errors;
   InvalidateAddress(host);
   return deadline.Over() ? absl::DeadlineExceededError(errors) : WithFault(absl::UnavailableError(errors), fault);
+}
+
+}  // namespace
+
+absl::StatusOr<Socket> Dial(const std::string& host, int port, const Deadline& deadline) {
+  return ConnectToAny(host, port, TcpHandshake::kComplete, deadline);
+}
+
+absl::Status DialHalfOpen(const std::string& host, int port, const Deadline& deadline) {
+  return ConnectToAny(host, port, TcpHandshake::kHalfOpen, deadline).status();
 }
 
 // A peer that has no room for a further connection says EAGAIN, and nothing tells when it has: so it is

@@ -1,6 +1,7 @@
 #include "exporters/postgres-ha/eyes/anchor_eye.h"
 
-#include "common/net/net.h"
+#include "common/net/half_open.h"
+#include "common/system/errors.h"
 
 using namespace std::chrono_literals;
 
@@ -13,9 +14,9 @@ AnchorEye::AnchorEye(std::shared_ptr<EyeBoard<Evidence>> board, HostPort anchor,
 
 Next AnchorEye::Look(const Deadline& due) {
   const auto [begin, deadline] = BeginPoll(*board_, eye_, due, usual_timeout_);
-  auto socket = Dial(anchor_.host, anchor_.port, patience_.ForDialling(anchor_.host, deadline));
-  bool refused = IsRefused(socket.status());
-  if (socket.ok() || refused) patience_.NoteResponse(Clock::now() - begin);
-  board_->Post({{eye_, begin, Clock::now()}, {}, AnchorLook{socket.ok() || refused}});
-  return {refused ? absl::OkStatus() : patience_.NoteResult(socket.status(), deadline), begin + 1s};
+  const absl::Status status = DialHalfOpen(anchor_.host, anchor_.port, patience_.ForDialling(anchor_.host, deadline));
+  bool refused = IsRefused(status);
+  if (status.ok() || refused) patience_.NoteResponse(Clock::now() - begin);
+  board_->Post({{eye_, begin, Clock::now()}, {}, AnchorLook{status.ok() || refused}});
+  return {refused ? absl::OkStatus() : patience_.NoteResult(status, deadline), begin + 1s};
 }

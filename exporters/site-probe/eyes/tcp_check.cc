@@ -1,3 +1,4 @@
+#include "common/net/half_open.h"
 #include "common/net/stream.h"
 #include "exporters/site-probe/eyes/check.h"
 
@@ -147,17 +148,19 @@ CheckResult TryTcp(const TcpCheck& check, const NetworkPolicy& network, const De
     result.phases[0] += resolving;
     return result;
   }
+  const Exchange* exchange = ExchangeOf(check.greeting);
+  const bool only_connects = exchange == nullptr && check.dialogue.empty();
   for (std::size_t i = 0; i < addresses->size() && !result.passed(); ++i) {
     const auto left = static_cast<long>(addresses->size() - i);
     result.wire.address = (*addresses)[i];
     Stream stream({(*addresses)[i], check.address.port, std::nullopt});
-    auto connected = stream.Connect(deadline.AtMost(deadline.Left() / left));
+    const Deadline share = deadline.AtMost(deadline.Left() / left);
+    auto connected = only_connects ? DialHalfOpen((*addresses)[i], check.address.port, share) : stream.Connect(share);
     lap(HttpPhase::kConnect);
     // A reset proves a completed handshake. Whether it arrives before or after connect returns must not decide.
     const bool reset = IsReset(connected);
     result.reason = connected.ok() || reset ? Reason::kPassed : ReasonOfConnect(connected);
-    const Exchange* exchange = ExchangeOf(check.greeting);
-    if (!result.passed() || (exchange == nullptr && check.dialogue.empty())) continue;
+    if (!result.passed() || only_connects) continue;
     if (reset)
       result.reason = Reason::kClosed;
     else if (exchange != nullptr)

@@ -5,14 +5,15 @@ from typing import Any
 
 from rig.machines import Machine
 from rig.name_servers import Zone
-from rig.postgres import Postgres
+from rig.postgres import Postgres, members_entry, postgres_config
 from rig.proxies import add_tcp_route, drain_tcp_route, reload_haproxy
 from rig.redis import add_redis, ask
 from rig.sites import RECORD, serves
 from rig.waiting import happens, until
-from trial import RENEWAL_SECONDS, SAME, Trial, case
+from trial import RENEWAL_SECONDS, Trial, case
 
 BURST = 5
+CONNECT_ERRORS = 5
 KEPT_CONNECTION_SECONDS = 330  # With `keep_connection`, a check renews its connection every five minutes.
 
 
@@ -106,20 +107,46 @@ def database_ports(trial: Trial) -> None:
     trial.compare("smart shutdown", lambda: happens(lambda: not machine.pid("postgres"), 30))
 
 
-@case({"low-limit": 5, "as-advised": 4294967295})
-def mariadb(trial: Trial, max_connect_errors: int) -> None:
-    """The default limit is 100. The application is on the exporter's host."""
-    def log_in() -> bool:
+def check_port(trial: Trial, endpoint: str) -> str:
+    """Like the next function, it returns the label of the collector that connects."""
+    watch(trial, {"checks": [{"name": "db", "tcp": endpoint, "interval": "1s", "timeout": "900ms"}]})
+    return "site_check"
+
+
+def use_as_postgres_anchor(trial: Trial, endpoint: str) -> str:
+    server = Postgres(trial.network.machine("pg1", "postgres"))
+    trial.watch("postgres-ha", postgres_config(members_entry(server), anchors=[endpoint]))
+    return "anchor"
+
+
+@case({"check": (check_port, False), "proxy": (check_port, True), "postgres-anchor": (use_as_postgres_anchor, False)}, quick=True)
+def mariadb(trial: Trial, setup) -> None:
+    """The application is on the exporter's host. The port is not the usual one, and the default limit of errors is 100."""
+    def log_in() -> str:
+        host, port = endpoint.split(":")
+        return trial.host.run("mariadb", "--no-defaults", f"--host={host}", f"--port={port}", "--user=app", "--execute=select 1")
+
+    def can_log_in() -> bool:
         with suppress(RuntimeError):
-            return bool(trial.host.run("mariadb", "--no-defaults", f"--host={machine.address}", "--user=app", "--execute=select 1"))
+            return bool(log_in())
         return False
 
+    def count_polls() -> int:
+        page = trial.exporter.scrape()
+        polls.update(at for _, at in page.all("sentinel_exporter_collector_last_success_timestamp_seconds", collector=collector))
+        return len(polls)
+
+    start_watching, has_proxy = setup
     machine = trial.network.machine("db", "postgres")
     options = ["--no-defaults", f"--datadir={machine.path('data')}", "--innodb-log-file-size=4M", "--innodb-buffer-pool-size=8M"]
     machine.run("mariadb-install-db", *options, "--skip-test-db")
-    machine.add_service("mariadb", ["mariadbd", *options, "--socket=socket", f"--max-connect-errors={max_connect_errors}",
+    machine.add_service("mariadb", ["mariadbd", *options, "--socket=socket", "--port=4406", f"--max-connect-errors={CONNECT_ERRORS}",
                                     "--init-file=" + machine.write("init.sql", "create user app;\n")])
-    until("the application can log in", log_in, 60)
-    watch(trial, {"checks": [{"name": "db", "tcp": machine.endpoint(3306), "interval": "1s", "timeout": "900ms"}]})
-    trial.confirm("five checks", lambda: machine.read("mariadb.log").count("'unauthenticated' host: 'observer'") >= 5)
-    trial.compare("a login", log_in, unavoidable=False if max_connect_errors == 5 else SAME)
+    endpoint = machine.endpoint(4406)
+    if has_proxy:
+        endpoint = add_tcp_route(trial.network.machine("proxy"), 5000, endpoint)
+    until("the application can log in", can_log_in, 60)
+    collector, polls = start_watching(trial, endpoint), set()
+    trial.confirm("more polls than the limit", lambda: count_polls() > 2 * CONNECT_ERRORS)
+    trial.compare("a login", log_in)
+    trial.compare("log lines that fail2ban counts", lambda: machine.read("mariadb.log").count("Access denied"))
