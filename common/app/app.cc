@@ -158,26 +158,25 @@ absl::StatusOr<UsualConfiguration> ReadUsualSettings(const Exporter& exporter, c
 
 // Runs until a signal; never returns, because other threads may still be at work.
 [[noreturn]] void Run(const Exporter& exporter, const std::vector<Flag>& flags, const UsualConfiguration& drop_in,
-                      Replacement replacement, const WebConfig& usual_web) {
+                      const WebConfig& usual_web) {
   PrepareProcess();
   for (auto& warning : drop_in.warnings) Log(Level::kWarn, warning);
-  if (replacement == Replacement::kWithoutServer)
+  const bool is_drop_in = !drop_in.yaml.empty();
+  if (exporter.replaces && !is_drop_in && Value(flags, "config.file").empty() && !HasOwnVariables(exporter))
     Log(Level::kInfo, "to replace " + std::string(exporter.replaces->name) + ", name the server in " +
-                          std::string(ServerVariable(*exporter.replaces)) + ", even if it is on this host");
+                          std::string(UsualVariable(*exporter.replaces, UsualSetting::kServer)) + ", even if it is on this host");
   Running::Options options{Value(flags, "config.file"), Value(flags, "state.dir"),
                            Value(flags, "web.telemetry-path"),
                            !Value(flags, "web.enable-lifecycle").empty(), drop_in};
-  if (replacement == Replacement::kDropIn) options.usual_metrics_path = UsualValue(*exporter.replaces, UsualSetting::kMetricsPath);
+  if (is_drop_in) options.usual_metrics_path = UsualValue(*exporter.replaces, UsualSetting::kMetricsPath);
   if (options.usual_metrics_path.empty()) options.usual_metrics_path = options.metrics_path;
   if (options.state_directory.empty()) SetInstallationId(Value(flags, "web.listen-address"));
   // Never destroyed: threads of it may be stuck in a system call when the program ends.
   auto* running = new Running(exporter, std::move(options));
   auto guard = WebGuard::Open(Value(flags, "web.config.file"), usual_web);
   if (!guard.ok()) _exit(Complain(exporter.name, std::string(guard.status().message()), 1));
-  if (const absl::Status usable = (*guard)->inherited_status(); !usable.ok())
-    Log(Level::kError, "cannot protect the ports: refusing all requests", {{"error", std::string(usable.message())}});
   if (!running->Load().empty()) _exit(1);
-  auto servers = StartListening(exporter, FindFlag(flags, "web.listen-address"), replacement, *running, **guard);
+  auto servers = StartListening(exporter, FindFlag(flags, "web.listen-address"), is_drop_in, *running, **guard);
   if (!servers.ok()) _exit(Complain(exporter.name, std::string(servers.status().message()), 1));
   if (auto names = UnusedProxyVariables(); !names.empty())
     Log(Level::kWarn, kProxyVariablesIgnored, {{"variables", names}});
@@ -219,12 +218,8 @@ int Main(const Exporter& exporter, int argc, char** argv) {
     drop_in = UsualConfiguration();
   }
   if (!drop_in.ok()) return Complain(exporter.name, std::string(drop_in.status().message()), 1);
-  Replacement replacement = Replacement::kNone;
-  WebConfig usual_web;
-  if (exporter.replaces && !on("config.file") && !HasOwnVariables(exporter)) {
-    replacement = drop_in->yaml.empty() ? Replacement::kWithoutServer : Replacement::kDropIn;
-    usual_web = UsualWebConfig(*exporter.replaces, drop_in->warnings);
-  }
+  const auto usual_web = exporter.replaces ? UsualProtection(*exporter.replaces) : WebConfig();
+  if (!usual_web.ok()) return Complain(exporter.name, std::string(usual_web.status().message()), 1);
   if (on("check-config")) {
     PrepareProcess();
     ConfigureLog(Level::kError, LogFormat::kLogfmt);  // what is wrong stands in the answer
@@ -233,9 +228,8 @@ int Main(const Exporter& exporter, int argc, char** argv) {
     for (const std::string_view address : Split(Value(flags, "web.listen-address"), ','))
       if (const auto parsed = ParseHostPort(address); !parsed.ok())
         return Complain(exporter.name, "--web.listen-address: " + std::string(parsed.status().message()), 1);
-    const auto web = WebGuard::Open(Value(flags, "web.config.file"), usual_web);
-    if (const absl::Status usable = web.ok() ? (*web)->inherited_status() : web.status(); !usable.ok())
-      return Complain(exporter.name, std::string(usable.message()), 1);
+    if (const auto web = WebGuard::Open(Value(flags, "web.config.file"), *usual_web); !web.ok())
+      return Complain(exporter.name, std::string(web.status().message()), 1);
     if (auto names = UnusedProxyVariables(); !names.empty())
       std::fprintf(stderr, "warning: %s (%s)\n", kProxyVariablesIgnored, names.c_str());
     for (auto& warning : drop_in->warnings) std::fprintf(stderr, "warning: %s\n", warning.c_str());
@@ -247,7 +241,7 @@ int Main(const Exporter& exporter, int argc, char** argv) {
     _exit(code);  // a target may be stuck in a system call
   }
   try {
-    Run(exporter, flags, *drop_in, replacement, usual_web);
+    Run(exporter, flags, *drop_in, *usual_web);
   } catch (const std::system_error& error) {  // NewThread() has logged what to do.
     _exit(Complain(exporter.name, std::string("cannot start: ") + error.what(), 1));
   }

@@ -81,7 +81,7 @@ bool UsesDefaultServer(const Exporter& exporter) {
   const UsualExporter& usual = *exporter.replaces;
   // An address that is set but empty was meant to name another server.
   const auto is_address = [&](const std::string& name) {
-    return name == ServerVariable(usual) || name == exporter.variables.at(0).first ||
+    return name == UsualVariable(usual, UsualSetting::kServer) || name == exporter.variables.at(0).first ||
            (exporter.second_variable_suffices && name == exporter.variables.at(1).first);
   };
   const auto is_usual = [&](const std::string& name) {
@@ -93,32 +93,23 @@ bool UsesDefaultServer(const Exporter& exporter) {
   return usual.has_default_server && std::ranges::none_of(names, is_address) && std::ranges::any_of(names, is_usual);
 }
 
-// What an ignored setting means beside our own configuration, or "" if the user need not know.
-std::string LostWithSetting(const UsualExporter& usual, const UsualSetting& setting) {
-  using enum UsualSetting::Use;
-  if (setting.use == kServer) return ", so nothing is served on the port of " + std::string(usual.name);
-  if (setting.use == kListenAddress || setting.use == kListenHost)
-    return ", so only --web.listen-address chooses the host on which the exporter listens";
-  const bool protects = setting.use == kWebUser || setting.use == kWebCertificateFile;
-  return protects ? ", so only --web.config.file protects the exporter" : "";
-}
-
 // Returns why a variable of the usual exporter has no effect in a program that is not a drop-in, or "".
 std::string WhyNotADropIn(const Exporter& exporter, const std::string& name, const UsualSetting& setting,
                           const std::string& config_file) {
+  if (setting.IsProtection()) return "";
   const UsualExporter& usual = *exporter.replaces;
-  const std::string lost = IsSet(name) ? LostWithSetting(usual, setting) : "";
+  const std::string consequence = ", so nothing is served on the port of " + std::string(usual.name);
+  const bool names_server = setting.use == UsualSetting::kServer && IsSet(name);
   if (!config_file.empty()) {
     const bool is_used = ReadFileToString(config_file).value_or("").find(name + "}") != std::string::npos;
-    return lost.empty() || is_used ? "" : name + " is ignored beside --config.file" + lost;
+    return names_server && !is_used ? name + " is ignored beside --config.file" + consequence : "";
   }
   if (HasOwnVariables(exporter))
-    return lost.empty() ? "" : name + " is ignored beside the exporter's own variables" + lost;
-  const std::string consequence = LostWithSetting(usual, {UsualSetting::kServer});
+    return names_server ? name + " is ignored beside the exporter's own variables" + consequence : "";
   if (setting.use == UsualSetting::kServer) return name + " is empty" + consequence;
   // A name such as PORT or DEBUG may be meant for another program.
   const bool is_distinctive = name.find('_') != name.npos && IsSet(name);
-  return is_distinctive ? name + " is ignored without " + std::string(ServerVariable(usual)) + consequence : "";
+  return is_distinctive ? name + " is ignored without " + std::string(UsualVariable(usual, UsualSetting::kServer)) + consequence : "";
 }
 
 std::vector<HostPort> ValidAddresses(const std::string& list) {
@@ -132,9 +123,7 @@ std::vector<HostPort> ValidAddresses(const std::string& list) {
 std::string WithPort(const std::string& list, const std::string& port) {
   std::set<std::string> addresses;
   for (const HostPort& address : ValidAddresses(list)) addresses.insert(Bracketed(address.host) + ":" + port);
-  // An invalid address may have been meant as a restriction.
-  if (addresses.empty()) return (list.empty() ? ":" : "127.0.0.1:") + port;
-  return Join({addresses.begin(), addresses.end()}, ",");
+  return addresses.empty() ? ":" + port : Join({addresses.begin(), addresses.end()}, ",");
 }
 
 bool SharesAPort(const std::string& a, const std::string& b) {
@@ -250,18 +239,40 @@ std::vector<std::string> IgnoredVariables(const Exporter& exporter, const std::s
   return sentences;
 }
 
-std::string_view ServerVariable(const UsualExporter& usual) {
-  return FirstSetting(usual, [](auto& s) { return s.use == UsualSetting::kServer; })->variable;
+std::string_view UsualVariable(const UsualExporter& usual, UsualSetting::Use use) {
+  const UsualSetting* setting = FirstSetting(usual, [&](const UsualSetting& s) { return s.use == use; });
+  return setting == nullptr ? "" : setting->variable;
 }
 
 std::string UsualValue(const UsualExporter& usual, UsualSetting::Use use) {
-  const auto is_given = [&](const UsualSetting& s) { return s.use == use && IsSet(std::string(s.variable)); };
-  const UsualSetting* setting = FirstSetting(usual, is_given);
-  return setting == nullptr ? "" : VariableText(std::string(setting->variable));
+  return VariableText(std::string(UsualVariable(usual, use)));
 }
 
 bool HasPort(const std::string& addresses, int port) {
   return std::ranges::any_of(ValidAddresses(addresses), [&](const HostPort& address) { return address.port == port; });
+}
+
+absl::Status CheckUsualHost(const UsualExporter& usual) {
+  const std::string addresses = UsualValue(usual, UsualSetting::kListenAddress);
+  const auto use = addresses.empty() ? UsualSetting::kListenHost : UsualSetting::kListenAddress;
+  const std::string list = addresses.empty() ? OnUsualHost(usual, "0", "") : addresses;
+  for (const std::string_view text : Split(list, ','))
+    if (!ParseHostPort(text).ok())
+      return absl::InvalidArgumentError(std::string(UsualVariable(usual, use)) + " is not " +
+                                        (addresses.empty() ? "a host" : "HOST:PORT") + ": '" + UsualValue(usual, use) + "'");
+  return absl::OkStatus();
+}
+
+std::string WithUsualHost(const UsualExporter& usual, const std::string& addresses) {
+  const std::string by_variable = UsualValue(usual, UsualSetting::kListenAddress);
+  std::vector<std::string> restricted;
+  for (const std::string_view text : Split(addresses, ',')) {
+    const auto address = ParseHostPort(text);
+    // With the variable's port, this is the usual exporter's flag, which overrides the variable.
+    const bool lacks_host = address.ok() && address->host.empty() && !HasPort(by_variable, address->port);
+    restricted.push_back(lacks_host ? OnUsualHost(usual, std::to_string(address->port), "") : std::string(text));
+  }
+  return Join(restricted, ",");
 }
 
 std::vector<WebListener> DropInListeners(const Exporter& exporter, const std::optional<std::string>& given) {
@@ -269,7 +280,8 @@ std::vector<WebListener> DropInListeners(const Exporter& exporter, const std::op
   const std::string own_port = std::to_string(exporter.port);
   const std::string by_variable = UsualValue(usual, UsualSetting::kListenAddress);
   // A socket unit of systemd may have restricted the usual exporter to any host.
-  const std::string own = given.value_or(OnUsualHost(usual, own_port, IsSet("LISTEN_FDS") ? "127.0.0.1:0" : ""));
+  const std::string own =
+      given ? WithUsualHost(usual, *given) : OnUsualHost(usual, own_port, IsSet("LISTEN_FDS") ? "127.0.0.1:0" : "");
   const std::string for_usual_series = UsualAddresses(exporter, own);
   // The flag may have been meant for either exporter, so its address gets the series of both.
   const bool shares_the_flag = FirstSetting(usual, [](auto& s) { return s.use == UsualSetting::kListenAddress; });

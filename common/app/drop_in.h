@@ -35,10 +35,10 @@ void IgnoreUsualConfigFile(const Exporter& exporter, std::vector<Flag>& flags, S
 std::vector<std::string> IgnoredVariables(const Exporter& exporter, const std::string& config_file,
                                           bool has_usual_flags = false);
 
-// Returns the name of the first variable that names the server.
-std::string_view ServerVariable(const UsualExporter& usual);
+// Returns the name of the usual exporter's first variable for that use, or "".
+std::string_view UsualVariable(const UsualExporter& usual, UsualSetting::Use use);
 
-// Returns the value of the usual exporter's variable for that use, or "".
+// Returns the value of that variable, or "".
 std::string UsualValue(const UsualExporter& usual, UsualSetting::Use use);
 
 // Which series the path of the metrics has.
@@ -53,6 +53,12 @@ struct WebListener {
 
 // Whether one of the addresses, which are separated by commas, has that port.
 bool HasPort(const std::string& addresses, int port);
+
+// Fails if the usual exporter's variables choose an invalid address to listen on.
+absl::Status CheckUsualHost(const UsualExporter& usual);
+
+// Gives each address that is only a port the host that the usual exporter's variables choose.
+std::string WithUsualHost(const UsualExporter& usual, const std::string& addresses);
 
 // Returns where a drop-in listens. `given` is the value of --web.listen-address, if the flag is there.
 std::vector<WebListener> DropInListeners(const Exporter& exporter, const std::optional<std::string>& given);

@@ -13,11 +13,11 @@ struct UsualSetting {
     kServer,         // It names the server. The exporter is a drop-in if one of these is set.
     kObeyed,         // UsualExporter::configuration reads it.
     kSecret,         // Likewise, but its flag raises a warning, because every user can read a command line.
-    kListenAddress,  // [HOST]:PORT of the usual series. --web.listen-address is then the usual exporter's flag, too.
-    kListenHost,
     kListenPort,
     kMetricsPath,
-    // These protect all ports, as the keys of --web.config.file do.
+    // The settings from here to kWebMinTlsVersion protect all ports, also if the exporter is not a drop-in.
+    kListenAddress,  // [HOST]:PORT of the usual series. --web.listen-address is then the usual exporter's flag, too.
+    kListenHost,
     kWebUser,
     kWebPassword,
     kWebPasswordHash,
@@ -36,6 +36,8 @@ struct UsualSetting {
   // file", or nothing.
   std::string_view text = {};
   bool is_switch = false;  // Its flag takes a value only after '=', and may begin with "no-".
+
+  bool IsProtection() const { return use >= kListenAddress && use <= kWebMinTlsVersion; }
 };
 
 // What the usual exporter's variables mean for ours.

@@ -24,14 +24,12 @@ bool IsBcryptHash(const std::string& text);
 // While it is invalid, the previous version remains in use. The class is thread-safe.
 class WebGuard {
  public:
-  // Fails if the file or one of its certificates is invalid. `file` may be empty. The login and the TLS of `inherited`
-  // each apply unless the file has its own.
+  // Fails if the file, a certificate or a hash is invalid. `file` may be empty. The login and the TLS of `inherited` each
+  // apply unless the file has its own.
   static absl::StatusOr<std::unique_ptr<WebGuard>> Open(const std::string& file, WebConfig inherited = {});
   ~WebGuard();
   std::shared_ptr<ServerTls> tls() const;  // Null for plain HTTP. It never changes.
-  // Why the inherited settings are unusable. If they are, no request is allowed.
-  absl::Status inherited_status() const;
-  // Passes an allowed request to `handler`. Responds to others with 401, 429 or 503.
+  // Passes an allowed request to `handler`. Responds to others with 401 or 429.
   HttpResponse Answer(const HttpRequest& request, const HttpServer::Handler& handler);
 
  private:

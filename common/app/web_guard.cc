@@ -42,7 +42,6 @@ struct WebGuard::State {
   };
   std::string file;
   WebConfig inherited;
-  absl::Status inherited_status;
   std::shared_ptr<ServerTls> tls;
   Guarded<Rules> rules;
   Guarded<Tokens> tokens;
@@ -121,14 +120,21 @@ absl::StatusOr<std::unique_ptr<WebGuard>> WebGuard::Open(const std::string& file
     }
     rules.config = std::make_shared<const WebConfig>(*std::move(read));
   }
+  const auto verifies_clients = [](const WebConfig& config) {
+    return config.tls && config.tls->clients == ServerTlsOptions::Clients::kVerified;
+  };
+  if (state->tls && verifies_clients(inherited) && !verifies_clients(*rules.config))
+    return absl::InvalidArgumentError(file + ": tls_server_config: the usual exporter's settings demand client " +
+                                      "certificates: add client_ca_file and client_auth_type here");
   if (inherited.tls && !state->tls) {
     auto tls = ServerTls::Create(*inherited.tls);
-    state->inherited_status = tls.status();
-    if (tls.ok()) state->tls = *std::move(tls);
+    if (!tls.ok())
+      return absl::InvalidArgumentError("cannot protect the ports with TLS: " + std::string(tls.status().message()));
+    state->tls = *std::move(tls);
   }
   for (const auto& [user, hash] : inherited.users)
     if (rules.config->users.empty() && !IsBcryptHash(hash))
-      state->inherited_status = absl::InvalidArgumentError("the hash for basic authentication is not a bcrypt hash");
+      return absl::InvalidArgumentError("cannot protect the ports with a login: the password's hash is not a bcrypt hash");
   state->inherited = std::move(inherited);
   state->rules.With([&](State::Rules& r) { r = std::move(rules); });
   return std::unique_ptr<WebGuard>(new WebGuard(std::move(state)));
@@ -137,14 +143,11 @@ absl::StatusOr<std::unique_ptr<WebGuard>> WebGuard::Open(const std::string& file
 WebGuard::WebGuard(std::unique_ptr<State> state) : state_(std::move(state)) {}
 WebGuard::~WebGuard() = default;
 std::shared_ptr<ServerTls> WebGuard::tls() const { return state_->tls; }
-absl::Status WebGuard::inherited_status() const { return state_->inherited_status; }
 
 HttpResponse WebGuard::Answer(const HttpRequest& request, const HttpServer::Handler& handler) {
   const auto config = state_->Newest();
   HttpResponse response;
-  if (!state_->inherited_status.ok())
-    response = TextResponse(503, "the settings for TLS or the login are unusable: see the exporter's log\n");
-  else if (!state_->HasToken(*config))
+  if (!state_->HasToken(*config))
     response = TextResponse(429, "too many requests\n");
   else if (!state_->IsAuthorized(config->users.empty() ? state_->inherited : *config, request.authorization))
     response = TextResponse(401, "unauthorized\n", "WWW-Authenticate: Basic\r\n");

@@ -171,7 +171,14 @@ TEST_F(DropIn, ListensOnBothDefaultPortsWhereItCan) {
   EXPECT_THAT(DropInListeners(exporter_, std::nullopt), ElementsAre(Optional("127.0.0.1:10000", ServedSeries::kOwn),
                                                                     Optional("127.0.0.1:9001", ServedSeries::kUsual)));
   EXPECT_THAT(DropInListeners(exporter_, ":7"),
-              ElementsAre(WebListener{":7"}, Optional("127.0.0.1:9001", ServedSeries::kUsual)));
+              ElementsAre(WebListener{"127.0.0.1:7"}, Optional("127.0.0.1:9001", ServedSeries::kUsual)));
+}
+
+TEST_F(DropIn, AFlagWithoutAHostKeepsTheHostOfTheVariable) {
+  EXPECT_EQ(WithUsualHost(*exporter_.replaces, ":7"), ":7");
+  Set({{"X_LISTEN", "[::1]:9000"}});
+  EXPECT_EQ(WithUsualHost(*exporter_.replaces, ":7,10.0.0.1:8,0.0.0.0:9"), "[::1]:7,10.0.0.1:8,0.0.0.0:9");
+  EXPECT_EQ(WithUsualHost(*exporter_.replaces, ":9000"), ":9000");
 }
 
 TEST_F(DropIn, AnAddressThatCouldBeMeantForEitherHasBothPages) {
