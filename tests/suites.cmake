@@ -109,6 +109,8 @@ checks(moved ${lab} exporters/postgres-ha exporters/redis-sentinel tests/common/
 checks(understood programs COMMAND ${tests}/common/understood_test ${PROJECT_BINARY_DIR})
 checks(typed_values programs COMMAND ${tests}/common/typed_values_test ${PROJECT_BINARY_DIR})
 checks(secrets programs COMMAND ${tests}/common/secrets_test ${PROJECT_BINARY_DIR})
+checks(given_ca ${lab} ${drop_ins} exporters/backup-status exporters/sentinelctl tests/common/given_ca_test
+  COMMAND ${tests}/common/given_ca_test ${PROJECT_BINARY_DIR} PROPERTIES COST 100 PROCESSORS ${lab_slots})
 checks(month_reports exporters/sentinelctl tests/alerts/month COMMAND ${tests}/alerts/month/reports ${PROJECT_BINARY_DIR})
 checks(month_totals alerts exporters/sentinelctl tests/alerts/month COMMAND ${idle} ${tests}/alerts/month/totals ${PROJECT_BINARY_DIR})
 checks(lint always COMMAND ${idle} ${tests}/lint)

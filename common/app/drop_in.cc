@@ -109,7 +109,9 @@ std::string WhyNotADropIn(const Exporter& exporter, const std::string& name, con
   if (setting.use == UsualSetting::kServer) return name + " is empty" + consequence;
   // A name such as PORT or DEBUG may be meant for another program.
   const bool is_distinctive = name.find('_') != name.npos && IsSet(name);
-  return is_distinctive ? name + " is ignored without " + std::string(UsualVariable(usual, UsualSetting::kServer)) + consequence : "";
+  return is_distinctive
+             ? name + " is ignored without " + std::string(UsualVariable(usual, UsualSetting::kServer)) + consequence
+             : "";
 }
 
 std::vector<HostPort> ValidAddresses(const std::string& list) {
@@ -259,7 +261,8 @@ absl::Status CheckUsualHost(const UsualExporter& usual) {
   for (const std::string_view text : Split(list, ','))
     if (!ParseHostPort(text).ok())
       return absl::InvalidArgumentError(std::string(UsualVariable(usual, use)) + " is not " +
-                                        (addresses.empty() ? "a host" : "HOST:PORT") + ": '" + UsualValue(usual, use) + "'");
+                                        (addresses.empty() ? "a host" : "HOST:PORT") + ": '" + UsualValue(usual, use) +
+                                        "'");
   return absl::OkStatus();
 }
 

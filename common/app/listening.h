@@ -3,8 +3,8 @@
 #include "common/app/running.h"
 #include "common/app/web_config.h"
 
-// Returns the login and TLS that the usual exporter's settings ask for, however the servers are named. Fails if these or
-// its address cannot be obeyed, as with half of a pair.
+// Returns the login and TLS that the usual exporter's settings ask for, however the servers are named. Fails if these
+// or its address cannot be obeyed, as with half of a pair.
 absl::StatusOr<WebConfig> UsualProtection(const UsualExporter& usual);
 
 // Opens the exporter's ports, and logs them. `flag` is --web.listen-address. A drop-in also gets the usual exporter's

@@ -33,14 +33,16 @@ PeerOptions ReadPeers(Fields fields) {
   std::vector<std::string> given = fields.Strings("urls");
   if (given.empty()) given = Listed("PEER_URLS");
   if (given.size() > kMaxPeers) fields.Error("urls", "more than " + std::to_string(kMaxPeers) + " peers");
+  options.http.tls = ReadTls(fields);
+  const std::string scheme = HasOwnCa(options.http.tls) ? "https://" : "http://";
   for (auto& url : given) {
-    const std::string whole = ReadUrl(fields, "urls", url.find("://") == url.npos ? "http://" + url : url, kExample);
+    const std::string whole = ReadUrl(fields, "urls", url.find("://") == url.npos ? scheme + url : url, kExample);
     if (!whole.empty() && std::count(options.urls.begin(), options.urls.end(), whole) == 0)
       options.urls.push_back(whole);
   }
   options.http.user = ReadUserWithPassword(fields);
   options.http.password = fields.Secret("password");
-  options.http.tls = ReadTls(fields);
+  RequireHttps(fields, "urls", options.urls, options.http.tls, options.http.password);
   options.http.max_bytes = kMaxReportBytes;
   options.http.closes = true;  // An idle connection would occupy a thread of the peer.
   return options;

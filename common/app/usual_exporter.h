@@ -10,9 +10,9 @@
 // A variable or flag of the usual exporter. A flag that is obeyed sets its variable, so other code reads only that.
 struct UsualSetting {
   enum Use {
-    kServer,         // It names the server. The exporter is a drop-in if one of these is set.
-    kObeyed,         // UsualExporter::configuration reads it.
-    kSecret,         // Likewise, but its flag raises a warning, because every user can read a command line.
+    kServer,  // It names the server. The exporter is a drop-in if one of these is set.
+    kObeyed,  // UsualExporter::configuration reads it.
+    kSecret,  // Likewise, but its flag raises a warning, because every user can read a command line.
     kListenPort,
     kMetricsPath,
     // The settings from here to kWebMinTlsVersion protect all ports, also if the exporter is not a drop-in.

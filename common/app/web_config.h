@@ -24,8 +24,8 @@ bool IsBcryptHash(const std::string& text);
 // While it is invalid, the previous version remains in use. The class is thread-safe.
 class WebGuard {
  public:
-  // Fails if the file, a certificate or a hash is invalid. `file` may be empty. The login and the TLS of `inherited` each
-  // apply unless the file has its own.
+  // Fails if the file, a certificate or a hash is invalid. `file` may be empty. The login and the TLS of `inherited`
+  // each apply unless the file has its own.
   static absl::StatusOr<std::unique_ptr<WebGuard>> Open(const std::string& file, WebConfig inherited = {});
   ~WebGuard();
   std::shared_ptr<ServerTls> tls() const;  // Null for plain HTTP. It never changes.

@@ -134,7 +134,8 @@ absl::StatusOr<std::unique_ptr<WebGuard>> WebGuard::Open(const std::string& file
   }
   for (const auto& [user, hash] : inherited.users)
     if (rules.config->users.empty() && !IsBcryptHash(hash))
-      return absl::InvalidArgumentError("cannot protect the ports with a login: the password's hash is not a bcrypt hash");
+      return absl::InvalidArgumentError(
+          "cannot protect the ports with a login: the password's hash is not a bcrypt hash");
   state->inherited = std::move(inherited);
   state->rules.With([&](State::Rules& r) { r = std::move(rules); });
   return std::unique_ptr<WebGuard>(new WebGuard(std::move(state)));

@@ -1,5 +1,7 @@
 #include "common/config/server.h"
 
+#include <algorithm>
+
 #include "common/http/client.h"
 #include "common/text/strings.h"
 #include "common/text/typed_value.h"
@@ -68,6 +70,18 @@ std::string ReadUrl(Fields& fields, std::string_view key, std::string url, const
   }
   while (url.ends_with("/")) url.pop_back();
   return url;
+}
+
+bool HasOwnCa(const TlsOptions& tls) { return !tls.ca_file.empty() && tls.verify != TlsOptions::Verify::kNone; }
+
+bool IsPlainHttp(std::string_view url) { return EqualsIgnoringCase(url.substr(0, url.find(':')), "http"); }
+
+void RequireHttps(Fields& fields, std::string_view key, const std::vector<std::string>& urls, const TlsOptions& tls,
+                  const Secret& password) {
+  const auto plain = std::ranges::find_if(urls, IsPlainHttp);
+  if (!HasOwnCa(tls) || plain == urls.end()) return;
+  if (std::ranges::all_of(urls, IsPlainHttp) || !password.empty())
+    fields.Error(key, "ca_file cannot verify " + HostPortOf(*plain) + " over http: write https://, or remove ca_file");
 }
 
 std::string ReadHost(Fields& fields, std::string_view key, const std::string& text) {

@@ -2,6 +2,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "common/config/config.h"
 #include "common/endpoint/host_port.h"
@@ -24,6 +25,15 @@ std::string ReadExactUrl(Fields& fields, std::string_view key, std::string url, 
 // Like ReadExactUrl(), for the base URL of an API. The caller appends paths, so it removes trailing slashes and refuses
 // a query.
 std::string ReadUrl(Fields& fields, std::string_view key, std::string url, const std::string& example);
+
+// Whether the user has named a CA that must vouch for the server.
+bool HasOwnCa(const TlsOptions& tls);
+bool IsPlainHttp(std::string_view url);
+
+// Reports an error at `key` if plain HTTP defeats the CA in `tls`: none of `urls` uses it, or `password` would bypass
+// it.
+void RequireHttps(Fields& fields, std::string_view key, const std::vector<std::string>& urls, const TlsOptions& tls,
+                  const Secret& password = {});
 
 // Returns `text`, a value of `key`, if it is a host name or an IP address. Otherwise it reports an error and returns
 // "".

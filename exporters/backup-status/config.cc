@@ -4,12 +4,14 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <map>
 #include <set>
 
 #include "absl/strings/str_replace.h"
 #include "common/config/moment.h"
 #include "common/config/server.h"
 #include "common/config/transient.h"
+#include "common/endpoint/ssl_mode.h"
 #include "common/text/redact.h"
 #include "common/text/strings.h"
 #include "common/text/typed_value.h"
@@ -111,7 +113,8 @@ S3Options ReadS3(Fields fields, bool compares_etags) {
   s.timeout = fields.Time("timeout", 20s, 100ms, 5min);
   s.part_bytes = static_cast<std::int64_t>(fields.Size("part_size", 8 << 20, 1 << 20, 5e9));
   if (!compares_etags) WarnOfNoEffect(fields, {"part_size"}, "except on copies of files that the exporter reads");
-  if (s.url.starts_with("http:")) WarnOfNoEffect(fields, {"tls"}, "on an http URL");
+  RequireHttps(fields, "url", {s.url}, s.tls);
+  if (IsPlainHttp(s.url) && !HasOwnCa(s.tls)) WarnOfNoEffect(fields, {"tls"}, "on an http URL");
   if (s.access_key.empty() && !fields.IsLeftEmpty("session_token"))
     WarnOfNoEffect(fields, {"session_token", "session_token_file"}, "without access_key");
   return s;
@@ -145,6 +148,18 @@ PlaceOptions ReadPlace(Fields& fields, const BackupOptions& backup) {
   return p;
 }
 
+// Returns the connection string with an sslmode that verifies its CA. Of two values, psql takes the last.
+std::string WithVerifiedCa(const std::string& server) {
+  const std::vector<std::string_view> words = SplitWords(server, " \t\n='");
+  std::map<std::string_view, std::string> next_word;
+  for (std::size_t i = 1; i < words.size(); ++i) next_word[words[i - 1]] = words[i];
+  const std::string mode = SslModeThatVerifies(next_word["sslmode"], next_word["sslrootcert"]);
+  // A service's file may ask for more.
+  const bool is_left_to_service = next_word["sslmode"].empty() && next_word.contains("service");
+  if (server.empty() || mode == next_word["sslmode"] || is_left_to_service) return server;
+  return (server.find('=') == server.npos ? "dbname=" : "") + server + " sslmode=" + mode;
+}
+
 WalOptions ReadWal(Fields fields) {
   WalOptions w;
   w.source = ReadSource(fields, false);
@@ -156,7 +171,7 @@ WalOptions ReadWal(Fields fields) {
   // A base backup forces a segment switch, so nightly backups keep even an idle server within this default.
   w.max_age = fields.Time("max_age", 26h, 1s, kYears);
   w.has_max_age = fields.Has("max_age");
-  w.server = fields.String("server");
+  w.server = WithVerifiedCa(fields.String("server"));
   if (w.server.find("password") != w.server.npos || w.server.find("://") != w.server.npos)
     fields.Error("server",
                  "needs a connection string like 'host=10.0.0.11 user=monitor passfile=FILE', without a "

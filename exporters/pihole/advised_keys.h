@@ -12,6 +12,9 @@ std::vector<std::string_view> PiholeAdvisedKeys();
 std::string ValueForPihole(const std::string& variable, std::size_t index, std::size_t piholes,
                            const std::string& or_else);
 
+// Returns the scheme of a Pi-hole for which no variable names one. It is https if a CA is given.
+std::string DefaultScheme(std::size_t index, std::size_t piholes);
+
 // What the variables that name a Pi-hole say about it. Those of the advised keys take precedence.
 struct NamedPihole {
   std::string name;

@@ -85,6 +85,7 @@ ApiOptions ReadApi(Fields fields) {
   }
   ReadApiHeaders(fields.Map("headers"), api);
   api.tls = ReadTls(fields.Map("tls"));
+  RequireHttps(fields, "url", {api.url}, api.tls);
   api.timeout = fields.Time("timeout", 2s, 50ms, 30s);
   api.allows_for_distance = !fields.Has("timeout");
   api.top_lists = fields.Bool("top_lists", false);

@@ -11,10 +11,13 @@ namespace {
 // What `docker run -e` gives: addresses, with the port of the web interface if need be, or its URL.
 std::string FromVariables() {
   std::vector<NamedPihole> all;
-  for (auto& address : Listed("PIHOLE_ADDRESS")) {
-    const std::string scheme = AsciiLower(address).starts_with("https://") ? "https://" : "http://";
+  const std::vector<std::string> addresses = Listed("PIHOLE_ADDRESS");
+  for (auto& address : addresses) {
+    const std::string given = AsciiLower(address).starts_with("https://") ? "https://" : "http://";
+    const bool has_scheme = address.find("://") != address.npos;
+    const std::string scheme = has_scheme ? given : DefaultScheme(all.size(), addresses.size()) + "://";
     const int usual = scheme == "https://" ? 443 : 80;
-    const auto web = ParseHostPort(address.find("://") == address.npos ? address : HostPortOf(address), usual);
+    const auto web = ParseHostPort(has_scheme ? HostPortOf(address) : address, usual);
     const std::string host = web.ok() ? web->host : address;
     const std::string url = scheme + (web.ok() && web->port != usual ? ToText(*web) : Bracketed(host));
     all.push_back({.name = host, .dns = host, .url = url, .api = {GivenSecret("password", "PIHOLE_PASSWORD")}});

@@ -51,7 +51,8 @@ absl::StatusOr<UsualConfiguration> EkoConfiguration() {
     const std::string& host = hosts[i];
     const std::string port(Trim(value("PIHOLE_PORT")));
     const std::string address = (host.starts_with('[') ? host : Bracketed(host)) + (port.empty() ? "" : ":" + port);
-    const std::string url = std::string(Trim(value("PIHOLE_PROTOCOL", "http"))) + "://" + address;
+    const std::string scheme(Trim(value("PIHOLE_PROTOCOL", DefaultScheme(i, hosts.size()))));
+    const std::string url = scheme + "://" + address;
     const std::string token = value("PIHOLE_API_TOKEN");
     const std::string password = value("PIHOLE_PASSWORD", password_file.empty() ? token : "");
     const std::vector<std::string> api = {password.empty() ? password_file : "password: " + Quoted(password),

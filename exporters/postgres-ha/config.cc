@@ -9,9 +9,11 @@
 #include "common/config/server.h"
 #include "common/config/transient.h"
 #include "common/endpoint/host_port.h"
+#include "common/endpoint/ssl_mode.h"
 #include "common/text/strings.h"
 #include "common/text/typed_value.h"
 #include "common/verdict/lost_data.h"
+#include "exporters/postgres-ha/data_source.h"
 
 using namespace std::chrono_literals;
 
@@ -35,6 +37,20 @@ void ReadConnection(Fields& fields, ConnectionOptions& c) {
   c.sslrootcert = system ? "system" : fields.File("sslrootcert", c.sslrootcert);
   c.sslcert = fields.File("sslcert", c.sslcert);
   c.sslkey = fields.File("sslkey", c.sslkey);
+  for (const std::string_view key : kSafeguards) {
+    if (!fields.Has(key)) continue;
+    c.safeguards[std::string(key)] = BareValue(fields.String(key));
+    if (!LibpqDefaults().contains(std::string(key))) fields.Error(key, "the installed libpq is too old to obey it");
+  }
+}
+
+// Keeps the protection that the keys or libpq's own settings ask for. Call it once nothing inherits from `c` any more.
+void EnforceProtection(ConnectionOptions& c, const std::map<std::string, std::string>& libpq) {
+  const std::string mode = c.sslmode.empty() ? libpq.at("sslmode") : c.sslmode;
+  const std::string verifying = SslModeThatVerifies(mode, c.sslrootcert.empty() ? libpq.at("sslrootcert") : c.sslrootcert);
+  if (verifying != mode) c.sslmode = verifying;
+  // The exporter switches this off otherwise, because GSSAPI's calls have no deadline.
+  if (libpq.at("gssencmode") == "require") c.safeguards.emplace("gssencmode", "require");
 }
 
 std::vector<std::string> ReadPatroni(Fields& fields) {
@@ -126,6 +142,7 @@ std::vector<HaproxyOptions> ReadHaproxies(Fields& cluster) {
     o.rw_proxy = fields.String("rw_proxy", std::string(kUsualWriteProxy));
     o.ro_proxy = fields.String("ro_proxy", std::string(kUsualReadProxy));
     o.http = ReadHttpAccess(fields);
+    RequireHttps(fields, "url", {o.url}, o.http.tls);
     all.push_back(std::move(o));
   }
   return all;
@@ -148,6 +165,7 @@ EtcdOptions ReadEtcd(Fields fields, const std::string& name) {
   if (!space.ends_with('/')) space += '/';
   o.prefix = space + fields.String("scope", name) + '/';
   o.http = ReadHttpAccess(fields);
+  RequireHttps(fields, "endpoints", o.endpoints, o.http.tls, o.http.password);
   return o;
 }
 
@@ -209,6 +227,7 @@ ApplicationOptions ReadApplication(Fields fields, const ConnectionOptions& expor
   ConnectionOptions& connection = application.connection;
   connection.sslmode = exporter.sslmode;
   connection.sslrootcert = exporter.sslrootcert;
+  connection.safeguards = exporter.safeguards;
   connection.database = fields.Required("user");
   ReadConnection(fields, connection);
   connection.session_settings = false;
@@ -247,6 +266,7 @@ void ReadCluster(Fields& fields, const SiteOptions& defaults, std::vector<DataSe
   ReadConnection(fields, site.connection);
   Fields patroni_tls = fields.Map("patroni_tls");
   site.http.tls = ReadTls(patroni_tls);
+  RequireHttps(fields, "patroni", site.patroni, site.http.tls);
   ReadRoutes(fields.Map("routes"), site);
   if (int n = fields.Integer("expected_members", 0, 1, 200)) site.expected_members = n;
   if (fields.Has("failover_time")) site.failover_time = fields.Time("failover_time", 60s, 1s, 1h);
@@ -342,7 +362,13 @@ absl::StatusOr<std::vector<DataSetOptions>> ReadConfig(Fields& fields) {
   Duration forget_after = fields.Time("forget_after", 1h, 1s, 24h * 365);
   auto anchors = fields.Strings("anchors");
   for (auto& anchor : anchors) ReadHostPort(fields, "anchors", anchor);
+  const auto libpq = LibpqDefaults();
   for (auto& set : all) {
+    if (set.application) EnforceProtection(set.application->connection, libpq);
+    for (auto& site : set.sites) {
+      EnforceProtection(site.connection, libpq);
+      for (auto& console : site.poolers) EnforceProtection(console, libpq);
+    }
     set.rto_objective_seconds = rto;
     set.rpo_objective_seconds = rpo;
     set.objectives = further;

@@ -80,6 +80,7 @@ std::vector<std::pair<std::string, std::string>> ConnectionParameters(const Conn
       {"gssencmode", "disable"},
       {"target_session_attrs", "any"},
       {"client_encoding", "UTF8"}};
+  parameters.insert(parameters.end(), o.safeguards.begin(), o.safeguards.end());  // The last value of a key counts.
   std::erase_if(parameters, [](auto& parameter) { return parameter.second.empty(); });
   return parameters;
 }

@@ -1,6 +1,8 @@
 #pragma once
+#include <map>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -9,6 +11,11 @@
 
 // Nearly every server has this database, and every role that monitors one may connect to it.
 inline constexpr char kFallbackDatabase[] = "postgres";
+
+// The parameters of libpq that make a connection safer, besides `sslmode` and its files.
+inline constexpr std::string_view kSafeguards[] = {
+    "channel_binding", "gssencmode", "krbsrvname", "min_protocol_version", "require_auth",   "requirepeer",
+    "ssl_min_protocol_version", "sslcertmode", "sslcrl", "sslcrldir", "sslnegotiation", "sslsni"};
 
 // How to reach a PostgreSQL server, and as whom.
 struct ConnectionOptions {
@@ -25,6 +32,7 @@ struct ConnectionOptions {
   bool is_application_database = false;      // Otherwise `database` may serve only for monitoring.
   // Lasting sessions move to the fallback, and a role that was never admitted to `database` uses only the fallback.
   bool may_fall_back = false;
+  std::map<std::string, std::string> safeguards = {};  // Those of kSafeguards that are given.
   bool operator==(const ConnectionOptions&) const = default;
 };
 

@@ -8,6 +8,7 @@
 
 #include "common/endpoint/host_port.h"
 #include "common/text/strings.h"
+#include "exporters/postgres-ha/connection_options.h"
 
 namespace {
 
@@ -17,7 +18,18 @@ constexpr std::string_view kObeyedKeys[] = {"host",   "hostaddr", "port",       
                                             "dbname", "sslmode",  "sslrootcert", "sslcert", "sslkey"};
 constexpr std::string_view kFrequentKeys[] = {"application_name", "connect_timeout", "options", "search_path"};
 
-bool IsObeyedKey(std::string_view key) { return std::ranges::count(kObeyedKeys, key) > 0; }
+bool IsSafeguard(std::string_view key) { return std::ranges::count(kSafeguards, key) > 0; }
+
+bool IsObeyedKey(std::string_view key) { return std::ranges::count(kObeyedKeys, key) > 0 || IsSafeguard(key); }
+
+// Frees `options`, which may be null.
+std::map<std::string, std::string> TakeValues(PQconninfoOption* options) {
+  const std::unique_ptr<PQconninfoOption, decltype(&PQconninfoFree)> owner(options, PQconninfoFree);
+  std::map<std::string, std::string> values;
+  for (const PQconninfoOption* option = options; option != nullptr && option->keyword != nullptr; ++option)
+    values[option->keyword] = option->val == nullptr ? "" : option->val;
+  return values;
+}
 
 std::size_t SchemeLength(std::string_view text) {
   for (std::string_view scheme : kUriSchemes)
@@ -143,15 +155,13 @@ std::vector<std::string> OtherParameters(const std::vector<std::string_view>& ke
 }
 
 absl::StatusOr<DataSource> ParseByLibpq(const LibpqText& rewritten) {
+  for (const std::string_view key : rewritten.keys)
+    if (IsSafeguard(key) && !LibpqDefaults().contains(std::string(key)))
+      return absl::InvalidArgumentError("the installed libpq is too old to obey " + std::string(key));
   // libpq's own error would quote the text.
-  const std::unique_ptr<PQconninfoOption, decltype(&PQconninfoFree)> options(
-      PQconninfoParse(rewritten.text.c_str(), nullptr), PQconninfoFree);
-  if (!options) return absl::InvalidArgumentError("a quote, bracket or escape is malformed");
-  const auto value = [&](std::string_view key) -> std::string {
-    for (const PQconninfoOption* option = options.get(); option->keyword != nullptr; ++option)
-      if (option->keyword == key && option->val != nullptr) return option->val;
-    return "";
-  };
+  const auto values = TakeValues(PQconninfoParse(rewritten.text.c_str(), nullptr));
+  if (values.empty()) return absl::InvalidArgumentError("a quote, bracket or escape is malformed");
+  const auto value = [&](const std::string& key) { return values.at(key); };
   DataSource source{.host = value("host").empty() ? value("hostaddr") : value("host"),
                     .user = value("user"),
                     .password = value("password"),
@@ -161,6 +171,8 @@ absl::StatusOr<DataSource> ParseByLibpq(const LibpqText& rewritten) {
                     .sslcert = value("sslcert"),
                     .sslkey = value("sslkey"),
                     .other_parameters = OtherParameters(rewritten.keys)};
+  for (const auto& [key, given] : values)
+    if (IsSafeguard(key) && !given.empty()) source.safeguards[key] = given;
   if (!value("hostaddr").empty() && value("hostaddr") != source.host) source.other_parameters.push_back("hostaddr");
   if (source.host.find(',') != std::string::npos)
     return absl::InvalidArgumentError("it lists several hosts; write a whole connection string for each");
@@ -186,6 +198,8 @@ absl::StatusOr<LibpqText> RewriteForLibpq(std::string_view text, bool needs_sche
 }
 
 }  // namespace
+
+std::map<std::string, std::string> LibpqDefaults() { return TakeValues(PQconndefaults()); }
 
 absl::StatusOr<std::vector<DataSource>> ParseDataSources(std::string_view text, bool needs_scheme) {
   std::vector<DataSource> sources;

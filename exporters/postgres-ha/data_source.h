@@ -1,4 +1,5 @@
 #pragma once
+#include <map>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -16,9 +17,13 @@ struct DataSource {
   int port = 0;
   std::string user = {}, password = {}, database = {};
   std::string sslmode = {}, sslrootcert = {}, sslcert = {}, sslkey = {};
+  std::map<std::string, std::string> safeguards = {};  // See kSafeguards.
   // The names of all other parameters. One that may be the rest of a password is empty.
   std::vector<std::string> other_parameters = {};
 };
+
+// Returns each parameter that the installed libpq knows, with the value that its variables or PGSERVICE give it.
+std::map<std::string, std::string> LibpqDefaults();
 
 // Parses URIs or lists of key=value that are separated by commas. A URI may lack its scheme unless `needs_scheme`.
 // An error is a clause that quotes nothing, because any part of a malformed text may belong to a password.

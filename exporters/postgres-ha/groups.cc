@@ -1,5 +1,6 @@
 #include "exporters/postgres-ha/groups.h"
 
+#include "common/config/server.h"
 #include "common/config/transient.h"
 #include "common/endpoint/host_port.h"
 #include "common/scrape/name_eye.h"
@@ -56,6 +57,12 @@ HttpOptions PatroniHttp(const SiteOptions& site) {
   return http;
 }
 
+// A member cannot opt out of the TLS that the configuration demands by announcing a plain URL.
+std::string PatroniUrl(const SiteOptions& site, const std::string& announced) {
+  const bool demands_tls = HasOwnCa(site.http.tls) && std::ranges::none_of(site.patroni, IsPlainHttp);
+  return demands_tls && IsPlainHttp(announced) ? std::string(announced).insert(announced.find(':'), "s") : announced;
+}
+
 void AddMembers(const BoardPointer& board, const DataSet& d, const SiteOptions& site,
                 std::vector<Target>& targets) {
   for (auto& [id, member] : d.members().all()) {
@@ -73,7 +80,7 @@ void AddMembers(const BoardPointer& board, const DataSet& d, const SiteOptions& 
     }
     if (!member.patroni.api_url.empty())
       AddAtSite(targets, d, site, kPatroniTarget, label)
-          .Make<PatroniEye>(board, id, member.patroni.api_url, PatroniHttp(site), kPatroniInterval);
+          .Make<PatroniEye>(board, id, PatroniUrl(site, member.patroni.api_url), PatroniHttp(site), kPatroniInterval);
   }
 }
 

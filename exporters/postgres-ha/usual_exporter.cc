@@ -6,11 +6,13 @@
 #include <algorithm>
 #include <filesystem>
 #include <map>
+#include <tuple>
 
 #include "absl/strings/ascii.h"
 #include "common/app/configuration.h"
 #include "common/endpoint/host_port.h"
 #include "common/endpoint/machines.h"
+#include "common/endpoint/ssl_mode.h"
 #include "common/system/file.h"
 #include "common/text/strings.h"
 #include "exporters/postgres-ha/config.h"
@@ -102,13 +104,9 @@ absl::StatusOr<GivenSources> ReadGivenSources(Warnings& warnings) {
 std::string IgnoredParameterWarning(const std::string& variable, const std::string& parameter) {
   static constexpr std::pair<std::string_view, std::string_view> kEquivalents[] = {
       {"application_name", "the exporter's sessions are called sentinel_exporter"},
-      {"channel_binding", "set PGCHANNELBINDING"},
       {"connect_timeout", "a scrape waits for at most 8 s"},
       {"passfile", "set PGPASSFILE"},
-      {"service", "give the host, port and database"},
-      {"ssl_min_protocol_version", "set PGSSLMINPROTOCOLVERSION"},
-      {"sslcrl", "set PGSSLCRL"},
-      {"sslsni", "set PGSSLSNI"}};
+      {"service", "give the host, port and database"}};
   if (parameter.empty())
     return variable + ": an unknown parameter is ignored; if it is part of the password, escape or quote that";
   const std::string ignored = variable + ": the parameter " + parameter + " is ignored";
@@ -140,7 +138,8 @@ DataSource WithDefaults(DataSource source) {
   complete(source.user, "PGUSER", NameOfOwnUser());
   complete(source.database, "PGDATABASE", source.user);
   complete(source.sslrootcert, "PGSSLROOTCERT", "");
-  complete(source.sslmode, "PGSSLMODE", source.sslrootcert == "system" ? "verify-full" : "require");
+  complete(source.sslmode, "PGSSLMODE", "require");
+  source.sslmode = SslModeThatVerifies(source.sslmode, source.sslrootcert);
   const bool has_own_cas = access((VariableText("HOME") + "/.postgresql/root.crt").c_str(), R_OK) == 0;
   const bool lacks_cas = source.sslrootcert.empty() && source.sslmode.starts_with("verify-") && !has_own_cas;
   if (lacks_cas || source.sslrootcert == "system") source.sslrootcert = SystemCaFile();
@@ -200,7 +199,8 @@ struct UsualServer {
   std::string member() const { return ToText({login.host, login.port}); }
 };
 
-std::vector<UsualServer> GroupByServer(const std::vector<DataSource>& sources) {
+absl::StatusOr<std::vector<UsualServer>> GroupByServer(const std::vector<DataSource>& sources) {
+  const auto protection = [](const DataSource& s) { return std::tie(s.sslmode, s.sslrootcert, s.safeguards); };
   std::vector<UsualServer> servers;
   for (const DataSource& given : sources) {
     const DataSource source = WithDefaults(given);
@@ -208,6 +208,9 @@ std::vector<UsualServer> GroupByServer(const std::vector<DataSource>& sources) {
         std::ranges::find_if(servers, [&](const UsualServer& known) { return known.cluster == ClusterNameOf(source); });
     if (server == servers.end())
       server = servers.insert(server, {source, ClusterNameOf(source), DiscoveredDatabases()});
+    if (protection(source) != protection(server->login))
+      return absl::InvalidArgumentError("DATA_SOURCE_NAME: the connection strings for " + server->member() +
+                                        " share one login, so give them the same sslmode and other TLS parameters");
     server->databases.push_back(source.database);
   }
   if (IsSet("PATRONI_SCOPE")) servers.at(0).cluster = VariableText("PATRONI_SCOPE");
@@ -225,12 +228,23 @@ std::string ClusterYaml(const UsualServer& server, const std::string& password_f
   const std::string member =
       MapOf({entry("name", server.member()), entry("host", login.host), "port: " + std::to_string(login.port)});
   // Nothing tells how far away the server is, so the polls wait as long as for another site.
-  return MapOf({entry("name", server.cluster), ListOf("members", {member}), entry("user", login.user), password,
-                entry("database", login.database), entry("sslmode", login.sslmode),
-                entry("sslrootcert", login.sslrootcert), entry("sslcert", login.sslcert), entry("sslkey", login.sslkey),
-                Given("query_timeout", "SENTINEL_QUERY_TIMEOUT", "2s"), GivenKey("accept_data_loss"),
-                GivenKey("transient"), GivenKey("expected_members"),
-                "table_statistics: " + QuotedList(server.databases), probe});
+  std::vector<std::string> entries = {entry("name", server.cluster),
+                                      ListOf("members", {member}),
+                                      entry("user", login.user),
+                                      password,
+                                      entry("database", login.database),
+                                      entry("sslmode", login.sslmode),
+                                      entry("sslrootcert", login.sslrootcert),
+                                      entry("sslcert", login.sslcert),
+                                      entry("sslkey", login.sslkey),
+                                      Given("query_timeout", "SENTINEL_QUERY_TIMEOUT", "2s"),
+                                      GivenKey("accept_data_loss"),
+                                      GivenKey("transient"),
+                                      GivenKey("expected_members"),
+                                      "table_statistics: " + QuotedList(server.databases),
+                                      probe};
+  for (const auto& [key, value] : login.safeguards) entries.push_back(entry(key, value));
+  return MapOf(entries);
 }
 
 absl::StatusOr<UsualConfiguration> ReadUsualConfiguration() {
@@ -241,10 +255,12 @@ absl::StatusOr<UsualConfiguration> ReadUsualConfiguration() {
     for (const std::string& parameter : source.other_parameters)
       warnings.push_back(IgnoredParameterWarning(given->variable, parameter));
 
+  const auto servers = GroupByServer(given->sources);
+  if (!servers.ok()) return servers.status();
   const std::string probe = ProbeYaml(warnings);
   std::vector<std::string> clusters;
   std::vector<std::string> targets;
-  for (const UsualServer& server : GroupByServer(given->sources)) {
+  for (const UsualServer& server : *servers) {
     clusters.push_back(ClusterYaml(server, given->password_file, probe));
     const std::string target = server.cluster + "/" + server.member();
     // The series of two servers would collide on one page.

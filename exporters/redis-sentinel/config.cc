@@ -8,6 +8,7 @@
 #include "common/endpoint/machines.h"
 #include "common/text/strings.h"
 #include "exporters/redis-sentinel/answer_text.h"
+#include "exporters/redis-sentinel/usual_exporter.h"
 
 using namespace std::chrono_literals;
 
@@ -25,7 +26,7 @@ void ReadAuth(Fields& fields, RedisConnectionOptions& connection) {
 std::optional<TlsOptions> ReadOptionalTls(Fields& fields, std::string_view key) {
   fields.WarnIfEmpty(key, "is empty, so there is no TLS, and passwords are sent in plain text; "
                           "write {} for TLS");
-  if (!fields.Has(key)) return std::nullopt;
+  if (!fields.Has(key)) return TlsOfUsualCa();
   return ReadStreamTls(fields.Map(key));
 }
 

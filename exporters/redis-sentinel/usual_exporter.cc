@@ -220,6 +220,15 @@ std::vector<UsualSetting> RedisExporterSettings() {
 
 }  // namespace
 
+std::optional<TlsOptions> TlsOfUsualCa() {
+  if (!IsSet("REDIS_EXPORTER_TLS_CA_CERT_FILE") || IsSwitchedOn("REDIS_EXPORTER_SKIP_TLS_VERIFICATION"))
+    return std::nullopt;
+  return TlsOptions{.ca_file = VariableText("REDIS_EXPORTER_TLS_CA_CERT_FILE"),
+                    .cert_file = VariableText("REDIS_EXPORTER_TLS_CLIENT_CERT_FILE"),
+                    .key_file = VariableText("REDIS_EXPORTER_TLS_CLIENT_KEY_FILE"),
+                    .server_name = VariableText("REDIS_EXPORTER_TLS_SERVER_NAME")};
+}
+
 UsualExporter RedisExporter() {
   return {.name = "redis_exporter",
           .port = 9121,

@@ -2,6 +2,7 @@
 
 #include "absl/strings/str_format.h"
 
+#include "common/endpoint/cidr.h"
 #include "common/endpoint/host_port.h"
 #include "common/json.h"
 #include "common/system/network_fault.h"
@@ -113,7 +114,9 @@ absl::StatusOr<std::string> Fetch(const Access& access, HttpCall call, const Dea
   KeptClients own_clients;
   if (clients == nullptr) clients = &own_clients;
   call.decodes = true;  // Over a distant link, a large response takes many round trips.
-  if (call.url.find("://") == call.url.npos) call.url = "http://" + call.url;
+  // The CA may be meant only for Prometheus, while the exporters on this machine have no TLS.
+  const bool demands_tls = !access.tls.ca_file.empty() && !IsLoopbackIp(HostOfUrl(call.url));
+  if (call.url.find("://") == call.url.npos) call.url = (demands_tls ? "https://" : "http://") + call.url;
   const std::optional<Origin> original = OriginOf(call.url);
   if (!original) return absl::InvalidArgumentError(WithoutQuery(call.url) + ": not an HTTP or HTTPS URL");
   Origin target = *original;

@@ -7,3 +7,6 @@
 #       - lost-data/postgres-named-database-dropped PostgresDataLost may take 240 s
 #     stored_data:
 #       - "*/postgres-ha.yml: *.json: .databases.last_survey was *"
+A given CA is verified:
+  interfaces:
+    - "postgres-ha: the configuration 'everything' is refused: *: patroni: ca_file cannot verify 10.0.0.11:8008 over http*"

@@ -89,7 +89,9 @@ def configuration_faults(folder, name, program):
         texts[place] = yaml.safe_dump(config, sort_keys=False)
     for place, text in texts.items():
         if refusal := refusal_of(program, text):
-            yield f"the configuration '{place}' is refused: {refusal}"
+            # Each error is a fault of its own, so that the exception for one does not hide another.
+            errors = [line for line in refusal.splitlines() if ": warning: " not in line]
+            yield from (f"the configuration '{place}' is refused: {error}" for error in errors or [refusal])
 
 
 def status_of(url, method):

@@ -15,12 +15,12 @@ heartbeat: {enabled: true, interval: 1s}
 clusters:
   - name: sentinel
     site: on-premise
-    patroni: "http://10.0.0.11:8008"
+    patroni: "https://10.0.0.11:8008"
     patroni_tls: {ca_file: /patroni.pem}
     members: [{name: pg1, host: 10.0.0.13, port: 5432}]
     routes: {rw: "10.0.0.10:5432", ro_accepts_primary: true, ro: "10.0.0.10:5433"}
     haproxy: [{url: "http://10.0.0.10:7000/;csv", rw_proxy: primary, user: stats, password: proxy}]
-    etcd: {endpoints: "http://10.0.0.21:2379", watch: true, scope: main, ca_file: /etcd.pem}
+    etcd: {endpoints: "https://10.0.0.21:2379", watch: true, scope: main, ca_file: /etcd.pem}
     sslrootcert: /root.pem
 objectives: {rto: 120s}
 anchors: ["10.0.0.1:53"]
@@ -34,14 +34,14 @@ TEST(PostgresReload, ReplacesTheEyesThatUseAChangedKey) {
                            {"user: exporter", "user: other", sql},
                            {"password: secret", "password: other", sql},
                            {"database: postgres", "database: other", sql},
-                           {"sslmode: prefer", "sslmode: require", sql},
+                           {"sslmode: prefer", "sslmode: verify-full", sql},
                            {"sslrootcert: /root.pem", "sslrootcert: /other.pem", sql},
                            {"interval: 250ms", "interval: 300ms", {"postgres"}},
                            {"route_interval: 5s", "route_interval: 6s", {"route_fresh"}},
                            {"canary_interval: 15s", "canary_interval: 16s", {"canary"}},
                            {"disk_test: true", "disk_test: false", {"canary"}},
                            {"interval: 1s", "interval: 2s", {"canary"}},
-                           {"patroni: \"http://10.0.0.11:8008\"", "patroni: \"http://10.0.0.12:8008\"", {"patroni"}},
+                           {"patroni: \"https://10.0.0.11:8008\"", "patroni: \"https://10.0.0.12:8008\"", {"patroni"}},
                            {"/patroni.pem", "/other.pem", {"patroni"}},
                            {"host: 10.0.0.13", "host: 10.0.0.14", {"postgres", "canary"}},
                            {"port: 5432", "port: 5433", {"postgres", "canary"}},

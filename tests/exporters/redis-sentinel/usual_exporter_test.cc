@@ -147,7 +147,7 @@ TEST(RedisDropIn, ReadsAPlainPasswordFileOrAMap) {
   }
 }
 
-TEST(RedisDropIn, UsesTlsOnlyForItsSchemes) {
+TEST(RedisDropIn, UsesTlsForItsSchemesAndForACa) {
   Values values = {{"REDIS_ADDR", "valkeys://cache"},
                    {"REDIS_EXPORTER_TLS_CA_CERT_FILE", "/ca.pem"},
                    {"REDIS_EXPORTER_SKIP_TLS_VERIFICATION", "True"}};
@@ -158,6 +158,8 @@ TEST(RedisDropIn, UsesTlsOnlyForItsSchemes) {
   EXPECT_EQ(Read(Values{{"REDIS_ADDR", "rediss://cache"}}).config.node.stream.tls, TlsOptions());
   values["REDIS_ADDR"] = "redis://cache";
   EXPECT_FALSE(Read(values).config.node.stream.tls);
+  values.erase("REDIS_EXPORTER_SKIP_TLS_VERIFICATION");
+  EXPECT_EQ(Read(values).config.node.stream.tls, (TlsOptions{"/ca.pem", "", "", ""}));
 }
 
 TEST(RedisDropIn, ReadsKeysAndTheTimeout) {
