@@ -248,6 +248,7 @@ checks(sites_returning_link servers packaging/compose alerts/src/wiring.py tests
   COMMAND ${tests}/packaging/compose/two-sites/returning-link)
 checks(sites_restarts servers packaging/compose alerts/src/wiring.py tests/packaging/compose/two-sites
   COMMAND ${tests}/packaging/compose/two-sites/restarts)
+checks(compose_firewall servers packaging/compose tests/packaging/compose/firewall_test COMMAND ${tests}/packaging/compose/firewall_test)
 checks(compose_example programs COMMAND ${tests}/packaging/compose/reference-design/example_test ${PROJECT_BINARY_DIR})
 
 # The release gate leaves these out, because lint_all, alerts_all, alerts_mistakes, alerts_clauses, incidents_everywhere,

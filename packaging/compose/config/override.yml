@@ -1,35 +1,41 @@
 # The changes to your own project. If its services have other names, correct them here.
 # ../prepare fills in the variables of .env. It leaves out a service that your project lacks, a service whose `needs` is empty,
 # and a port that the service publishes already. `volume` says whether it refuses or only warns if a service has none for its data.
+# TUNNEL_ADDRESS is this host's address if there are two hosts. With one it is empty, which leaves out each line that has it.
+# The exporters reach a `watched` service without ports by its name, so it joins NETWORK if it is not there yet.
 services:
   # Both sites have the same container names, so each member announces an address that the other site can tell apart.
   postgres-primary:
     needs: PATRONI_SCOPE
+    watched: true
     volume: required
-    ports: ["${LISTEN_ADDRESS}:8008:8008", "${LISTEN_ADDRESS}:5441:5432"]
+    ports: ["${?TUNNEL_ADDRESS}:8008:8008", "${?TUNNEL_ADDRESS}:5441:5432"]
     environment:
-      PATRONI_RESTAPI_CONNECT_ADDRESS: ${LISTEN_ADDRESS}:8008
-      PATRONI_POSTGRESQL_CONNECT_ADDRESS: ${LISTEN_ADDRESS}:5441
+      PATRONI_RESTAPI_CONNECT_ADDRESS: ${?TUNNEL_ADDRESS}:8008
+      PATRONI_POSTGRESQL_CONNECT_ADDRESS: ${?TUNNEL_ADDRESS}:5441
   postgres-replica:
     needs: PATRONI_SCOPE
+    watched: true
     volume: required
-    ports: ["${LISTEN_ADDRESS}:8009:8008", "${LISTEN_ADDRESS}:5442:5432"]
+    ports: ["${?TUNNEL_ADDRESS}:8009:8008", "${?TUNNEL_ADDRESS}:5442:5432"]
     environment:
-      PATRONI_RESTAPI_CONNECT_ADDRESS: ${LISTEN_ADDRESS}:8009
-      PATRONI_POSTGRESQL_CONNECT_ADDRESS: ${LISTEN_ADDRESS}:5442
+      PATRONI_RESTAPI_CONNECT_ADDRESS: ${?TUNNEL_ADDRESS}:8009
+      PATRONI_POSTGRESQL_CONNECT_ADDRESS: ${?TUNNEL_ADDRESS}:5442
   postgres-haproxy:
     needs: PATRONI_SCOPE
+    watched: true
     ports:
-      - ${LISTEN_ADDRESS}:5432:5432
-      - ${LISTEN_ADDRESS}:5433:5433
-      - ${LISTEN_ADDRESS}:${?HAPROXY_STATS_PORT}:${HAPROXY_STATS_PORT}
+      - ${?TUNNEL_ADDRESS}:5432:5432
+      - ${?TUNNEL_ADDRESS}:5433:5433
+      - ${?TUNNEL_ADDRESS}:${?HAPROXY_STATS_PORT}:${HAPROXY_STATS_PORT}
   etcd:
     needs: PATRONI_SCOPE
+    watched: true
     volume: advised
-    ports: ["${LISTEN_ADDRESS}:2379:2379"]
   backend:
     needs: PUBLIC_URL
-    ports: ["${LISTEN_ADDRESS}:8000:8000"]
+    watched: true
+    ports: ["${?TUNNEL_ADDRESS}:8000:8000"]
 
   grafana:
     volume: advised

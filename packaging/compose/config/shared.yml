@@ -4,12 +4,12 @@ machines:
   - name: on-premise-host
     site: on-premise
     addresses: ["${ON_PREMISE_ADDRESS}", "${?ON_PREMISE_LAN_ADDRESS}", "${?ON_PREMISE_PUBLIC_ADDRESS}", 172.16.0.0/12,
-                postgres-primary, postgres-replica, redis-master, redis-replica-1, redis-replica-2, minio,
+                postgres-primary, postgres-replica, postgres-haproxy, etcd, backend, redis-master, redis-replica-1, redis-replica-2, minio,
                 "${?REDIS_SENTINEL}-1", "${?REDIS_SENTINEL}-2", "${?REDIS_SENTINEL}-3"]
   - name: cloud-host
     site: ${?CLOUD_SITE}
     addresses: ["${CLOUD_ADDRESS}", "${?CLOUD_PUBLIC_ADDRESS}", 172.16.0.0/12,
-                postgres-primary, postgres-replica, redis-master, redis-replica-1, redis-replica-2, minio,
+                postgres-primary, postgres-replica, postgres-haproxy, etcd, backend, redis-master, redis-replica-1, redis-replica-2, minio,
                 "${?REDIS_SENTINEL}-1", "${?REDIS_SENTINEL}-2", "${?REDIS_SENTINEL}-3"]
   # A Pi-hole with an address of a host above is on that host.
   - {name: "${?PIHOLE_1}", site: lan}

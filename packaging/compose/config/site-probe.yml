@@ -7,7 +7,9 @@ sites:
   - name: on-premise
     addresses: ["${ON_PREMISE_PUBLIC_ADDRESS}"]
     machines: ["${ON_PREMISE_ADDRESS}"]
-    checks: [{name: backend, url: "http://${ON_PREMISE_ADDRESS}:8000/health", dependencies: [/database, /redis, /ollama]}]
+    checks:    # One of these is called backend, and the other is left out.
+      - {name: "${?ONE_HOST_CHECK}", url: "http://backend:8000/health", dependencies: [/database, /redis, /ollama]}
+      - {name: "${?TWO_HOSTS_CHECK}", url: "http://${ON_PREMISE_ADDRESS}:8000/health", dependencies: [/database, /redis, /ollama]}
   - name: ${?CLOUD_SITE}
     addresses: ["${CLOUD_PUBLIC_ADDRESS}"]
     machines: ["${CLOUD_ADDRESS}"]

@@ -60,7 +60,7 @@ def read_env() -> Env:
     prometheus = "http://prometheus:9090" if given.get("PROMETHEUS_DIRECTORY") else f"http://{address}:{PROMETHEUS_PORT}"
     defaults = {"LISTEN_ADDRESS": address, "PROMETHEUS_FILE": "prometheus.yml", "PROMETHEUS_URL": prometheus}
     values = given | {name: value for name, value in defaults.items() if not given.get(name)}
-    return Env(values, lines)
+    return Env(values | {"TUNNEL_ADDRESS": values["LISTEN_ADDRESS"] if given.get("CLOUD_ADDRESS") else ""}, lines)
 
 
 def local_exporters(env: Env) -> list[str]:

@@ -63,13 +63,31 @@ def _is_needed(name: str, port: Port, own: dict[str, set[Port]], earlier: set[Po
     return True
 
 
+def _is_internal(networks: set[str], project: Json) -> bool:
+    return bool(networks) and all(project.get("networks", {}).get(name, {}).get("internal") for name in networks)
+
+
 def _why_no_ports(service: Json, project: Json) -> str:
     if "network_mode" in service and service["network_mode"] != "bridge":
         return "it has a network_mode"
     if max(service.get("scale", 1), service.get("deploy", {}).get("replicas", 1)) > 1:
         return "it has several replicas"
-    networks = [project.get("networks", {}).get(name, {}) for name in service.get("networks", [])]
-    return "all its networks are internal" if networks and all(network.get("internal") for network in networks) else ""
+    return "all its networks are internal" if _is_internal(set(service.get("networks", [])), project) else ""
+
+
+def _networks_to_join(name: str, env: Env, project: Json, earlier: Json) -> list[str]:
+    """Returns nothing if the project itself puts the service into the exporters' network."""
+    service = project["services"][name]
+    own = set(service.get("networks", [])) - set(earlier.get("networks", [])[-1:])
+    wanted = [key for key, network in project.get("networks", {}).items() if network.get("name") == env["NETWORK"]]
+    if own & set(wanted):
+        return []
+    if not wanted or "network_mode" in service or _is_internal(own, project):
+        raise _refusal(f"the exporters cannot reach {name}, because it is not in the network {env['NETWORK']}. Add it to that network "
+                       "in your project, or delete the service here and give the exporter another address for it.")
+    _warn(f"{name} joins the network {env['NETWORK']}, in which the exporters run.")
+    # A service without a list is in the network `default`, which it would leave unless the list names it.
+    return [*sorted(own & {"default"}), wanted[0]]
 
 
 def _mounts_in_the_way(name: str, service: Json, volumes: list[str], earlier: list[str]) -> list[str]:
@@ -100,28 +118,59 @@ def _earlier_override(env: Env) -> dict[str, Json]:
     return dict(yaml.safe_load(path.read_text().replace("$$", "$"))["services"]) if is_ours(path) else {}
 
 
+def _ports_by_service(override: dict[str, Json]) -> dict[str, set[Port]]:
+    return {name: set(map(_port, service.get("ports", []))) for name, service in override.items()}
+
+
+def _own_ports(project: Json, earlier: dict[str, Json]) -> dict[str, set[Port]]:
+    """The ports that each service publishes without the override."""
+    earlier_ports = _ports_by_service(earlier)
+    return {name: _published(service) - earlier_ports.get(name, set()) for name, service in project["services"].items()}
+
+
 def override_text(env: Env, project: Json, running: list[Json]) -> str:
     """`project` is as Compose has read it, with the override of an earlier run. `running` is from `docker inspect`."""
     containers = own_containers(env, project, running)
     services = project["services"]
     earlier = _earlier_override(env)
-    earlier_ports = {name: set(map(_port, service.get("ports", []))) for name, service in earlier.items()}
-    own_ports = {name: _published(service) - earlier_ports.get(name, set()) for name, service in services.items()}
+    earlier_ports: set[Port] = set().union(*_ports_by_service(earlier).values())
+    own_ports = _own_ports(project, earlier)
     fitted = {}
     for name, wanted in read_template("override.yml", env)["services"].items():
         if name not in services:
             print(f"Your project has no service {name}. If it has another name, correct config/override.yml, and run this again.",
                   file=sys.stderr)
             continue
-        if volume := wanted.pop("volume", ""):
-            _check_data(name, volume, containers)
-        ports = [text for text in wanted.get("ports", []) if _is_needed(name, _port(text), own_ports, set().union(*earlier_ports.values()))]
+        volume, is_watched = wanted.pop("volume", ""), wanted.pop("watched", False)
+        ports = [text for text in wanted.get("ports", []) if _is_needed(name, _port(text), own_ports, earlier_ports)]
         if ports and (reason := _why_no_ports(services[name], project)):
             raise _refusal(f"{name} cannot publish a port, because {reason}. Change that in your project, or delete the service "
                            "here and give the exporter another address for it.")
+        if is_watched and not wanted.get("ports"):
+            wanted["networks"] = _networks_to_join(name, env, project, earlier.get(name, {}))
         volumes = wanted.get("volumes", [])
         volumes = _mounts_in_the_way(name, services[name], volumes, earlier.get(name, {}).get("volumes", [])) + volumes
         if changes := {key: value for key, value in (wanted | {"ports": ports, "volumes": volumes}).items() if value}:
             fitted[name] = changes
+        if volume and (changes or name in earlier):
+            _check_data(name, volume, containers)
     # Compose would read a $ in a path as a variable.
     return MARK + yaml.safe_dump({"services": fitted}, sort_keys=False, width=1000).replace("$", "$$")
+
+
+def _bound(container: Json) -> set[Port]:
+    """The TCP ports that a container has at one IPv4 address, as the override publishes them."""
+    return {Port(binding["HostIp"], int(binding["HostPort"]), int(target.removesuffix("/tcp")))
+            for target, bindings in (container["HostConfig"]["PortBindings"] or {}).items() if target.endswith("/tcp")
+            for binding in bindings or [] if re.fullmatch(r"[1-9][\d.]+", binding["HostIp"]) and binding["HostPort"].isdigit()}
+
+
+def opened_ports(env: Env, project: Json, running: list[Json], override: str) -> set[Port]:
+    """The ports of the new override, and those of an earlier one, which stay open until the next `up`."""
+    ports: set[Port] = set().union(*_ports_by_service(yaml.safe_load(override)["services"]).values())
+    own_ports = _own_ports(project, _earlier_override(env))
+    for container in own_containers(env, project, running):
+        files = label(container, "project.config_files").split(",")
+        if any(is_ours(file_of(env, name)) for name in files):
+            ports |= _bound(container) - own_ports.get(label(container, "service"), set())
+    return ports

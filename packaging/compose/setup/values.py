@@ -12,6 +12,7 @@ HOST = rf"({ADDRESS}|(?!\d+\.\d+\.\w+\.\w+($|[:/]))[\w.-]*[A-Za-z][\w.-]*)"  # 1
 PORT = r"([1-9]\d{0,3}|[1-5]\d{4}|6[0-4]\d{3}|65[0-4]\d\d|655[0-2]\d|6553[0-5])"
 SERVER = rf"https?://({HOST}|\[[0-9a-fA-F:]+\])(:{PORT})?"
 URL = r"""https?://[^\s/"\\][^\s"\\]*"""
+SOURCE = rf"{ADDRESS}(/([12]?\d|3[0-2]))?"
 PIHOLES = ("PIHOLE_1", "PIHOLE_2", "PIHOLE_3")
 
 # The variables that have a form, its pattern, and its description.
@@ -21,6 +22,7 @@ FORMS = [
      "an IPv4 address at which other machines reach that host, such as 10.0.0.1, without a prefix length or a port"),
     (["ON_PREMISE_PUBLIC_ADDRESS", "CLOUD_PUBLIC_ADDRESS"], rf"{ADDRESS}|[0-9a-fA-F]*:[0-9a-fA-F]*:[0-9a-fA-F:]*",
      "one address, such as 203.0.113.10"),
+    (["ADMITTED_ADDRESSES"], rf"{SOURCE}(, *{SOURCE})*", "IPv4 addresses or networks with commas, such as 192.168.1.20,192.168.2.0/24"),
     (["PUBLIC_RESOLVER"], HOST, "an address without a port, such as 192.0.2.53"),
     ([*PIHOLES, "NAME_SERVER"], rf"{HOST}(:{PORT})?", "an address, with or without a port, such as 192.168.1.10:8080"),
     (["PROJECT_DIRECTORY", "BACKUP_DIRECTORY", "PROMETHEUS_DIRECTORY"], "/[^:]*", "a path that begins with / and has no colon"),
@@ -71,7 +73,7 @@ def unusable_values(env: Env) -> Mistakes:
     for name in dict.fromkeys(["SITE", "ON_PREMISE_ADDRESS", own_address, "NETWORK", "PAGE_URL", "TICKET_URL"]):
         if not env[name]:
             yield name, "needs a value"
-    yield from ((name, text) for name, text in _wrong_forms(env) if name in ("SITE", "PAGE_URL", "TICKET_URL"))
+    yield from ((name, text) for name, text in _wrong_forms(env) if name in ("SITE", "PAGE_URL", "TICKET_URL", "ADMITTED_ADDRESSES"))
     if env["SITE"] in SITE_ADDRESSES and env["LISTEN_ADDRESS"] != env[own_address]:
         yield "LISTEN_ADDRESS", f"differs from {own_address}; delete this line, because SITE chooses the address"
 

@@ -1,7 +1,7 @@
 # The root file system of both hosts.
 FROM docker.io/library/debian:13-slim
 RUN apt-get update \
- && apt-get install -y --no-install-recommends systemd-sysv dbus sudo procps iproute2 iptables \
+ && apt-get install -y --no-install-recommends systemd-sysv dbus sudo procps iproute2 iptables nftables \
       docker.io docker-cli docker-compose wireguard-go wireguard-tools \
  && rm -f /usr/sbin/policy-rc.d && : >/etc/machine-id
 # The test's hosts share their kernel, and have no console.

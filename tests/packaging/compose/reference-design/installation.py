@@ -59,7 +59,8 @@ def prepare_projects(world):
     (rows, gap), = leader.sql("select count(*), max(gap) from (select at - lag(at) over (order by at) as gap from beats) as gaps")
     print(f"  the override interrupted writes for at most {gap.total_seconds():.0f} s")
     assert rows >= rows_before
-    world.cloud.type(apply)
+    if world.cloud:
+        world.cloud.type(apply)
     until("the standbys stream", world.standbys_stream, 300, pause=2)
     # The phases expect this leader.
     if re.search("postgres-replica.*Leader", leader.members()):
@@ -97,7 +98,7 @@ def test_notifications(world):
     for site in world.sites:
         print(site.type(blocks_of("4. Start")[1]))
     received = sorted((one["alertname"], one["site"], one["receiver"]) for one in world.notifications)
-    assert received == [("TestNotification", site, receiver) for site in ("cloud", "on-premise") for receiver in ("page", "ticket")], received
+    assert received == sorted(("TestNotification", site.name, receiver) for site in world.sites for receiver in ("page", "ticket")), received
     world.notifications.clear()
 
 

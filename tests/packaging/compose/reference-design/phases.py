@@ -58,7 +58,7 @@ def await_quiet(world):
     def is_quiet():
         active = {one["alertname"] for site in world.sites for one in site.query('ALERTS{priority=~"P0|P1|P2"}')}
         assert active <= EVENTS, active - EVENTS
-        return all(site.query("count(sentinel_exporter_build_info) == 9") for site in world.sites)
+        return all(site.query(f"count(sentinel_exporter_build_info) == {9 if world.cloud else 5}") for site in world.sites)
 
     eventually("all exporters are up, and no alert is active", is_quiet, 420)
 
@@ -77,6 +77,11 @@ def checks(world):
         printed = refusal_of(site, [*command, "on-premise-host"])
         assert re.search("(?s)on-premise/mymaster +DOWN.*No: ", printed), printed
         assert "All checks passed" in site.type("./check")
+
+
+def neighbour(world):
+    """A machine on the LAN reaches only the ports that the owner's project publishes itself."""
+    world.neighbour.assert_kept_out(world.on_premise.own_ports)
 
 
 def healthy(world):
@@ -160,6 +165,21 @@ def leader(world):
     assert not pages(world), pages(world)
 
 
+def etcd_lost(world):
+    """Only the exporter of its own site watches an etcd. The loss of either pages, and asks for no promotion."""
+    for site, alert in ((world.cloud, "PostgresDcsWithoutQuorum"), (world.on_premise, "PostgresNoLeader")):
+        site.project("stop", "etcd")
+        try:
+            page, = eventually(f"{alert} pages", lambda: notified(world, alert), 300)
+        finally:
+            site.project("start", "etcd")
+        assert "etcd" in page["summary"], page
+        eventually("clients can write", lambda: world.on_premise.sql("insert into beats values (now())"), 180)
+        eventually("the standbys stream", world.standbys_stream)
+        await_quiet(world)
+    assert pages(world) == ["PostgresDcsWithoutQuorum", "PostgresNoLeader"], pages(world)
+
+
 def restore(world):
     """The owner's test 3: a dropped table is restored from a backup that the suite reports as the newest valid one."""
     site = world.on_premise
@@ -224,6 +244,7 @@ def boot_without_tunnel(world):
             expression = f"count({series} == 1 and timestamp({series}) > {rebooted}) == {count}"
             eventually(expression, lambda: site.query(expression), 120)
         assert "ready" in http(f"http://{site.address}:9093/api/v2/status")
+        neighbour(world)
         # The cloud has rightly reported a lost site if the reboot was slow.
         eventually("the cloud reports the link, and no longer asks for a promotion", lambda: (
             world.cloud.firing() & {"SiteLinkDown", "PostgresPromoteByHand"} == {"SiteLinkDown"}), 420)
@@ -348,4 +369,4 @@ AFTER_THE_LOSS = {
     "Prometheus federation": ["10.0.0.2:10060"],
     "Machines": ["10.0.0.2:9100.*30"],
 }
-PHASES = [checks, healthy, existing_prometheus, alerts, leader, restore, tunnel_cut, boot_without_tunnel, down_and_up, site_lost]
+PHASES = [checks, neighbour, healthy, existing_prometheus, alerts, leader, etcd_lost, restore, tunnel_cut, boot_without_tunnel, down_and_up, site_lost]

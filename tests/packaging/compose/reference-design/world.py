@@ -1,4 +1,5 @@
 """The reference design: two hosts with Docker and a tunnel between them, and the Pi-holes, DNS and webhooks outside them."""
+import itertools
 import json
 import pathlib
 import shutil
@@ -10,8 +11,9 @@ from dataclasses import dataclass
 import psycopg2
 
 from docker_host import DockerHost
+from neighbour import Neighbour
 from rig import ROOT, receiver
-from rig.compose_example import ADDRESSES, Example
+from rig.compose_example import ADDRESSES, FOLDER, Example
 from rig.distance import Distance
 from rig.host import Host
 from rig.name_servers import PUBLIC_NAME, PUBLIC_ZONE, add_dns_provider, add_dnsmasq, add_knot, resolve
@@ -25,6 +27,7 @@ RESOLVER = "192.0.2.53"
 BACKUPS = "/var/backups/sentinel/postgres"
 # What the owner types into .env, beside the folder of the project.
 VALUES = {"PAGE_URL": "http://10.77.0.1:9999/page", "TICKET_URL": "http://10.77.0.1:9999/ticket",
+          "ADMITTED_ADDRESSES": "10.77.0.1",
           "POSTGRES_DATABASE": "postgres", "POSTGRES_EXPORTER_PASSWORD": "'exporter $ecret #1'", "REDIS_PASSWORD": "redis-secret",
           "PIHOLE_1": "10.1.0.10", "PIHOLE_2": "10.1.0.11", "PIHOLE_3": "10.1.0.12", "PIHOLE_PASSWORD": "pihole-secret",
           "HAPROXY_STATS_PORT": "7000", "S3_PREFIX": "postgres/", "S3_ACCESS_KEY": "owner", "S3_SECRET_KEY": "bucket-secret", "PUBLIC_URL": "http://" + PUBLIC_NAME}
@@ -77,6 +80,8 @@ class Site:
     """A host with the owner's project and the example. `address` is its end of the tunnel, which the test also reaches directly."""
     patroni_file = "/project/patroni.yml"
     values = VALUES
+    names = list(ADDRESSES)
+    own_ports = {5432, 5433, 5441, 5442}  # The project publishes these itself.
 
     def __init__(self, network, name, host_root):
         self.name, self.address = name, ADDRESSES[name]
@@ -84,7 +89,10 @@ class Site:
         self.machine = network.machine(name, address=PUBLIC_ADDRESSES[name], is_near=name != "cloud")
         # The switch would otherwise carry the packets between the hosts while the tunnel is down.
         self.machine.at_boot.append(lambda: self.machine.run("ip", "route", "add", "blackhole", "10.0.0.0/24", "metric", "1000"))
-        self.machine.at_boot[-1]()
+        # A namespace inherits this setting. Docker blocks routed packets only if it is the one that turns forwarding on.
+        self.machine.at_boot.append(lambda: self.machine.run("sysctl", "net.ipv4.ip_forward=0"))
+        for step in self.machine.at_boot:
+            step()
         self.host = DockerHost(self.machine, host_root, RESOLVER)
         self.home = self.host.home
         self.private_key = self.host.run("wg", "genkey")
@@ -92,7 +100,10 @@ class Site:
         if name == "cloud":
             self.host.run("sh", "-c", "mkdir -p ~/.docker && ln -s /opt/cli-plugins ~/.docker/")
         self.copy_project()
-        self.example = Example(self.home / "clone", name, PROJECT_DIRECTORY=str(self.home / "project"), **self.values)
+        self.example = Example(self.home / "clone", name, self.example_source(), PROJECT_DIRECTORY=str(self.home / "project"), **self.values)
+
+    def example_source(self):
+        return FOLDER
 
     def copy_project(self):
         project = shutil.copytree(HERE / "project", self.home / "project")
@@ -167,7 +178,9 @@ class World:
         self.piholes = [Pihole(network.machine(f"pihole{number}", address=VALUES[f"PIHOLE_{number}"]),
                                password=VALUES["PIHOLE_PASSWORD"], upstream_server=RESOLVER + "#53") for number in (1, 2, 3)]
         network.add_link(Distance())
-        self.sites = self.on_premise, self.cloud = [kind_of_site(network, name, host_root) for name in ADDRESSES]
+        self.sites = [kind_of_site(network, name, host_root) for name in kind_of_site.names]
+        self.on_premise, self.cloud = [*self.sites, None][:2]
+        self.neighbour = Neighbour(network, self.on_premise)
 
     def _receive(self, path, body):
         content = json.loads(body)
@@ -175,7 +188,7 @@ class World:
         alerts = [alert["labels"] | alert["annotations"] | origin | {key: alert[key] for key in ("status", "fingerprint")}
                   for alert in content["alerts"]]
         is_end = all(alert["fingerprint"] in self.open_pages for alert in alerts) and any(alert["status"] == "resolved" for alert in alerts)
-        message = Message(at=time.time(), **origin, alerts=alerts, were_users_moved=self.sends_users_to(self.cloud),
+        message = Message(at=time.time(), **origin, alerts=alerts, were_users_moved=bool(self.cloud) and self.sends_users_to(self.cloud),
                           only_reports_an_end=is_end)
         print(f"{message}\n", end="")  # One write, because two messages may arrive at once.
         self.messages.append(message)
@@ -203,7 +216,7 @@ class World:
             self.provider.run("knotc", "-s", self.provider.path("knot.sock"), *words)
 
     def connect_hosts(self):
-        for own, other in (self.sites, reversed(self.sites)):
+        for own, other in itertools.permutations(self.sites, 2):
             own.host.write("/etc/wireguard/wg0.conf", TUNNEL.format(own=own, other=other, port=TUNNEL_PORT))
             own.host.run("systemctl", "enable", "--now", "wg-quick@wg0")
 
@@ -233,11 +246,11 @@ class World:
             self.back_up(hours_ago=hours_ago, wrapper=())
         add_dns_provider(self.provider, self.provider, self.public, interval_seconds=30, ttl_seconds=60)
 
-    def standbys_stream(self, count=2):
+    def standbys_stream(self, count=None):
         """The cloud's standby may stream from either member."""
         senders = "select count(*) from pg_stat_replication where state = 'streaming'"
         return sum(int(self.on_premise.project("exec", member, "psql", "-Atc", senders))
-                   for member in ("postgres-primary", "postgres-replica")) == count
+                   for member in ("postgres-primary", "postgres-replica")) == (count or len(self.sites))
 
     def back_up(self, database="postgres", hours_ago=0, wrapper=("sentinel-backup-run", "postgres", "--")):
         """Runs the owner's backup script and the cloud's sync, and returns the path of the dump."""
@@ -248,6 +261,7 @@ class World:
             docker compose -p sentinel exec -T minio rclone rcat :s3:backups/postgres/{name} <{BACKUPS}/{name}
             cp -p {BACKUPS}/{name} ."""
         self.on_premise.host.run(*wrapper, "bash", "-o", "pipefail", "-c", script)
-        shutil.copy2(self.on_premise.home / name, self.cloud.home)
-        self.cloud.host.run("cp", "-p", name, BACKUPS)
+        if self.cloud:
+            shutil.copy2(self.on_premise.home / name, self.cloud.home)
+            self.cloud.host.run("cp", "-p", name, BACKUPS)
         return f"{BACKUPS}/{name}"
