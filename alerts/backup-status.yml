@@ -1059,11 +1059,7 @@ groups:
       - record: ha_rto_objective_seconds
         expr: >-
           max without (exported_service) (
-            label_join(
-              ha_rto_objective_seconds{exported_service=~"backup"}
-              and present_over_time(ha_rto_objective_seconds{exported_service!=""}[89s]),
-              "service", "", "exported_service"
-            )
+            label_join(ha_rto_objective_seconds{exported_service=~"backup"}, "service", "", "exported_service")
           )
 
       - record: ha_service_up

@@ -1761,8 +1761,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_last_outage_high_seconds{exported_service=~"dns|dns_route|dns_redundancy"}
-              and present_over_time(ha_last_outage_high_seconds{exported_service!=""}[89s]),
+              ha_last_outage_high_seconds{exported_service=~"dns|dns_route|dns_redundancy"},
               "service", "", "exported_service"
             )
           )
@@ -1771,8 +1770,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_last_outage_low_seconds{exported_service=~"dns|dns_route|dns_redundancy"}
-              and present_over_time(ha_last_outage_low_seconds{exported_service!=""}[89s]),
+              ha_last_outage_low_seconds{exported_service=~"dns|dns_route|dns_redundancy"},
               "service", "", "exported_service"
             )
           )
@@ -1781,8 +1779,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_last_outage_seconds{exported_service=~"dns|dns_route|dns_redundancy"}
-              and present_over_time(ha_last_outage_seconds{exported_service!=""}[89s]),
+              ha_last_outage_seconds{exported_service=~"dns|dns_route|dns_redundancy"},
               "service", "", "exported_service"
             )
           )
@@ -1811,8 +1808,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_rto_objective_seconds{exported_service=~"dns|dns_route|dns_redundancy"}
-              and present_over_time(ha_rto_objective_seconds{exported_service!=""}[89s]),
+              ha_rto_objective_seconds{exported_service=~"dns|dns_route|dns_redundancy"},
               "service", "", "exported_service"
             )
           )
@@ -1831,8 +1827,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_since_last_failure_seconds{exported_service=~"dns|dns_route|dns_redundancy"}
-              and present_over_time(ha_since_last_failure_seconds{exported_service!=""}[89s]),
+              ha_since_last_failure_seconds{exported_service=~"dns|dns_route|dns_redundancy"},
               "service", "", "exported_service"
             )
           )

@@ -4496,8 +4496,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_open_outage_start_timestamp_seconds{exported_service=~"postgres.*"}
-              and present_over_time(ha_open_outage_start_timestamp_seconds{exported_service!=""}[89s]),
+              ha_open_outage_start_timestamp_seconds{exported_service=~"postgres.*"},
               "service", "", "exported_service"
             )
           )
@@ -4515,11 +4514,7 @@ groups:
       - record: ha_rto_objective_seconds
         expr: >-
           max without (exported_service) (
-            label_join(
-              ha_rto_objective_seconds{exported_service=~"postgres.*"}
-              and present_over_time(ha_rto_objective_seconds{exported_service!=""}[89s]),
-              "service", "", "exported_service"
-            )
+            label_join(ha_rto_objective_seconds{exported_service=~"postgres.*"}, "service", "", "exported_service")
           )
 
       - record: ha_service_up
@@ -4534,11 +4529,7 @@ groups:
       - record: ha_since_last_failure_seconds
         expr: >-
           max without (exported_service) (
-            label_join(
-              ha_since_last_failure_seconds{exported_service=~"postgres.*"}
-              and present_over_time(ha_since_last_failure_seconds{exported_service!=""}[89s]),
-              "service", "", "exported_service"
-            )
+            label_join(ha_since_last_failure_seconds{exported_service=~"postgres.*"}, "service", "", "exported_service")
           )
 
       - record: ha_split_brain
@@ -4697,21 +4688,13 @@ groups:
       - record: ha_last_outage_high_seconds
         expr: >-
           max without (exported_service) (
-            label_join(
-              ha_last_outage_high_seconds{exported_service=~"postgres.*"}
-              and present_over_time(ha_last_outage_high_seconds{exported_service!=""}[89s]),
-              "service", "", "exported_service"
-            )
+            label_join(ha_last_outage_high_seconds{exported_service=~"postgres.*"}, "service", "", "exported_service")
           )
 
       - record: ha_last_outage_low_seconds
         expr: >-
           max without (exported_service) (
-            label_join(
-              ha_last_outage_low_seconds{exported_service=~"postgres.*"}
-              and present_over_time(ha_last_outage_low_seconds{exported_service!=""}[89s]),
-              "service", "", "exported_service"
-            )
+            label_join(ha_last_outage_low_seconds{exported_service=~"postgres.*"}, "service", "", "exported_service")
           )
 
       - record: ha_look_interval_seconds

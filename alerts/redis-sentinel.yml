@@ -3922,11 +3922,7 @@ groups:
       - record: ha_holder_info
         expr: >-
           max without (exported_service) (
-            label_join(
-              ha_holder_info{exported_service=~"redis|redis_rw"}
-              and present_over_time(ha_holder_info{exported_service!=""}[89s]),
-              "service", "", "exported_service"
-            )
+            label_join(ha_holder_info{exported_service=~"redis|redis_rw"}, "service", "", "exported_service")
           )
 
       - record: ha_last_outage_end_timestamp_seconds
@@ -3963,8 +3959,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_open_outage_start_timestamp_seconds{exported_service=~"redis|redis_rw"}
-              and present_over_time(ha_open_outage_start_timestamp_seconds{exported_service!=""}[89s]),
+              ha_open_outage_start_timestamp_seconds{exported_service=~"redis|redis_rw"},
               "service", "", "exported_service"
             )
           )
@@ -3972,11 +3967,7 @@ groups:
       - record: ha_rto_objective_seconds
         expr: >-
           max without (exported_service) (
-            label_join(
-              ha_rto_objective_seconds{exported_service=~"redis|redis_rw"}
-              and present_over_time(ha_rto_objective_seconds{exported_service!=""}[89s]),
-              "service", "", "exported_service"
-            )
+            label_join(ha_rto_objective_seconds{exported_service=~"redis|redis_rw"}, "service", "", "exported_service")
           )
 
       - record: ha_service_up
@@ -3992,11 +3983,7 @@ groups:
       - record: ha_since_last_failure_seconds
         expr: >-
           max without (exported_service) (
-            label_join(
-              ha_since_last_failure_seconds{exported_service=~"redis|redis_rw"}
-              and present_over_time(ha_since_last_failure_seconds{exported_service!=""}[89s]),
-              "service", "", "exported_service"
-            )
+            label_join(ha_since_last_failure_seconds{exported_service=~"redis|redis_rw"}, "service", "", "exported_service")
           )
 
       - record: ha_split_brain
@@ -4097,21 +4084,13 @@ groups:
       - record: ha_last_outage_high_seconds
         expr: >-
           max without (exported_service) (
-            label_join(
-              ha_last_outage_high_seconds{exported_service=~"redis|redis_rw"}
-              and present_over_time(ha_last_outage_high_seconds{exported_service!=""}[89s]),
-              "service", "", "exported_service"
-            )
+            label_join(ha_last_outage_high_seconds{exported_service=~"redis|redis_rw"}, "service", "", "exported_service")
           )
 
       - record: ha_last_outage_low_seconds
         expr: >-
           max without (exported_service) (
-            label_join(
-              ha_last_outage_low_seconds{exported_service=~"redis|redis_rw"}
-              and present_over_time(ha_last_outage_low_seconds{exported_service!=""}[89s]),
-              "service", "", "exported_service"
-            )
+            label_join(ha_last_outage_low_seconds{exported_service=~"redis|redis_rw"}, "service", "", "exported_service")
           )
 
       - record: ha_rpo_objective_seconds

@@ -3444,21 +3444,13 @@ groups:
       - record: ha_holder_info
         expr: >-
           max without (exported_service) (
-            label_join(
-              ha_holder_info{exported_service=~"site|site_path"}
-              and present_over_time(ha_holder_info{exported_service!=""}[89s]),
-              "service", "", "exported_service"
-            )
+            label_join(ha_holder_info{exported_service=~"site|site_path"}, "service", "", "exported_service")
           )
 
       - record: ha_last_outage_seconds
         expr: >-
           max without (exported_service) (
-            label_join(
-              ha_last_outage_seconds{exported_service=~"site|site_path"}
-              and present_over_time(ha_last_outage_seconds{exported_service!=""}[89s]),
-              "service", "", "exported_service"
-            )
+            label_join(ha_last_outage_seconds{exported_service=~"site|site_path"}, "service", "", "exported_service")
           )
 
       - record: ha_open_outage_seconds
@@ -3475,8 +3467,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_open_outage_start_timestamp_seconds{exported_service=~"site|site_path"}
-              and present_over_time(ha_open_outage_start_timestamp_seconds{exported_service!=""}[89s]),
+              ha_open_outage_start_timestamp_seconds{exported_service=~"site|site_path"},
               "service", "", "exported_service"
             )
           )
@@ -3484,21 +3475,13 @@ groups:
       - record: ha_recent_outages
         expr: >-
           max without (exported_service) (
-            label_join(
-              ha_recent_outages{exported_service=~"site|site_path"}
-              and present_over_time(ha_recent_outages{exported_service!=""}[89s]),
-              "service", "", "exported_service"
-            )
+            label_join(ha_recent_outages{exported_service=~"site|site_path"}, "service", "", "exported_service")
           )
 
       - record: ha_rto_objective_seconds
         expr: >-
           max without (exported_service) (
-            label_join(
-              ha_rto_objective_seconds{exported_service=~"site|site_path"}
-              and present_over_time(ha_rto_objective_seconds{exported_service!=""}[89s]),
-              "service", "", "exported_service"
-            )
+            label_join(ha_rto_objective_seconds{exported_service=~"site|site_path"}, "service", "", "exported_service")
           )
 
       - record: ha_service_up
@@ -3514,11 +3497,7 @@ groups:
       - record: ha_since_last_failure_seconds
         expr: >-
           max without (exported_service) (
-            label_join(
-              ha_since_last_failure_seconds{exported_service=~"site|site_path"}
-              and present_over_time(ha_since_last_failure_seconds{exported_service!=""}[89s]),
-              "service", "", "exported_service"
-            )
+            label_join(ha_since_last_failure_seconds{exported_service=~"site|site_path"}, "service", "", "exported_service")
           )
 
   # These rules normally record nothing. If Prometheus has renamed the label `service` to `exported_service`, they record
@@ -3559,21 +3538,13 @@ groups:
       - record: ha_last_outage_high_seconds
         expr: >-
           max without (exported_service) (
-            label_join(
-              ha_last_outage_high_seconds{exported_service=~"site|site_path"}
-              and present_over_time(ha_last_outage_high_seconds{exported_service!=""}[89s]),
-              "service", "", "exported_service"
-            )
+            label_join(ha_last_outage_high_seconds{exported_service=~"site|site_path"}, "service", "", "exported_service")
           )
 
       - record: ha_last_outage_low_seconds
         expr: >-
           max without (exported_service) (
-            label_join(
-              ha_last_outage_low_seconds{exported_service=~"site|site_path"}
-              and present_over_time(ha_last_outage_low_seconds{exported_service!=""}[89s]),
-              "service", "", "exported_service"
-            )
+            label_join(ha_last_outage_low_seconds{exported_service=~"site|site_path"}, "service", "", "exported_service")
           )
 
       - record: ha_look_interval_seconds

@@ -27,6 +27,9 @@ MOST_DEPTH = 2  # Recording rules between a P0 or P1 and the exporters' series.
 LOOKBACK_SECONDS = 300  # An alert that waits this long outlasts a series that was never marked stale.
 # The shared series that month.yml and global/sentinel.yml read.
 READ_BY_OTHER_FILES = {"ha_service_up", "ha_active", "ha_unavailable_seconds_total", "ha_failovers_total"}
+# No rule asks for the age or the past of these series, so a copy may stay visible for as long as the series itself.
+READ_AT_PRESENT = {"ha_holder_info", "ha_last_outage_high_seconds", "ha_last_outage_low_seconds", "ha_last_outage_seconds",
+                   "ha_open_outage_start_timestamp_seconds", "ha_recent_outages", "ha_rto_objective_seconds", "ha_since_last_failure_seconds"}
 TEMPLATE_LABEL = re.compile(r'([lL]abels\.|[lL]abel ")(\w+)')
 TEMPLATE_QUERY = re.compile(r'printf "([^"]*)"((?: (?:\$labels|\.Labels)\.\w+)*) \| query|\bquery "([^"]*)"')
 
@@ -192,9 +195,13 @@ def _corrected_copies(compiler: Compiler, parts: list[Part]) -> list[Group]:
     for interval, part in sorted(parts, key=lambda one: one.interval == file.interval):
         read = {name for rule in part for name in names_in(rule.expr) | rule.queried if name.startswith("ha_")}
         intervals |= dict.fromkeys(read, interval if interval == file.interval else NORMAL_INTERVAL)
-    copies = [compiler.compile(record(name, f"""max without (exported_service) (label_join(
-                  fresh({name}{{exported_service=~"{file.services}"}}), "service", "", "exported_service"))"""))
-              for name in sorted(intervals)]
+
+    def copy_of(name: str) -> Compiled:
+        renamed = f'{name}{{exported_service=~"{file.services}"}}'
+        source = renamed if name in READ_AT_PRESENT else f"fresh({renamed})"
+        return compiler.compile(record(name, f'max without (exported_service) (label_join({source}, "service", "", "exported_service"))'))
+
+    copies = list(map(copy_of, sorted(intervals)))
     return _arranged(f"{file.group}-renamed-labels", file, copies, [Part(intervals[copy.name], [copy]) for copy in copies], """
         These rules normally record nothing. If Prometheus has renamed the label `service` to `exported_service`, they record
         corrected copies of the shared series, so that all alerts still work. ExporterLabelsRenamed fires meanwhile.""")
