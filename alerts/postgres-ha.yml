@@ -836,7 +836,18 @@ groups:
           (
             max by (namespace, env, environment, team, pg_cluster) (
               postgres_ha_clients_blocked_seconds and present_over_time(postgres_ha_clients_blocked_seconds[89s])
-            ) >= 60
+            )
+            >= (
+              60
+              * (
+                (
+                  group by (namespace, env, environment, team, pg_cluster) (
+                    ALERTS{alertname="PostgresClientsBlocked",alertstate="firing"}
+                  ) / 2
+                )
+                or group by (namespace, env, environment, team, pg_cluster) (postgres_ha_clients_blocked_seconds)
+              )
+            )
           )
           unless on (namespace, env, environment, team, pg_cluster) (
             ALERTS{alertname=~"Postgres(NoLeader|PromoteByHand|WriteRouteDown)",alertstate="firing"}
@@ -1218,9 +1229,26 @@ groups:
       - alert: PostgresReplicationLag
         expr: >-
           (
-            (postgres:replication_lag_seconds:fresh and present_over_time(postgres:replication_lag_seconds:fresh[89s]))
-            > on (namespace, env, environment, team, pg_cluster) group_left ()
-              max by (namespace, env, environment, team, pg_cluster) (postgres_ha_replication_lag_objective_seconds)
+            (
+              (postgres:replication_lag_seconds:fresh and present_over_time(postgres:replication_lag_seconds:fresh[89s]))
+              > on (namespace, env, environment, team, pg_cluster) group_left ()
+                max by (namespace, env, environment, team, pg_cluster) (postgres_ha_replication_lag_objective_seconds)
+            )
+            or (
+              (
+                (postgres:replication_lag_seconds:fresh and present_over_time(postgres:replication_lag_seconds:fresh[89s]))
+                > on (namespace, env, environment, team, pg_cluster) group_left () (
+                  max by (namespace, env, environment, team, pg_cluster) (postgres_ha_replication_lag_objective_seconds) / 2
+                )
+              )
+              and on (namespace, env, environment, team, pg_cluster, member)
+                ALERTS{alertname="PostgresReplicationLag",alertstate="firing"}
+              and (
+                max_over_time(postgres:replication_lag_seconds:fresh[5m])
+                > on (namespace, env, environment, team, pg_cluster) group_left ()
+                  max by (namespace, env, environment, team, pg_cluster) (postgres_ha_replication_lag_objective_seconds)
+              )
+            )
           )
           unless on (namespace, env, environment, team, pg_cluster, member) (
             postgres:lagging_on_purpose or postgres:lagging_last_standby
@@ -1327,13 +1355,37 @@ groups:
         expr: >-
           (
             (
-              postgres:site_prospective_loss_seconds:fresh
-              and present_over_time(postgres:site_prospective_loss_seconds:fresh[89s])
-            )
-            > on (namespace, env, environment, team, pg_cluster) group_left ()
-              max by (namespace, env, environment, team, pg_cluster) (
-                label_join(ha_rpo_objective_seconds{service="postgres",exported_service=""}, "pg_cluster", "", "scope")
+              (
+                postgres:site_prospective_loss_seconds:fresh
+                and present_over_time(postgres:site_prospective_loss_seconds:fresh[89s])
               )
+              > on (namespace, env, environment, team, pg_cluster) group_left ()
+                max by (namespace, env, environment, team, pg_cluster) (
+                  label_join(ha_rpo_objective_seconds{service="postgres",exported_service=""}, "pg_cluster", "", "scope")
+                )
+            )
+            or (
+              (
+                (
+                  postgres:site_prospective_loss_seconds:fresh
+                  and present_over_time(postgres:site_prospective_loss_seconds:fresh[89s])
+                )
+                > on (namespace, env, environment, team, pg_cluster) group_left () (
+                  max by (namespace, env, environment, team, pg_cluster) (
+                    label_join(ha_rpo_objective_seconds{service="postgres",exported_service=""}, "pg_cluster", "", "scope")
+                  ) / 2
+                )
+              )
+              and on (namespace, env, environment, team, pg_cluster, target_site)
+                ALERTS{alertname="PostgresRpoAtRisk",alertstate="firing"}
+              and (
+                max_over_time(postgres:site_prospective_loss_seconds:fresh[5m])
+                > on (namespace, env, environment, team, pg_cluster) group_left ()
+                  max by (namespace, env, environment, team, pg_cluster) (
+                    label_join(ha_rpo_objective_seconds{service="postgres",exported_service=""}, "pg_cluster", "", "scope")
+                  )
+              )
+            )
           )
           unless postgres:sites_with_unknown_loss
           unless on (namespace, env, environment, team, pg_cluster) (
@@ -1899,7 +1951,8 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # Its open sessions still work, but it serves no new reader, and might serve no client after a failover.
+      # Its open sessions still work, but it serves no new reader, and might serve no client after a failover. A standby may
+      # refuse some sessions and let others hang, so that neither fault lasts long enough for its alert.
       - alert: PostgresSessionsRefused
         expr: >-
           (
@@ -1907,12 +1960,26 @@ groups:
               postgres_ha_canary_up and present_over_time(postgres_ha_canary_up[89s])
             ) == 0
           )
-          and on (namespace, env, environment, team, pg_cluster, member) label_replace(
+          and on (namespace, env, environment, team, pg_cluster, member) (
             label_replace(
-              ha_cause_level_info{service="postgres",cause_alert="PostgresSessionsRefused",exported_service=""},
-              "pg_cluster", "$1", "scope", "(.+)"
-            ),
-            "member", "$1", "who", "(.+)"
+              label_replace(
+                ha_cause_level_info{service="postgres",cause_alert="PostgresSessionsRefused",exported_service=""},
+                "pg_cluster", "$1", "scope", "(.+)"
+              ),
+              "member", "$1", "who", "(.+)"
+            )
+            or (
+              label_replace(
+                label_replace(
+                  last_over_time(
+                    ha_cause_level_info{service="postgres",cause_alert="PostgresSessionsRefused",exported_service=""}[75s]
+                  ),
+                  "pg_cluster", "$1", "scope", "(.+)"
+                ),
+                "member", "$1", "who", "(.+)"
+              )
+              and on (namespace, env, environment, team, pg_cluster, member) postgres_ha_member_up == 1
+            )
           )
           unless on (namespace, env, environment, team, pg_cluster) (
             ALERTS{alertname=~"Postgres(NoLeader|PromoteByHand|WriteRouteDown|WriteRouteReadOnly|SplitBrain)",alertstate="firing"}

@@ -1150,7 +1150,14 @@ groups:
       - alert: RedisWritesRefused
         expr: >-
           redis:node_errors:increase3m{error!~"READONLY|MISCONF"} and present_over_time(redis:node_errors:increase3m[89s])
-          unless on (namespace, env, environment, team, master_name, node) redis:harmful_rejections{kind="writes"} == 0
+          unless on (namespace, env, environment, team, master_name, node) (
+            redis:harmful_rejections{kind="writes"} == 0
+            unless on (namespace, env, environment, team, master_name, node) (
+              max_over_time(redis_sentinel_rejections_harmful{kind="writes"}[5m]) == 1
+              and on (namespace, env, environment, team, master_name, node)
+                ALERTS{alertname="RedisWritesRefused",alertstate="firing"}
+            )
+          )
           unless on (namespace, env, environment, team, master_name) (
             ALERTS{alertname=~"Redis(NoMaster|WriteRouteDown|SplitBrain)",alertstate="firing"}
             unless on (namespace, env, environment, team, master_name)
@@ -1198,7 +1205,14 @@ groups:
           (
             (
               redis:node_errors:increase3m{error="READONLY"} and present_over_time(redis:node_errors:increase3m[89s])
-              unless on (namespace, env, environment, team, master_name, node) redis:harmful_rejections{kind="writes"} == 0
+              unless on (namespace, env, environment, team, master_name, node) (
+                redis:harmful_rejections{kind="writes"} == 0
+                unless on (namespace, env, environment, team, master_name, node) (
+                  max_over_time(redis_sentinel_rejections_harmful{kind="writes"}[5m]) == 1
+                  and on (namespace, env, environment, team, master_name, node)
+                    ALERTS{alertname="RedisReadOnlyErrors",alertstate="firing"}
+                )
+              )
             )
             or on (namespace, env, environment, team, master_name, node) (
               max by (namespace, env, environment, team, master_name, node) (
@@ -1276,6 +1290,11 @@ groups:
           )
           unless on (namespace, env, environment, team, master_name, node) (
             (redis:harmful_rejections{kind="clients"} and present_over_time(redis:harmful_rejections[89s])) == 0
+            unless on (namespace, env, environment, team, master_name, node) (
+              max_over_time(redis_sentinel_rejections_harmful{kind="clients"}[5m]) == 1
+              and on (namespace, env, environment, team, master_name, node)
+                ALERTS{alertname="RedisClientsRefused",alertstate="firing"}
+            )
           )
           unless on (namespace, env, environment, team, master_name) (
             redis:failover_blocked:fresh{reason="sentinels_rejected"}
@@ -1614,7 +1633,19 @@ groups:
               )
               and on (namespace, env, environment, team, job, instance, master_name)
                 label_replace(ha_service_up{service="redis",exported_service=""} == 1, "master_name", "$1", "scope", "(.+)")
-            ) > 60
+            )
+            > (
+              60
+              * (
+                (
+                  group by (namespace, env, environment, team, master_name) (
+                    ALERTS{alertname="RedisCanaryFailing",alertstate="firing"}
+                  ) / 2
+                )
+                or
+                  group by (namespace, env, environment, team, master_name) (redis_sentinel_canary_unavailable_seconds_total)
+              )
+            )
           )
           unless on (namespace, env, environment, team, master_name) (
             ALERTS{alertname=~"Redis(NoMaster|WriteRouteDown|SplitBrain)",alertstate="firing"}

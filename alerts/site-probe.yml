@@ -349,10 +349,11 @@ groups:
 
       # How long each site has been down, once that exceeds `objectives.down`. A site that still responds gets 75 s more,
       # because its database may be failing over. Once SiteDown fires, `answers` keeps its value, so that a slow recovery
-      # does not page again. The shortest outage that an exporter reports. The site's outage began while this Prometheus
-      # could not see it. A host has just returned, and its servers are starting. An outage that began while this Prometheus
-      # could not see it. The host has just returned, and its servers get 55 s to start. Thresholds:
-      # site:unready_patience_seconds = 75, site:unseen_outage_seconds = 65.
+      # does not page again. The shortest outage that an exporter reports. A site that fails half of its requests is down and
+      # up by chance. While it still serves some, and the share is proven, SiteRequestsFail reports it. The site's outage
+      # began while this Prometheus could not see it. A host has just returned, and its servers are starting. An outage that
+      # began while this Prometheus could not see it. The host has just returned, and its servers get 55 s to start.
+      # Thresholds: site:unready_patience_seconds = 75, site:failure_ratio = 0.05, site:unseen_outage_seconds = 65.
       - record: site:overdue_seconds
         expr: >-
           min by (namespace, env, environment, team, target_site) (
@@ -383,7 +384,15 @@ groups:
                       + on (namespace, env, environment, team) group_left ()
                         max by (namespace, env, environment, team) (site_down_objective_seconds) + 75
                     )
-                    and site:answering:fresh offset 75s,
+                    and site:answering:fresh offset 75s
+                    unless (
+                      min by (namespace, env, environment, team, target_site) (site_failure_low_ratio) > 0.05
+                      and on (namespace, env, environment, team, target_site) (
+                        site_check_last_success_timestamp_seconds{check="public"}
+                        > on (namespace, env, environment, team, job, instance) group_left ()
+                          max by (namespace, env, environment, team, job, instance) (sentinel_exporter_time_seconds - 60)
+                      )
+                    ),
                     "answers", "yes", "", ""
                   )
                 )
@@ -728,34 +737,47 @@ groups:
 
       # The sites that do not respond, or that have been down or failed the provider's check for three minutes. A standby
       # that awaits its promotion may fail a check that needs its database, so the exporter judges whether it has another
-      # reason. Thresholds: site:often_down_ratio = 0.12.
+      # reason. A site that fails half of its requests is down and up by chance. While it still serves some, and the share is
+      # proven, SiteRequestsFail reports it. Thresholds: site:often_down_ratio = 0.12, site:failure_ratio = 0.05.
       - record: site:unready_sites
         expr: >-
           (
-            (site:up:fresh and present_over_time(site:up:fresh[89s])) == 0
-            and on (namespace, env, environment, team, target_site) (
+            (
               (
-                site_check_failure_info{check="public",reason=~"connect_timeout|unreachable"}
+                (site:up:fresh and present_over_time(site:up:fresh[89s])) == 0
                 and on (namespace, env, environment, team, target_site) (
-                  max by (namespace, env, environment, team, target_site) (site_check_up) == 0
+                  (
+                    site_check_failure_info{check="public",reason=~"connect_timeout|unreachable"}
+                    and on (namespace, env, environment, team, target_site) (
+                      max by (namespace, env, environment, team, target_site) (site_check_up) == 0
+                    )
+                    unless on (namespace, env, environment, team, job, instance, target_site) site_observer_info
+                  )
+                  or site:up:fresh offset 3m == 0
                 )
-                unless on (namespace, env, environment, team, job, instance, target_site) site_observer_info
               )
-              or site:up:fresh offset 3m == 0
+              or max by (namespace, env, environment, team, target_site) (
+                label_replace(
+                  (
+                    min by (namespace, env, environment, team, scope) (
+                      ha_downtime_ratio{service="site_check",exported_service=""}
+                    ) > 0.12
+                  )
+                  and group by (namespace, env, environment, team, scope) (
+                    ha_cause_level_info{cause_alert="SiteStandbyNotReady",exported_service=""}
+                    and present_over_time(ha_cause_level_info[89s])
+                  ),
+                  "target_site", "$1", "scope", "(.+)/provider"
+                )
+              )
             )
-          )
-          or max by (namespace, env, environment, team, target_site) (
-            label_replace(
-              (
-                min by (namespace, env, environment, team, scope) (
-                  ha_downtime_ratio{service="site_check",exported_service=""}
-                ) > 0.12
+            unless (
+              min by (namespace, env, environment, team, target_site) (site_failure_low_ratio) > 0.05
+              and on (namespace, env, environment, team, target_site) (
+                site_check_last_success_timestamp_seconds{check="public"}
+                > on (namespace, env, environment, team, job, instance) group_left ()
+                  max by (namespace, env, environment, team, job, instance) (sentinel_exporter_time_seconds - 60)
               )
-              and group by (namespace, env, environment, team, scope) (
-                ha_cause_level_info{cause_alert="SiteStandbyNotReady",exported_service=""}
-                and present_over_time(ha_cause_level_info[89s])
-              ),
-              "target_site", "$1", "scope", "(.+)/provider"
             )
           )
           or (
@@ -872,7 +894,9 @@ groups:
       # The name is missing, or points to a wrong address or to a standby that was not promoted. After a site has returned,
       # DNS gets the time that it needs to follow. Each resolver has a series that shows whether its clients are served. All
       # sites are known to be down. A site whose state is unknown may be serving the users. One that lacks a dependency may
-      # only await its promotion, which must not change the pages on the lost site.
+      # only await its promotion, which must not change the pages on the lost site. A site that fails half of its requests is
+      # down and up by chance. While it still serves some, and the share is proven, SiteRequestsFail reports it. Thresholds:
+      # site:failure_ratio = 0.05.
       - alert: SiteUnreachable
         expr: >-
           (
@@ -894,6 +918,18 @@ groups:
               )
             )
             or ha_cause_info{cause="dns_return_awaited",exported_service=""}
+            or label_join(
+              site_dns_active == 1
+              and on (namespace, env, environment, team, target_site) (
+                min by (namespace, env, environment, team, target_site) (site_failure_low_ratio) > 0.05
+                and on (namespace, env, environment, team, target_site) (
+                  site_check_last_success_timestamp_seconds{check="public"}
+                  > on (namespace, env, environment, team, job, instance) group_left ()
+                    max by (namespace, env, environment, team, job, instance) (sentinel_exporter_time_seconds - 60)
+                )
+              ),
+              "scope", "", "resolver"
+            )
           )
           unless (
             (
@@ -1068,9 +1104,11 @@ groups:
               max by (namespace, env, environment, team) (ha_rto_objective_seconds{service="site",exported_service=""})
           )
 
-      # These users have an outage while all others are served. A resolver that fails for every name has another alert. Each
-      # resolver has a series that shows whether its clients are served. Resolvers that time out or respond with an error.
-      # Their clients fall back to another one.
+      # These users have an outage while all others are served. A resolver that fails for every name has another alert, and
+      # so has an outage of all clients, unless it is short. Each resolver has a series that shows whether its clients are
+      # served. Resolvers that time out or respond with an error. Their clients fall back to another one. A site that fails
+      # half of its requests is down and up by chance. While it still serves some, and the share is proven, SiteRequestsFail
+      # reports it. Thresholds: site:failure_ratio = 0.05, site:short_outage_seconds = 45.
       - alert: SiteClientsNotServed
         expr: >-
           (
@@ -1087,13 +1125,33 @@ groups:
                   "scope", "", "who"
                 )
               )
-              unless on (namespace, env, environment, team) (
-                max by (namespace, env, environment, team) (
-                  ha_service_up{service="site_path",exported_service=""} and present_over_time(ha_service_up[89s])
-                ) == 0
+              unless on (namespace, env, environment, team, scope) (
+                label_join(
+                  site_dns_active == 1
+                  and on (namespace, env, environment, team, target_site) (
+                    min by (namespace, env, environment, team, target_site) (site_failure_low_ratio) > 0.05
+                    and on (namespace, env, environment, team, target_site) (
+                      site_check_last_success_timestamp_seconds{check="public"}
+                      > on (namespace, env, environment, team, job, instance) group_left ()
+                        max by (namespace, env, environment, team, job, instance) (sentinel_exporter_time_seconds - 60)
+                    )
+                  ),
+                  "scope", "", "resolver"
+                )
+                or label_join(ha_cause_info{cause="dns_return_awaited",exported_service=""}, "scope", "", "who")
               )
-              unless on (namespace, env, environment, team, scope)
-                label_join(ha_cause_info{cause="dns_return_awaited",exported_service=""}, "scope", "", "who")
+              unless on (namespace, env, environment, team) (
+                (
+                  max by (namespace, env, environment, team) (
+                    ha_service_up{service="site_path",exported_service=""} and present_over_time(ha_service_up[89s])
+                  ) == 0
+                )
+                unless (
+                  min by (namespace, env, environment, team) (
+                    ha_open_outage_seconds{service="site_path",exported_service=""}
+                  ) < 45
+                )
+              )
             )
             or max by (namespace, env, environment, team, scope) (
               label_join(
@@ -1217,6 +1275,12 @@ groups:
             )
             unless on (namespace, env, environment, team, scope) ALERTS{alertname="SiteOftenDown",alertstate="firing"}
           )
+          unless on (namespace, env, environment, team, scope) (
+            ha_active{service="site",scope="all",exported_service=""} == 1
+            and on (namespace, env, environment, team, holder)
+              label_join(ALERTS{alertname="SiteRequestsFail",alertstate="firing"}, "holder", "", "target_site")
+            unless on (namespace, env, environment, team, scope) ALERTS{alertname="SiteOftenDown",alertstate="firing"}
+          )
         keep_firing_for: 2m
         labels:
           severity: critical
@@ -1278,25 +1342,37 @@ groups:
             )
           )
 
-      # The site is down, which has its own page. An exporter inside a site cannot see whether users reach it. It counts only
-      # while no exporter outside has a result.
+      # The site is down, which has its own page. Short outages have none, and must not hide a lasting fault between them. An
+      # exporter inside a site cannot see whether users reach it. It counts only while no exporter outside has a result. The
+      # shortest outage that an exporter reports. Thresholds: site:short_outage_seconds = 45.
       - record: site:not_serving
         expr: >-
           (
-            max by (namespace, env, environment, team, target_site) (
+            (
+              max by (namespace, env, environment, team, target_site) (
+                label_join(
+                  ha_service_up{service="site",scope!="all",exported_service=""} and present_over_time(ha_service_up[89s]),
+                  "target_site", "", "scope"
+                )
+                unless on (namespace, env, environment, team, job, instance, target_site) site_observer_info
+              )
+              or max by (namespace, env, environment, team, target_site) (
+                label_join(
+                  ha_service_up{service="site",scope!="all",exported_service=""} and present_over_time(ha_service_up[89s]),
+                  "target_site", "", "scope"
+                )
+              )
+            ) == 0
+          )
+          unless (
+            min by (namespace, env, environment, team, target_site) (
               label_join(
-                ha_service_up{service="site",scope!="all",exported_service=""} and present_over_time(ha_service_up[89s]),
+                ha_open_outage_seconds{service="site",scope!="all",exported_service=""}
+                and present_over_time(ha_open_outage_seconds[89s]),
                 "target_site", "", "scope"
               )
-              unless on (namespace, env, environment, team, job, instance, target_site) site_observer_info
-            )
-            or max by (namespace, env, environment, team, target_site) (
-              label_join(
-                ha_service_up{service="site",scope!="all",exported_service=""} and present_over_time(ha_service_up[89s]),
-                "target_site", "", "scope"
-              )
-            )
-          ) == 0
+            ) < 45
+          )
 
       # Some users of the site fail, while its other addresses keep it up.
       - alert: SiteAddressDown
@@ -1364,8 +1440,10 @@ groups:
             * (ha_since_last_failure_seconds{exported_service=""} < bool 75 or 0 * ha_downtime_ratio{exported_service=""})
           )
 
-      # Single failures between successes point to one broken server of several. The lower bound of their share decides, and
-      # the value is the measured share. Thresholds: site:failure_ratio = 0.05, site:recent_failure_seconds = 75.
+      # Single failures between successes point to one broken server of several. The lower bound of their share begins the
+      # alert. That bound varies by chance, so the alert lasts until the measured share, which is the value, is below half of
+      # the threshold, or the failures have stopped. Thresholds: site:failure_ratio = 0.05, site:recent_failure_seconds = 75,
+      # site:repair_seconds = 420.
       - record: site:single_failures:ratio
         expr: >-
           (
@@ -1376,22 +1454,44 @@ groups:
                 "target_site", "$1", "scope", "(.+)/public"
               )
             )
-            or min by (namespace, env, environment, team, target_site) (site_failure_low_ratio)
-          )
-          and (
-            min by (namespace, env, environment, team, target_site) (
-              site_failure_low_ratio and present_over_time(site_failure_low_ratio[89s])
-            ) > 0.05
-          )
-          unless (site:not_serving and present_over_time(site:not_serving[89s]))
-          unless on (namespace, env, environment, team, target_site) (
-            label_replace(
-              min by (namespace, env, environment, team, scope) (
-                ha_since_last_failure_seconds{service="site_check",scope=~".+/public",exported_service=""}
-              ) > 75,
-              "target_site", "$1", "scope", "(.+)/public"
+            and (
+              min by (namespace, env, environment, team, target_site) (
+                site_failure_low_ratio and present_over_time(site_failure_low_ratio[89s])
+              ) > 0.05
             )
-            unless on (namespace, env, environment, team, target_site) ALERTS{alertname="SiteRequestsFail"}
+            unless (
+              (
+                min by (namespace, env, environment, team, target_site) (
+                  label_replace(
+                    ha_since_last_failure_seconds{service="site_check",scope=~".+/public",exported_service=""},
+                    "target_site", "$1", "scope", "(.+)/public"
+                  )
+                ) > 75
+              )
+              unless on (namespace, env, environment, team, target_site) ALERTS{alertname="SiteRequestsFail"}
+            )
+          )
+          or (
+            (
+              min by (namespace, env, environment, team, target_site) (
+                label_replace(
+                  ha_downtime_ratio{service="site_check",scope=~".+/public",exported_service=""}
+                  and present_over_time(ha_downtime_ratio[89s]),
+                  "target_site", "$1", "scope", "(.+)/public"
+                )
+              )
+              > 0.05 / 2
+            )
+            and last_over_time(site:single_failures:ratio[3m])
+            and on (namespace, env, environment, team, target_site) ALERTS{alertname="SiteRequestsFail",alertstate="firing"}
+            and (
+              min by (namespace, env, environment, team, target_site) (
+                label_replace(
+                  ha_since_last_failure_seconds{service="site_check",scope=~".+/public",exported_service=""},
+                  "target_site", "$1", "scope", "(.+)/public"
+                )
+              ) < 420
+            )
           )
 
       # The share of downtime of a site or an address that keeps failing. Thresholds: site:often_down_ratio = 0.12.
@@ -1482,7 +1582,7 @@ groups:
             unless on (namespace, env, environment, team, target_site)
               ALERTS{alertname="SiteRequestsFail",alertstate="firing"}
           )
-        for: 1m
+        for: 45s
         keep_firing_for: 1m
         labels:
           severity: critical
@@ -1692,7 +1792,8 @@ groups:
                     or (
                       (
                         max by (namespace, env, environment, team, target_site, check) (
-                          site_check_up and present_over_time(site_check_up[89s])
+                          (site_check_up and present_over_time(site_check_up[89s]))
+                          or (last_over_time(site_check_up[90s]) == 0 and site_http_status_code)
                         ) == 0
                       )
                       and on (namespace, env, environment, team, target_site, check) site_check_pages
@@ -1706,7 +1807,8 @@ groups:
           )
 
       # The configuration asks for this page. The first failure takes about 15 s to reach Prometheus. A check that fails with
-      # its whole site is a detail of that outage.
+      # its whole site is a detail of that outage. An overloaded server may reject the exporter between its errors, which is
+      # no success.
       - alert: SiteCheckDown
         expr: >-
           (
@@ -1714,7 +1816,8 @@ groups:
             or (
               (
                 max by (namespace, env, environment, team, target_site, check) (
-                  site_check_up and present_over_time(site_check_up[89s])
+                  (site_check_up and present_over_time(site_check_up[89s]))
+                  or (last_over_time(site_check_up[90s]) == 0 and site_http_status_code)
                 ) == 0
               )
               and on (namespace, env, environment, team, target_site, check) site_check_pages

@@ -4,6 +4,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
 from between_sites import last_outage_behind_link, since_site_loss, site_loss, targets_on_silent_sites
+from dates import firing
 from rule import FAILOVER, HEALTH, OVERVIEW, P1, P2, Alert, Named, Reason, Rule, RuleFile, Threshold, alert, define, record, threshold
 
 # The time of day, where an alert's value is how long ago it was: mails are read later.
@@ -61,6 +62,19 @@ def about_to_fire(name: str, cause: str) -> Named:
         why=f"""
             {cause} became pending in the last three minutes, and will report the fault. It does not count if it keeps becoming
             pending anew, because it may then never fire.""")
+
+
+def halved_while_firing(name: str, by: str, limit: str, subjects: str) -> str:
+    """The threshold `limit` for each of the `subjects`. A sum over a few minutes varies by chance, so its alert ends lower than it begins."""
+    return f"scalar({limit}) * (group by ({by}) ({firing(name)}) / 2 or group by ({by}) ({subjects}))"
+
+
+def above_objective(name: str, by: str, series: str, objective: str) -> str:
+    """A recorded value that swings around its objective is one fault. So the alert `name` ends at half of the objective, or after five
+    minutes below it. objective: with its modifiers for the comparison."""
+    return f"""(
+        {series} > {objective}
+        or {series} > {objective} / 2 and on ({by}) {firing(name)} and max_over_time({series}[5m]) > {objective})"""
 
 
 def with_failed_machine(rules: list[Rule], service: str, window: str, needs: dict[str, str]) -> list[Rule]:

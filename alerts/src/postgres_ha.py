@@ -1,9 +1,10 @@
 """The rules of alerts/postgres-ha.yml."""
 from between_sites import (LINK_DOWN, SILENT_LEADERS, SITES_WITH_MEMBER, SITES_WITHOUT_MEMBER, behind_link, cut_off, failover_awaited,
                            page_awaited)
-from common import (AT, IS, about_to_fire, all_causes, cause_query, causes, certificate_expiring, declared, event_window,
-                    exporter_down, exporter_faults, freshness, labels_renamed, last_outage, name_conflict, no_exporter,
-                    nothing_shared, one_cause, open_outage, rto_missed, same_event, weakened, with_failed_machine, young_exporters)
+from common import (AT, IS, about_to_fire, above_objective, all_causes, cause_query, causes, certificate_expiring, declared,
+                    event_window, exporter_down, exporter_faults, freshness, halved_while_firing, labels_renamed, last_outage,
+                    name_conflict, no_exporter, nothing_shared, one_cause, open_outage, rto_missed, same_event, weakened,
+                    with_failed_machine, young_exporters)
 from inhibitions import NO_LEADER, POSTGRES_DOWN, POSTGRES_PARTS
 from rule import (FAILOVER, HEALTH, ON_SITE, OVERVIEW, P0, P1, P2, P3, TARGET_SITE, Rule, RuleFile, Together, alert, define,
                   in_words, record, threshold, with_own)
@@ -48,10 +49,11 @@ def member_cause(name: str, others: str = "") -> str:
     return one_cause(_quoted(name, ",who=%q", others, "$labels.pg_cluster $labels.member"), IS)
 
 
-def members_with(cause: str) -> str:
-    """The members for which an exporter reports a cause with these matchers."""
+def members_with(cause: str, within: str = "") -> str:
+    """The members for which an exporter reports a cause with these matchers, or has reported it `within` that time."""
+    reported = f'ha_cause_level_info{{service="postgres",{cause}}}'
     return f"""label_replace(label_replace(
-              ha_cause_level_info{{service="postgres",{cause}}},
+              {f"last_over_time({reported}[{within}])" if within else reported},
               "pg_cluster", "$1", "scope", "(.+)"), "member", "$1", "who", "(.+)")"""
 
 
@@ -424,8 +426,8 @@ RULES: list[Rule] = [
             the leader is up, but clients have been stuck behind a lock or in a pool, or have failed, for 60 s of the last
             three minutes""",
         why="The other alerts on outages mean that the exporter's own requests fail. Here they succeed.",
-        expr="""
-            max by (pg_cluster) (fresh(postgres_ha_clients_blocked_seconds)) >= scalar(postgres:blocked_clients_seconds)""",
+        expr="max by (pg_cluster) (fresh(postgres_ha_clients_blocked_seconds)) >= " + halved_while_firing(
+            "PostgresClientsBlocked", "pg_cluster", "postgres:blocked_clients_seconds", "postgres_ha_clients_blocked_seconds"),
         summary="{{ $labels.pg_cluster }}: clients have waited or failed for {{ $value | humanizeDuration }}"
         + blocker(otherwise=cluster_cause("PostgresClientsBlocked", others="lock_queue|pool_exhausted")),
         description="""
@@ -544,10 +546,8 @@ RULES: list[Rule] = [
         why="""
             Readers get old data, and a failover to this standby would lose writes or wait for their replay. Each `unless` below leaves
             out a lag that is intended, or that another alert reports.""",
-        expr="""
-            postgres:replication_lag_seconds:fresh
-            > on (pg_cluster) group_left ()
-            max by (pg_cluster) (postgres_ha_replication_lag_objective_seconds)
+        expr=above_objective("PostgresReplicationLag", "pg_cluster, member", "postgres:replication_lag_seconds:fresh",
+                             "on (pg_cluster) group_left () max by (pg_cluster) (postgres_ha_replication_lag_objective_seconds)") + """
             unless on (pg_cluster, member) postgres:lagging_on_purpose
             unless on (pg_cluster, member) postgres:lagging_last_standby
             unless on (pg_cluster, target_site, member) postgres_ha_member_diverged == 1
@@ -737,9 +737,8 @@ RULES: list[Rule] = [
         "PostgresRpoAtRisk", P1, for_="90s", keep="1m", site=TARGET_SITE,
         when="a failover to a site would lose more than the RPO",
         why="The site's best standby counts. A loss that is only unknown, because a server is out of reach, has other alerts.",
-        expr="""
-            postgres:site_prospective_loss_seconds:fresh
-            > on (pg_cluster) group_left () postgres:rpo_objective_seconds
+        expr=above_objective("PostgresRpoAtRisk", "pg_cluster, target_site", "postgres:site_prospective_loss_seconds:fresh",
+                             "on (pg_cluster) group_left () postgres:rpo_objective_seconds") + """
             unless on (pg_cluster, target_site) postgres:sites_with_unknown_loss
             unless on (pg_cluster) postgres:leader_out_of_reach""",
         summary="""
@@ -775,11 +774,15 @@ RULES: list[Rule] = [
 
     define("postgres:canary_up:fresh", "max by (pg_cluster, target_site, member) (fresh(postgres_ha_canary_up))"),
     define("postgres:refusing_standbys", members_with('cause_alert="PostgresSessionsRefused"')),
+    define(
+        "postgres:lately_refusing_standbys",
+        why="A standby may refuse some sessions and let others hang, so that neither fault lasts long enough for its alert.",
+        expr=members_with('cause_alert="PostgresSessionsRefused"', within="75s") + " and on (pg_cluster, member) postgres_ha_member_up == 1"),
     alert(
         "PostgresSessionsRefused", P1, for_="90s", keep="1m", site=TARGET_SITE,
         when="a standby has refused new sessions for 90 s",
         why="Its open sessions still work, but it serves no new reader, and might serve no client after a failover.",
-        expr="postgres:canary_up:fresh == 0 and on (pg_cluster, member) postgres:refusing_standbys",
+        expr="postgres:canary_up:fresh == 0 and on (pg_cluster, member) (postgres:refusing_standbys or postgres:lately_refusing_standbys)",
         summary="{{ $labels.pg_cluster }}/{{ $labels.member }}: this standby refuses new sessions"
         + member_cause("PostgresSessionsRefused"),
         description="""

@@ -3,8 +3,9 @@ from dataclasses import replace
 
 from between_sites import CHECKS_PASS, LINK_DOWN, RESPONDS_WITH_ERROR, SERVERS_RESPOND, behind_link, failover_awaited, page_awaited
 from common import (AT, IS, about_to_fire, all_causes, cause_query, causes, certificate_expiring, event_window, exporter_down,
-                    exporter_faults, freshness, labels_renamed, last_outage, name_conflict, no_exporter, nothing_shared, one_cause,
-                    open_outage, rto_missed, same_event, weakened, with_failed_machine, young_exporters)
+                    exporter_faults, freshness, halved_while_firing, labels_renamed, last_outage, name_conflict, no_exporter,
+                    nothing_shared, one_cause, open_outage, rto_missed, same_event, weakened, with_failed_machine, young_exporters)
+from dates import firing
 from inhibitions import REDIS_DOWN, REDIS_PARTS
 from rule import (FAILOVER, FOR_ALERTMANAGER, HEALTH, OVERVIEW, P0, P1, P2, TARGET_SITE, Alert, Rule, RuleFile, Together, alert,
                   define, in_words, record, threshold)
@@ -73,6 +74,14 @@ def _measured(series: str, words: str) -> str:
              "ha_last_failover_info{kind='failover',to=%q})")
     return ('{{ range printf "' + query + '" $labels.scope $labels.to | query }} ' + words
             + " {{ .Value | humanizeDuration }}.{{ end }}")
+
+
+def _harmless(kind: str, alert_name: str) -> str:
+    """The nodes that reject only a small share. A share near the limit crosses it by chance, which must not end the alert."""
+    return f"""(
+        redis:harmful_rejections{{kind="{kind}"}} == 0
+        unless on (master_name, node) (
+          max_over_time(redis_sentinel_rejections_harmful{{kind="{kind}"}}[5m]) == 1 and on (master_name, node) {firing(alert_name)}))"""
 
 
 def _single_burst(name: str, alert_name: str) -> Rule:
@@ -548,9 +557,9 @@ RULES: list[Rule] = [
         "RedisWritesRefused", P1, for_="4m", keep="1m",
         when="a node keeps rejecting a third or more of the writes with OOM or NOREPLICAS",
         why="The node responds, so Sentinel does not replace it. A few rejections beside much accepted work do not page.",
-        expr="""
-            redis:node_errors:increase3m{error!~"READONLY|MISCONF"}
-            unless on (master_name, node) redis:harmful_rejections{kind="writes"} == 0""",
+        expr=f"""
+            redis:node_errors:increase3m{{error!~"READONLY|MISCONF"}}
+            unless on (master_name, node) {_harmless("writes", "RedisWritesRefused")}""",
         summary="""
             {{ $labels.master_name }}/{{ $labels.node }}: refused writes with {{ $labels.error }} {{ $value |
             humanize }} times in the last three minutes""",
@@ -565,9 +574,9 @@ RULES: list[Rule] = [
         "RedisReadOnlyErrors", P1, for_="4m", keep="1m",
         when="a third or more of the writes go to a replica",
         why="A writable replica returns no error, and the writes are lost all the same.",
-        expr="""
-            redis:node_errors:increase3m{error="READONLY"}
-            unless on (master_name, node) redis:harmful_rejections{kind="writes"} == 0
+        expr=f"""
+            redis:node_errors:increase3m{{error="READONLY"}}
+            unless on (master_name, node) {_harmless("writes", "RedisReadOnlyErrors")}
             or on (master_name, node) max by (master_name, node) (increase(redis_sentinel_replication_local_writes_total[3m]))
             and on (master_name, node) """ + _nodes_with("writes_stay_on_replica"),
         summary="""
@@ -594,7 +603,7 @@ RULES: list[Rule] = [
                 unless redis:errors_stopped) {WITH_MASTER}) > 0
             )
             and on (master_name, node) redis:masters
-            unless on (master_name, node) redis:harmful_rejections{{kind="clients"}} == 0
+            unless on (master_name, node) {_harmless("clients", "RedisClientsRefused")}
             unless on (master_name) redis:failover_blocked:fresh{{reason="sentinels_rejected"}}"""),
     _single_burst("redis:rejections_have_ended", "RedisClientsRefused"),
     alert(
@@ -766,7 +775,8 @@ RULES: list[Rule] = [
               and on (job, instance, master_name) label_replace(
                 ha_service_up{service="redis"} == 1, "master_name", "$1", "scope", "(.+)")
             )
-            > scalar(redis:canary_patience_seconds)""",
+            > """ + halved_while_firing("RedisCanaryFailing", "master_name", "redis:canary_patience_seconds",
+                                        "redis_sentinel_canary_unavailable_seconds_total"),
         summary="""
             {{ $labels.master_name }}: the master looks healthy, but test writes failed for {{ $value |
             humanizeDuration }} of the last three minutes""",

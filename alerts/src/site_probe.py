@@ -75,6 +75,12 @@ def site_scopes(series: str) -> str:
         or label_replace({series}, "scope", "$1/public", "target_site", "(.+)"))"""
 
 
+def of_public_check(series: str) -> str:
+    """series: with %s in the place of its matchers."""
+    selected = series % '{service="site_check",scope=~".+/public"}'
+    return f'label_replace({selected}, "target_site", "$1", "scope", "(.+)/public")'
+
+
 def tunnel_scope(series: str) -> str:
     return f'label_replace({series}, "scope", "tunnel to $1", "peer", "(.+)")'
 
@@ -298,7 +304,12 @@ RULES: list[Rule] = [
 
     record("site:state", "site:up", why="The same as site:up:fresh, for rules that are evaluated less often."),
     define("site:serving", "site:state == 1"),
-    record("site:not_serving", "site:up == 0", why="The site is down, which has its own page."),
+    threshold("site:short_outage_seconds", 45, """
+        How long a site must be down to hold back the alerts on its checks, addresses and resolvers. Each hold starts their waiting
+        time anew."""),
+    record(
+        "site:not_serving", "site:up == 0 unless site:outage_seconds < scalar(site:short_outage_seconds)",
+        why="The site is down, which has its own page. Short outages have none, and must not hide a lasting fault between them."),
     record(
         "site:unreached_since_timestamp_seconds",
         why="Since when none of the site's servers and none of its own checks has responded, while it seemed to serve its users.",
@@ -355,6 +366,15 @@ RULES: list[Rule] = [
     define("site:objective_if_down", "site:down + on () group_left () max(site_down_objective_seconds)"),
     define("site:returning", 'label_join(site:newly_seen_outage, "target_site", "", "scope")',
            why="The site's outage began while this Prometheus could not see it. A host has just returned, and its servers are starting."),
+    define(
+        "site:partly_serving",
+        why="""
+            A site that fails half of its requests is down and up by chance. While it still serves some, and the share is proven,
+            SiteRequestsFail reports it.""",
+        expr="""
+            min by (target_site) (site_failure_low_ratio) > scalar(site:failure_ratio)
+            and on (target_site) site_check_last_success_timestamp_seconds{check="public"}
+              > on (job, instance) group_left () sentinel_exporter_time_seconds - 60"""),
     record(
         "site:overdue_seconds",
         why="""
@@ -366,7 +386,8 @@ RULES: list[Rule] = [
               or on (target_site) (
                 label_replace(site:objective_if_down unless site:answering:fresh, "answers", "no", "", "")
                 or on (target_site) label_replace(
-                  site:objective_if_down + scalar(site:unready_patience_seconds) and site:answering:fresh offset 75s,
+                  site:objective_if_down + scalar(site:unready_patience_seconds) and site:answering:fresh offset 75s
+                    unless site:partly_serving,
                   "answers", "yes", "", "")
               ) unless on (target_site) site:returning)"""),
     alert(
@@ -430,10 +451,12 @@ RULES: list[Rule] = [
             The sites that do not respond, or that have been down or failed the provider's check for three minutes. A standby that
             awaits its promotion may fail a check that needs its database, so the exporter judges whether it has another reason.""",
         expr=f"""
-            site:down and on (target_site) ({SILENT_SITES} or site:up:fresh offset 3m == 0)
-            or max by (target_site) (label_replace(
-              min by (scope) (ha_downtime_ratio{{service="site_check"}}) > scalar(site:often_down_ratio)
-              and {declared("SiteStandbyNotReady")}, "target_site", "$1", "scope", "(.+)/provider"))
+            (
+              site:down and on (target_site) ({SILENT_SITES} or site:up:fresh offset 3m == 0)
+              or max by (target_site) (label_replace(
+                min by (scope) (ha_downtime_ratio{{service="site_check"}}) > scalar(site:often_down_ratio)
+                and {declared("SiteStandbyNotReady")}, "target_site", "$1", "scope", "(.+)/provider"))
+            ) unless on (target_site) site:partly_serving
             or max by (target_site) (fresh(site_check_up{{check="provider"}})) == 0
               and max by (target_site) (site_check_up{{check="provider"}} offset 3m) == 0
               unless on (target_site) (
@@ -485,13 +508,16 @@ RULES: list[Rule] = [
                 and on () site:down
               or {beginning("PostgresPromoteByHand")} and on () {SENT_TO_STANDBY})
             unless on () (site_dns_active{{target_site="foreign"}} == 1 or ha_cause_info{{cause=~"name_gone|name_without_address"}})"""),
+    define("site:clients_partly_served", 'label_join(site_dns_active == 1 and on (target_site) site:partly_serving, "scope", "", "resolver")'),
     alert(
         "SiteUnreachable", P0, for_="45s",
         when="a site is up, but DNS has sent no client to a site that serves it for 45 s",
         why="""
             The name is missing, or points to a wrong address or to a standby that was not promoted. After a site has returned, DNS
             gets the time that it needs to follow.""",
-        expr='max(site:clients_up:fresh) == 0 unless on () (site:all_down or ha_cause_info{cause="dns_return_awaited"})',
+        expr="""
+            max(site:clients_up:fresh) == 0
+            unless on () (site:all_down or ha_cause_info{cause="dns_return_awaited"} or site:clients_partly_served)""",
         summary="""
             No client reaches the public service{{ range query
             "topk(1, site:active_down:fresh and site:active:fresh) unless on () ha_cause_info{cause='sent_to_standby'}" }}. Users are sent to {{
@@ -542,12 +568,15 @@ RULES: list[Rule] = [
     alert(
         "SiteClientsNotServed", P1, for_="2m", keep="1m", is_urgent=True,
         when="the clients of one resolver have not been served for 2 minutes",
-        why="These users have an outage while all others are served. A resolver that fails for every name has another alert.",
-        expr="""
+        why="""
+            These users have an outage while all others are served. A resolver that fails for every name has another alert, and so has
+            an outage of all clients, unless it is short.""",
+        expr=f"""
             site:clients_up:fresh == 0
             unless on (scope) site:resolvers_without_address
-            unless on () max(site:clients_up:fresh) == 0
-            unless on (scope) label_join(ha_cause_info{cause="dns_return_awaited"}, "scope", "", "who")
+            unless on (scope) site:clients_partly_served
+            unless on () (max(site:clients_up:fresh) == 0 unless min({PATH_OUTAGE_SECONDS}) < scalar(site:short_outage_seconds))
+            unless on (scope) label_join(ha_cause_info{{cause="dns_return_awaited"}}, "scope", "", "who")
             or site:name_servers_astray""",
         summary="""
             {{ $labels.scope }}: clients of this resolver are not served{{ with printf
@@ -571,29 +600,30 @@ RULES: list[Rule] = [
             DNS, or repair the server behind it.""",
         dashboard=FAILOVER, covered_by={"site:not_serving": "target_site"}),
     *failing_again(FILE, "site_check", INSIDE),
+    threshold("site:repair_seconds", 420, """
+        How long no request to a site must fail until SiteRequestsFail ends. A small share leaves pauses of minutes by chance."""),
+    define("site:failed_share", f"min by (target_site) ({of_public_check('fresh(ha_downtime_ratio%s)')})"),
+    define("site:since_failure_seconds", f"min by (target_site) ({of_public_check('ha_since_last_failure_seconds%s')})"),
     record(
         "site:single_failures:ratio",
         why="""
-            Single failures between successes point to one broken server of several. The lower bound of their share decides,
-            and the value is the measured share.""",
-        # Older exporters report only the lower bound.
+            Single failures between successes point to one broken server of several. The lower bound of their share begins the
+            alert. That bound varies by chance, so the alert lasts until the measured share, which is the value, is below half of
+            the threshold, or the failures have stopped.""",
         expr="""
-            (
-              min by (target_site) (label_replace(
-                fresh(ha_downtime_ratio{service="site_check",scope=~".+/public"}), "target_site", "$1", "scope", "(.+)/public"))
-              or min by (target_site) (site_failure_low_ratio)
-            )
-            and on (target_site) min by (target_site) (fresh(site_failure_low_ratio)) > scalar(site:failure_ratio)
-            unless on (target_site) site:not_serving
-            unless on (target_site) (
-              label_replace(
-                min by (scope) (ha_since_last_failure_seconds{service="site_check",scope=~".+/public"})
-                > scalar(site:recent_failure_seconds), "target_site", "$1", "scope", "(.+)/public")
-              unless on (target_site) ALERTS{alertname="SiteRequestsFail"})"""),
+            site:failed_share
+              and on (target_site) min by (target_site) (fresh(site_failure_low_ratio)) > scalar(site:failure_ratio)
+              unless on (target_site) (
+                site:since_failure_seconds > scalar(site:recent_failure_seconds)
+                unless on (target_site) ALERTS{alertname="SiteRequestsFail"})
+            or site:failed_share > scalar(site:failure_ratio) / 2
+              and on (target_site) last_over_time(site:single_failures:ratio[3m])
+              and on (target_site) ALERTS{alertname="SiteRequestsFail",alertstate="firing"}
+              and on (target_site) site:since_failure_seconds < scalar(site:repair_seconds)"""),
     record("site:often_down:ratio", share_of_downtime("SiteRequestsFail", site_scopes, SITE_SCOPE, "target_site", begins=FOR_PAGE),
            why="The share of downtime of a site or an address that keeps failing."),
     alert(
-        "SiteRequestsFail", P1, for_="1m", keep="1m", site=TARGET_SITE,
+        "SiteRequestsFail", P1, for_="45s", keep="1m", site=TARGET_SITE,
         when="more than 5 % of the requests to a site fail, or it or one of its addresses is often down",
         why="Users notice these failures, although each is too short for an alert of its own.",
         expr="site:single_failures:ratio or site:often_down:ratio",
@@ -607,8 +637,14 @@ RULES: list[Rule] = [
         covered_by={"SiteDown|SiteLost|SiteStandbyNotReady": "target_site", "SiteAddressDown": Together("target_site")}),
     # With a record of its own, this P0 does not make the rules on all sites and checks as frequent as itself.
     share_after_failure(FILE, "site:public_name_failing_again", "site", INSIDE_ACTIVE_SITE),
-    often_down(FILE, "SiteOftenDown", P0, {f"{OUTAGES}|{POSTGRES_DOWN}": WITH_LATEST_OUTAGE}, subject="The public name",
-               begins=BEYOND_THRESHOLDS, outages_of="the public name", again="site:public_name_failing_again"),
+    define(
+        "site:active_site_reported",
+        why="The requests to the public name fail because those to the active site do, which has paged.",
+        expr=f"""
+            ha_active{{service="site",scope="all"}} == 1
+            and on (holder) label_join({firing("SiteRequestsFail")}, "holder", "", "target_site")"""),
+    often_down(FILE, "SiteOftenDown", P0, {f"{OUTAGES}|{POSTGRES_DOWN}": WITH_LATEST_OUTAGE, "site:active_site_reported": "scope"},
+               subject="The public name", begins=BEYOND_THRESHOLDS, outages_of="the public name", again="site:public_name_failing_again"),
     fails_often(FILE, "target_site",
                 {f"{OUTAGES}|{SERVICE_DOWN}": WITH_LATEST_OUTAGE, "SiteOftenDown|SiteRequestsFail|PostgresOftenDown|RedisOftenDown": Together(),
                  "SiteResolverDown|SiteClientsNotServed": "scope", "SiteStandbyNotReady": "target_site"},
@@ -734,10 +770,11 @@ RULES: list[Rule] = [
         when="a check with `page: true` has failed for about 2 minutes, or for about a quarter of the time",
         why="""
             The configuration asks for this page. The first failure takes about 15 s to reach Prometheus. A check that fails with its
-            whole site is a detail of that outage.""",
+            whole site is a detail of that outage. An overloaded server may reject the exporter between its errors, which is no success.""",
         expr="""
             site:check_often_down:ratio
-            or max by (target_site, check) (fresh(site_check_up)) == 0 and on (target_site, check) site_check_pages""",
+            or max by (target_site, check) (fresh(site_check_up) or last_over_time(site_check_up[90s]) == 0 and site_http_status_code) == 0
+              and on (target_site, check) site_check_pages""",
         summary=AT_SITE + "{{ $labels.check }} fails" + SHARE + CHECK_CAUSE,
         description="""
             A check that is marked to page fails for every exporter that can judge it.

@@ -917,8 +917,8 @@
 - {rule: "site:not_serving", alert: SiteAddressDown, name: beside SiteDown, old: "== 0", new: "< 0"}
 - {rule: "site:single_failures:ratio", alert: SiteRequestsFail, name: one observer is enough, old: min by, new: max by}
 - {rule: "site:single_failures:ratio", alert: SiteRequestsFail, name: any failure, old: "> scalar(site:failure_ratio)", new: "> 0"}
-- {rule: "site:single_failures:ratio", alert: SiteRequestsFail, name: beside SiteDown,
-   old: "unless on (target_site) site:not_serving", new: ""}
+- {rule: "site:single_failures:ratio", alert: SiteRequestsFail, name: rare errors keep it open, old: "> scalar(site:failure_ratio) / 2", new: "> 0"}
+- {rule: "site:single_failures:ratio", alert: SiteRequestsFail, name: a repair does not end it, old: "< scalar(site:repair_seconds)", new: "< 1e9"}
 - {rule: SiteSlow, name: one observer is enough, old: min by, new: max by}
 - {rule: SiteSlow, name: an exporter for which the check fails contradicts, old: site_check_up == 1, new: site_check_up}
 - {rule: SiteSlow, name: for too short, old: "for: 5m", new: "for: 4m"}

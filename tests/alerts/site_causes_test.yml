@@ -186,6 +186,7 @@ tests:
       - series: 'ha_cause_info{service="site",scope="home",who="10.0.0.2",cause="status",is="a bad status",instance="x"}'
         values: 1x40
       - {series: 'site_failure_low_ratio{target_site="home",instance="x"}', values: 0.2x40}
+      - {series: 'ha_downtime_ratio{service="site_check",scope="home/public",instance="x"}', values: 0.2x40}
       - series: 'ha_cause_info{service="site",scope="home",who="home",cause="some_requests_fail",is="some fail",instance="x"}'
         values: 1x40
       - series: 'ha_cause_info{service="site",scope="home",who="home",cause="reset",is="the connection was reset",instance="x"}'

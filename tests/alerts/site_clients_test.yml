@@ -115,8 +115,8 @@ tests:
               summary: "home: its address 10.0.0.2 does not serve users, and another one does"
       - {eval_time: 10m, alertname: SiteAddressDown}
 
-  - name: "SiteRequestsFail: fires after a minute above 5 %, by the observer that sees the fewest; at 5 %, missing,
-      and for a site that is down it is quiet"
+  - name: "SiteRequestsFail: fires after 45 s above 5 %, by the observer that sees the fewest; at 5 %, missing,
+      and for a site whose outage has paged it is quiet"
     interval: 15s
     input_series:
       - {series: 'site_failure_low_ratio{target_site="home",instance="x"}', values: 0x3 0.25x20 0x30}
@@ -125,10 +125,15 @@ tests:
       - {series: 'site_failure_low_ratio{target_site="c",instance="x"}', values: 0.5x60}
       - {series: 'site_failure_low_ratio{target_site="c",instance="y"}', values: 0x60}
       - {series: 'site_failure_low_ratio{target_site="d",instance="x"}', values: 0.5x60}
-      - {series: 'ha_service_up{service="site",scope="d",instance="x"}', values: 0x60}
+      - {series: 'ALERTS{alertname="SiteDown",alertstate="firing",target_site="d"}', values: 1x60}
+      - {series: 'ha_downtime_ratio{service="site_check",scope="home/public",instance="x"}', values: 0x3 0.25x20 0x30}
+      - {series: 'ha_downtime_ratio{service="site_check",scope="home/public",instance="y"}', values: 0x3 0.2x20 0x30}
+      - {series: 'ha_downtime_ratio{service="site_check",scope="b/public",instance="x"}', values: 0.1x60}
+      - {series: 'ha_downtime_ratio{service="site_check",scope="c/public",instance="x"}', values: 0.6x60}
+      - {series: 'ha_downtime_ratio{service="site_check",scope="d/public",instance="x"}', values: 0.6x60}
     alert_rule_test:
-      - {eval_time: 105s, alertname: SiteRequestsFail}
-      - eval_time: 120s
+      - {eval_time: 90s, alertname: SiteRequestsFail}
+      - eval_time: 105s
         alertname: SiteRequestsFail
         exp_alerts:
           - exp_labels: {target_site: home, severity: critical, priority: P1, component: site, site: home}

@@ -124,7 +124,7 @@ tests:
       - {series: 'ha_since_last_failure_seconds{service="site_check",scope="cloud/public",instance="x"}', values: 10+15x79}
       - series: 'ha_cause_level_info{service="site_check",scope="cloud/public",instance="x",cause_level="defect",cause_alert="SiteRequestsFail"}'
         values: 1x40 stale
-      - {series: 'ha_downtime_ratio{service="site_check",scope="pool/public",instance="x"}', values: 0.2x80}
+      - {series: 'ha_downtime_ratio{service="site_check",scope="pool/public",instance="x"}', values: 0.2x40 0.02x39}
       - {series: 'ha_since_last_failure_seconds{service="site_check",scope="pool/public",instance="x"}', values: 10x80}
       - {series: 'ha_downtime_ratio{service="site_check",scope="pool/public",instance="y"}', values: 0.3x80}
       - {series: 'ha_since_last_failure_seconds{service="site_check",scope="pool/public",instance="y"}', values: 10x80}
@@ -133,7 +133,7 @@ tests:
       - {series: 'ha_since_last_failure_seconds{service="site_check",scope="over/public",instance="x"}', values: 100+15x79}
       - {series: 'site_failure_low_ratio{target_site="over"}', values: 0.08x80}
     alert_rule_test:
-      - {eval_time: 45s, alertname: SiteRequestsFail}
+      - {eval_time: 30s, alertname: SiteRequestsFail}
       - eval_time: 9m
         alertname: SiteRequestsFail
         exp_alerts:
@@ -152,6 +152,7 @@ tests:
     interval: 15s
     input_series:
       - {series: 'site_failure_low_ratio{target_site="home"}', values: 0.08x80}
+      - {series: 'ha_downtime_ratio{service="site_check",scope="home/public",instance="x"}', values: 0.08x80}
       - {series: 'ha_downtime_ratio{service="site",scope="all",instance="x"}', values: 0.3x80}
       - {series: 'ha_since_last_failure_seconds{service="site",scope="all",instance="x"}', values: 10x80}
       - series: 'ha_cause_level_info{service="site",scope="all",instance="x",cause_level="defect",cause_alert="ServiceFailsOften"}'

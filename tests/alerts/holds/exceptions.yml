@@ -89,6 +89,10 @@
   same: [site]
   pages: [SiteRequestsFail]
   holders: [SiteStandbyNotReady]
+- why: The failures of the site that has the users have paged, and are those of the public name.
+  same: []
+  pages: [SiteOftenDown]
+  holders: [site:active_site_reported, SiteRequestsFail]
 - why: No metrics pass a broken link.
   same: [site]
   pages: [SiteMetricsStale]
