@@ -810,8 +810,8 @@ groups:
   - name: redis-sentinel-normal
     interval: 15s
     rules:
-      # How long election, promotion and announcement take after down-after has passed. Measured: 1.2 to 1.7 s. Recorded for
-      # runbooks and dashboards; the rules contain the number itself.
+      # How long election, promotion and announcement take after down-after has passed. Measured: 1.2 to 1.7 s. Both together
+      # must fit into `objectives.rto`. Recorded for runbooks and dashboards; the rules contain the number itself.
       - record: redis:failover_steps_seconds
         expr: vector(2)
 

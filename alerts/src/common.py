@@ -205,13 +205,16 @@ def exporter_faults(begin: str, marker: str) -> list[Rule]:
                "Alerts that need the dropped series cannot fire. The exporter's status page names their source.")]
 
 
-def certificate_expiring(prefix: str, marker: str) -> list[Rule]:
-    """The one warning for every TLS server that an exporter connects to. Checks of sites have their own."""
+def certificate_expiring(prefix: str, marker: str, servers: str = "a server that the exporter connects to") -> list[Rule]:
+    """The one warning for every TLS server that an exporter connects to. servers: those that it covers, in words."""
     remaining = "sentinel_exporter_certificate_remaining_seconds"
     return [
-        threshold(f"{prefix}:certificate_warning_seconds", 14 * 86400, "How long before its expiry a certificate is an alert."),
+        threshold(f"{prefix}:certificate_warning_seconds", 14 * 86400, f"""
+            The earliest time before its expiry at which a certificate is an alert, if {prefix}:certificate_warning_ratio allows
+            that, too. It covers {servers}."""),
         threshold(f"{prefix}:certificate_warning_ratio", 0.16, """
-            A short-lived certificate is an alert only in this last share of its validity, when its renewal is overdue."""),
+            Such a certificate is an alert only in this last share of its validity, when its renewal is overdue. For 90 days, 0.16 is
+            14 days."""),
         alert(
             "ServerCertificateExpiring", P2, for_="5m",
             why="The remaining time is that at the last handshake, so a connection that outlives a renewal raises no alert.",

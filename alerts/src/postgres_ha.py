@@ -115,20 +115,25 @@ RULES: list[Rule] = [
     same_event("postgres"),
     threshold("postgres:promotion_margin_seconds", 15,
               """
-        How long a failover may take beyond its expected time before it pages."""),
+        How long a failover may take beyond its expected time, which is at most `objectives.rto`, before it pages. A server without
+        automatic failover may be down for so long."""),
     threshold("postgres:exporter_start_seconds", 5, "How long an exporter needs after its start to reach the members."),
     threshold("postgres:route_patience_seconds", 30,
               """
         How long a route may fail while the leader is up. HAProxy finds a new leader after 5 to 7 s, or after 25 s if
         the old one is frozen."""),
     threshold("postgres:blocked_clients_seconds", 60, """
-        For how much of the last three minutes clients may wait without progress, or fail, while the leader is up.""", most=170),
-    threshold("postgres:repeated_route_outages", 2, "How many outages of the write route within three minutes are added up."),
-    threshold("postgres:archiver_patience_seconds", 300, "How long a finished WAL file may wait for the archive."),
+        For how much of the last three minutes clients may wait without progress, or fail, while the leader is up.
+        `objectives.client_wait` and `objectives.lock_queue` decide which waits count.""", most=170),
+    threshold("postgres:repeated_route_outages", 2, """
+        From how many outages within three minutes those of a write route that leads to a standby are added up."""),
+    threshold("postgres:archiver_patience_seconds", 300, """
+        How long a finished WAL file may wait until the archiver counts as hung. The alert then waits five more minutes."""),
     threshold("postgres:wraparound_margin_ratio", 0.5, """
         How much of the way from the forced VACUUM to wraparound a database may go. With the server's defaults, 0.5 is
         an age of 1.2 billion transactions."""),
-    threshold("postgres:slot_limit_ratio", 0.8, "Which share of max_slot_wal_keep_size a replication slot may retain."),
+    threshold("postgres:slot_limit_ratio", 0.8, """
+        Which share of max_slot_wal_keep_size a replication slot may retain. `objectives.slot_retained` limits it, too."""),
     threshold("postgres:sequence_used_ratio", 0.9, "Which share of its values a sequence may use."),
     threshold("postgres:repeated_crashes", 3, "How many crashes of the leader within an hour, without a failover, raise a warning."),
     threshold("postgres:split_brain_window_seconds", 300, """

@@ -96,7 +96,7 @@ RULES: list[Rule] = [
     freshness("redis"),
     threshold("redis:failover_margin_seconds", 15,
               """
-        How long a failover may take beyond the objective before it pages."""),
+        How long a failover may take beyond `objectives.rto` before it pages."""),
     threshold("redis:route_patience_seconds", 30, "How long the address that clients use may fail while the master is up."),
     threshold("redis:refused_clients_tolerated", 30,
               """
@@ -111,11 +111,12 @@ RULES: list[Rule] = [
         master for 8 s, so a returning master or a SENTINEL FAILOVER takes 10 s or more."""),
     threshold("redis:uninterrupted_ratio", 0.9, "The share of a scrape interval with two masters that counts as uninterrupted."),
     threshold("redis:snapshot_patience_seconds", 7200, """
-        How long changes may remain unsaved: twice the longest default save interval. INFO does not show whether
-        snapshots are configured."""),
+        How long changes may remain unsaved if `persistence` promises snapshots: twice the longest default save interval. INFO does
+        not show whether snapshots are configured."""),
     threshold("redis:failover_steps_seconds", 2,
               """
-        How long election, promotion and announcement take after down-after has passed. Measured: 1.2 to 1.7 s.""",
+        How long election, promotion and announcement take after down-after has passed. Measured: 1.2 to 1.7 s.
+        Both together must fit into `objectives.rto`.""",
         recorded=True),
     threshold("redis:failover_aftermath_seconds", 420, "How long after a failover with lost writes a smaller data set belongs to it."),
     threshold("redis:counter_window_seconds", 300,

@@ -130,7 +130,7 @@ RULES: list[Rule] = [
     threshold("site:outage_start_error_seconds", 15, """
         How much later than reported an outage may have begun. A check that passed until then proves nothing."""),
     threshold("site:unready_patience_seconds", 75, """
-        How much longer a site may be down if it still responds, because its database or Redis may be failing over."""),
+        How much longer than `objectives.down` a site may be down if it still responds, because its database or Redis may be failing over."""),
     threshold("site:database_margin_seconds", 30, """
         How long after a database's RTO its own page may arrive, which then holds back the page of a site that responds."""),
 
@@ -142,7 +142,9 @@ RULES: list[Rule] = [
     *newly_seen("site", 'service="site"'),
     cut_off("site"),
 
-    threshold("site:failure_ratio", 0.05, "The share of the requests to a site or a check that may fail while others are served."),
+    threshold("site:failure_ratio", 0.05, """
+        The share of the requests to a site or a check that may fail while others are served. Tickets on repeated outages need this
+        share too, but a lower value does not bring them forward."""),
     threshold("site:repeated_outages", 0, """
         An alert on repeated outages begins only with more outages than this in ten minutes. At 0 the exporter alone decides."""),
     threshold("site:repeated_outage_ratio", 0, "Likewise for the share of those ten minutes that the outages take."),
@@ -904,7 +906,7 @@ RULES: list[Rule] = [
                      held_by=f"SiteRequestsFail|SiteAddressDown|{DATABASE_FAILS}"),
 
     *exporter_faults("Site", MARKER),
-    *certificate_expiring("site", MARKER),
+    *certificate_expiring("site", MARKER, "only the exporter's `peers`. For sites and checks, set `objectives.certificate` in the exporter"),
 
     labels_renamed(FILE, {
         **dict.fromkeys(("target_site", "role"), "site_info"), **dict.fromkeys(("record", "resolver"), "site_dns_active"),

@@ -121,8 +121,9 @@ def failing_again(file: RuleFile, more_services: str = "", inside: str = "") -> 
             How long after a failure an alert on repeated outages may begin. It spans a scrape, and ends before the alert on the
             outage itself has resolved."""),
         threshold(f"{file.prefix}:often_down_ratio", 0.12, """
-            The share of downtime that every exporter must see for such a page, once one has seen about a quarter."""),
-        threshold(f"{file.prefix}:fails_often_ratio", 0.025, "The same for such a ticket."),
+            The share of downtime that every exporter must see for such a page, once one has seen about a quarter. A lower value
+            does not change that quarter."""),
+        threshold(f"{file.prefix}:fails_often_ratio", 0.025, "The same for such a ticket, once one exporter has seen a twentieth."),
         share_after_failure(file, f"{file.prefix}:failing_again", services, inside)]
 
 
