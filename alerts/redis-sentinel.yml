@@ -1142,7 +1142,7 @@ groups:
               topk by (namespace, env, environment, team, job, instance, node) (1, redis_sentinel_node_up >= bool 0)
           ) > 0
 
-      # Whether the rejections are a large share of the work. Without this series, all rejections count.
+      # Whether the rejections are a large share of the work.
       - record: redis:harmful_rejections
         expr: max by (namespace, env, environment, team, master_name, node, kind) (redis_sentinel_rejections_harmful)
 
@@ -1288,9 +1288,9 @@ groups:
             label_replace(ha_active{service="redis",exported_service=""} == 1, "node", "$1", "holder", "(.+)"),
             "master_name", "$1", "scope", "(.+)"
           )
-          unless on (namespace, env, environment, team, master_name, node) (
-            (redis:harmful_rejections{kind="clients"} and present_over_time(redis:harmful_rejections[89s])) == 0
-            unless on (namespace, env, environment, team, master_name, node) (
+          and on (namespace, env, environment, team, master_name, node) (
+            (redis:harmful_rejections{kind="clients"} and present_over_time(redis:harmful_rejections[89s])) == 1
+            or (
               max_over_time(redis_sentinel_rejections_harmful{kind="clients"}[5m]) == 1
               and on (namespace, env, environment, team, master_name, node)
                 ALERTS{alertname="RedisClientsRefused",alertstate="firing"}

@@ -76,12 +76,13 @@ def _measured(series: str, words: str) -> str:
             + " {{ .Value | humanizeDuration }}.{{ end }}")
 
 
-def _harmless(kind: str, alert_name: str) -> str:
-    """The nodes that reject only a small share. A share near the limit crosses it by chance, which must not end the alert."""
-    return f"""(
-        redis:harmful_rejections{{kind="{kind}"}} == 0
-        unless on (master_name, node) (
-          max_over_time(redis_sentinel_rejections_harmful{{kind="{kind}"}}[5m]) == 1 and on (master_name, node) {firing(alert_name)}))"""
+def _lately_harmful(kind: str, alert_name: str) -> str:
+    """A share of rejections near the limit crosses it by chance, which must not end the alert."""
+    return f'max_over_time(redis_sentinel_rejections_harmful{{kind="{kind}"}}[5m]) == 1 and on (master_name, node) {firing(alert_name)}'
+
+
+def _few_writes_rejected(alert_name: str) -> str:
+    return f'(redis:harmful_rejections{{kind="writes"}} == 0 unless on (master_name, node) ({_lately_harmful("writes", alert_name)}))'
 
 
 def _single_burst(name: str, alert_name: str) -> Rule:
@@ -551,7 +552,7 @@ RULES: list[Rule] = [
               unless redis:errors_stopped) {WITH_MASTER}) > 0)"""),
     record(
         "redis:harmful_rejections",
-        why="Whether the rejections are a large share of the work. Without this series, all rejections count.",
+        why="Whether the rejections are a large share of the work.",
         expr="max by (master_name, node, kind) (redis_sentinel_rejections_harmful)"),
     _single_burst("redis:refusals_have_ended", "RedisWritesRefused"),
     alert(
@@ -560,7 +561,7 @@ RULES: list[Rule] = [
         why="The node responds, so Sentinel does not replace it. A few rejections beside much accepted work do not page.",
         expr=f"""
             redis:node_errors:increase3m{{error!~"READONLY|MISCONF"}}
-            unless on (master_name, node) {_harmless("writes", "RedisWritesRefused")}""",
+            unless on (master_name, node) {_few_writes_rejected("RedisWritesRefused")}""",
         summary="""
             {{ $labels.master_name }}/{{ $labels.node }}: refused writes with {{ $labels.error }} {{ $value |
             humanize }} times in the last three minutes""",
@@ -577,7 +578,7 @@ RULES: list[Rule] = [
         why="A writable replica returns no error, and the writes are lost all the same.",
         expr=f"""
             redis:node_errors:increase3m{{error="READONLY"}}
-            unless on (master_name, node) {_harmless("writes", "RedisReadOnlyErrors")}
+            unless on (master_name, node) {_few_writes_rejected("RedisReadOnlyErrors")}
             or on (master_name, node) max by (master_name, node) (increase(redis_sentinel_replication_local_writes_total[3m]))
             and on (master_name, node) """ + _nodes_with("writes_stay_on_replica"),
         summary="""
@@ -604,7 +605,7 @@ RULES: list[Rule] = [
                 unless redis:errors_stopped) {WITH_MASTER}) > 0
             )
             and on (master_name, node) redis:masters
-            unless on (master_name, node) {_harmless("clients", "RedisClientsRefused")}
+            and on (master_name, node) (redis:harmful_rejections{{kind="clients"}} == 1 or {_lately_harmful("clients", "RedisClientsRefused")})
             unless on (master_name) redis:failover_blocked:fresh{{reason="sentinels_rejected"}}"""),
     _single_burst("redis:rejections_have_ended", "RedisClientsRefused"),
     alert(

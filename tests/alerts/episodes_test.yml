@@ -28,6 +28,7 @@ tests:
       - {series: 'redis_sentinel_node_errors_total{node="a",error="READONLY"}', values: 0x9 90x9 180x9 270x30}
       - {series: 'redis_sentinel_node_errors_total{node="a",error="NOREPLICAS"}', values: 0x9 90x9 180x9 270x30}
       - {series: 'redis_sentinel_node_errors_total{node="a",error="WRONGPASS"}', values: 0x9 900x50}
+      - {series: 'redis_sentinel_rejections_harmful{master_name="m",node="a",kind="clients"}', values: 1x60}
     promql_expr_test:
       - eval_time: 14m
         expr: 'max_over_time(ALERTS{alertname=~"RedisReadOnlyErrors|RedisWritesRefused|RedisClientsRefused",alertstate="firing"}[14m])'

@@ -141,6 +141,8 @@ tests:
         values: 0x14 15+15x20 315x40
       - series: 'redis_sentinel_node_errors_total{node="a",error="WRONGPASS",instance="y"}'
         values: 0x14 15+15x20 315x40
+      - {series: 'redis_sentinel_rejections_harmful{master_name="m",node="a",kind="clients",instance="x"}', values: 1x60}
+      - {series: 'redis_sentinel_rejections_harmful{master_name="m",node="c",kind="clients"}', values: 1x60}
       - {series: 'redis_sentinel_node_up{master_name="n",node="b"}', values: 1x60}
       - {series: 'ha_active{service="redis",scope="n",holder="b"}', values: 1x60}
       - {series: 'redis_sentinel_node_errors_total{node="b",error="NOAUTH"}', values: 0+1x60}

@@ -116,6 +116,7 @@ SENTINELS_DISAGREE = becomes("redis_sentinel_master_addresses" + MASTER, 1, 2)
 
 def errors(error: str, total: Value = counted) -> Fault:
     return (always("redis_sentinel_node_up" + NODE) + MASTER_ON_SITE
+            + appears('redis_sentinel_rejections_harmful{master_name="$",node="$-@",kind="clients"}')
             + becomes(f'redis_sentinel_node_errors_total{{node="$-@",error="{error}"}}', 0, total))
 
 

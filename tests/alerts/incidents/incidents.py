@@ -75,7 +75,7 @@ EXPECTED = {
 # All the tickets that these incidents open. A new alert must not add one to an ordinary failover unnoticed.
 TICKETS = {
     "leader-killed": {"PostgresFailover", "PostgresReadRouteDown"},
-    "etcd-majority-lost": {"PostgresRtoMissed", "SiteCertificateExpiring"},  # The lab's certificates are short-lived.
+    "etcd-majority-lost": {"PostgresRtoMissed"},
     "redis-master-killed": {"RedisFailover", "RedisReplicaMissing"},
 }
 # Without the suite's route, each critical alert is a page of its own. Incidents that PLAIN_ROUTE omits send the same pages as above.
