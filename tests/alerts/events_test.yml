@@ -300,6 +300,7 @@ tests:
     interval: 1m
     input_series:
       - {series: 'sentinel_exporter_start_time_seconds{instance="y",job="j"}', values: -9000x4 290x25}
+      - {series: 'sentinel_exporter_time_seconds{instance="y",job="j"}', values: 0+60x30}
       - {series: 'ha_rto_objective_seconds{service="postgres",scope="a"}', values: 120x30}
       - {series: 'ha_last_outage_low_seconds{service="postgres",scope="a",instance="x",job="j"}', values: 290x9 stale _x6 290x12}
       - {series: 'ha_last_outage_start_timestamp_seconds{service="postgres",scope="a",instance="x",job="j"}', values: -290x9 stale _x6 -290x12}
@@ -324,6 +325,7 @@ tests:
       - {series: 'ha_look_interval_seconds{service="postgres",scope="d",instance="y"}', values: 0.25x30}
       - {series: 'ha_service_up{service="postgres",scope="d",instance="y"}', values: 1x30}
       - {series: 'sentinel_exporter_start_time_seconds{instance="y"}', values: -9000x30}
+      - {series: 'sentinel_exporter_time_seconds{instance="y"}', values: 0+60x30}
     promql_expr_test:
       - eval_time: 30m
         expr: 'group by (scope) (last_over_time(ALERTS{alertname="PostgresRtoMissed"}[30m]))'

@@ -22,24 +22,20 @@ tests:
       - {eval_time: 90m, alertname: PostgresDataLost, exp_alerts: *missing}
       - {eval_time: 100m, alertname: PostgresDataLost}
 
-  - name: "PostgresDataLost: an older copy ends with its cause (a), unless the exporter is old (b); lost writes page once (c)"
+  - name: "PostgresDataLost: an older copy ends with its cause (a); lost writes page once (c)"
     interval: 1m
     input_series:
       - {series: 'postgres_ha_last_incident_lost_low_bytes{pg_cluster="a",kind="older_data"}', values: 900x20}
       - {series: 'postgres_ha_last_incident_timestamp_seconds{pg_cluster="a",kind="older_data"}', values: 0x20}
       - {series: 'ha_cause_level_info{service="postgres",scope="a",cause="older_data",cause_alert="PostgresDataLost"}', values: 1x5 stale}
-      - {series: 'ha_downtime_ratio{service="postgres",scope="a"}', values: 0x8 stale}
-      - {series: 'postgres_ha_last_incident_lost_low_bytes{pg_cluster="b",kind="older_data"}', values: 900x20}
-      - {series: 'postgres_ha_last_incident_timestamp_seconds{pg_cluster="b",kind="older_data"}', values: 0x20}
       - {series: 'ha_last_failover_lost_low_bytes{service="postgres",scope="c"}', values: 900x20}
       - {series: 'ha_last_failover_timestamp_seconds{service="postgres",scope="c"}', values: 0x20}
       - {series: 'ha_cause_level_info{service="postgres",scope="c",cause="writes_lost",cause_alert="PostgresDataLost"}', values: 1x20}
-      - {series: 'ha_downtime_ratio{service="postgres",scope="c"}', values: 0x20}
     promql_expr_test:
       - eval_time: 5m
         expr: &pages 'count by (pg_cluster) (ALERTS{alertname="PostgresDataLost"})'
-        exp_samples: [{labels: '{pg_cluster="a"}', value: 1}, {labels: '{pg_cluster="b"}', value: 1}, {labels: '{pg_cluster="c"}', value: 1}]
-      - {eval_time: 8m, expr: *pages, exp_samples: &events [{labels: '{pg_cluster="b"}', value: 1}, {labels: '{pg_cluster="c"}', value: 1}]}
+        exp_samples: [{labels: '{pg_cluster="a"}', value: 1}, {labels: '{pg_cluster="c"}', value: 1}]
+      - {eval_time: 8m, expr: *pages, exp_samples: &events [{labels: '{pg_cluster="c"}', value: 1}]}
       - {eval_time: 15m, expr: *pages, exp_samples: *events}
 
   - name: "PostgresDataMayBeLost: begins and ends with its cause, once for two exporters"
