@@ -1350,43 +1350,46 @@ groups:
             )
           )
 
-      # The site's best standby counts. A loss that is only unknown, because a server is out of reach, has other alerts.
-      - alert: PostgresRpoAtRisk
+      # The loss that exceeds the RPO. Once the alert fires, it lasts until half of the RPO, or for five minutes below it.
+      - record: postgres:loss_beyond_rpo_seconds
         expr: >-
           (
+            (
+              postgres:site_prospective_loss_seconds:fresh
+              and present_over_time(postgres:site_prospective_loss_seconds:fresh[89s])
+            )
+            > on (namespace, env, environment, team, pg_cluster) group_left ()
+              max by (namespace, env, environment, team, pg_cluster) (
+                label_join(ha_rpo_objective_seconds{service="postgres",exported_service=""}, "pg_cluster", "", "scope")
+              )
+          )
+          or (
             (
               (
                 postgres:site_prospective_loss_seconds:fresh
                 and present_over_time(postgres:site_prospective_loss_seconds:fresh[89s])
               )
+              > on (namespace, env, environment, team, pg_cluster) group_left () (
+                max by (namespace, env, environment, team, pg_cluster) (
+                  label_join(ha_rpo_objective_seconds{service="postgres",exported_service=""}, "pg_cluster", "", "scope")
+                ) / 2
+              )
+            )
+            and on (namespace, env, environment, team, pg_cluster, target_site)
+              ALERTS{alertname="PostgresRpoAtRisk",alertstate="firing"}
+            and (
+              max_over_time(postgres:site_prospective_loss_seconds:fresh[5m])
               > on (namespace, env, environment, team, pg_cluster) group_left ()
                 max by (namespace, env, environment, team, pg_cluster) (
                   label_join(ha_rpo_objective_seconds{service="postgres",exported_service=""}, "pg_cluster", "", "scope")
                 )
             )
-            or (
-              (
-                (
-                  postgres:site_prospective_loss_seconds:fresh
-                  and present_over_time(postgres:site_prospective_loss_seconds:fresh[89s])
-                )
-                > on (namespace, env, environment, team, pg_cluster) group_left () (
-                  max by (namespace, env, environment, team, pg_cluster) (
-                    label_join(ha_rpo_objective_seconds{service="postgres",exported_service=""}, "pg_cluster", "", "scope")
-                  ) / 2
-                )
-              )
-              and on (namespace, env, environment, team, pg_cluster, target_site)
-                ALERTS{alertname="PostgresRpoAtRisk",alertstate="firing"}
-              and (
-                max_over_time(postgres:site_prospective_loss_seconds:fresh[5m])
-                > on (namespace, env, environment, team, pg_cluster) group_left ()
-                  max by (namespace, env, environment, team, pg_cluster) (
-                    label_join(ha_rpo_objective_seconds{service="postgres",exported_service=""}, "pg_cluster", "", "scope")
-                  )
-              )
-            )
           )
+
+      # The site's best standby counts. A loss that is only unknown, because a server is out of reach, has other alerts.
+      - alert: PostgresRpoAtRisk
+        expr: >-
+          postgres:loss_beyond_rpo_seconds and present_over_time(postgres:loss_beyond_rpo_seconds[89s])
           unless postgres:sites_with_unknown_loss
           unless on (namespace, env, environment, team, pg_cluster) (
             postgres:leader_out_of_reach
@@ -4645,51 +4648,31 @@ groups:
       - record: ha_change_lost_low_seconds
         expr: >-
           max without (exported_service) (
-            label_join(
-              ha_change_lost_low_seconds{exported_service=~"postgres.*"}
-              and present_over_time(ha_change_lost_low_seconds{exported_service!=""}[89s]),
-              "service", "", "exported_service"
-            )
+            label_join(ha_change_lost_low_seconds{exported_service=~"postgres.*"}, "service", "", "exported_service")
           )
 
       - record: ha_change_lost_seconds
         expr: >-
           max without (exported_service) (
-            label_join(
-              ha_change_lost_seconds{exported_service=~"postgres.*"}
-              and present_over_time(ha_change_lost_seconds{exported_service!=""}[89s]),
-              "service", "", "exported_service"
-            )
+            label_join(ha_change_lost_seconds{exported_service=~"postgres.*"}, "service", "", "exported_service")
           )
 
       - record: ha_change_outage_seconds
         expr: >-
           max without (exported_service) (
-            label_join(
-              ha_change_outage_seconds{exported_service=~"postgres.*"}
-              and present_over_time(ha_change_outage_seconds{exported_service!=""}[89s]),
-              "service", "", "exported_service"
-            )
+            label_join(ha_change_outage_seconds{exported_service=~"postgres.*"}, "service", "", "exported_service")
           )
 
       - record: ha_change_timestamp_seconds
         expr: >-
           max without (exported_service) (
-            label_join(
-              ha_change_timestamp_seconds{exported_service=~"postgres.*"}
-              and present_over_time(ha_change_timestamp_seconds{exported_service!=""}[89s]),
-              "service", "", "exported_service"
-            )
+            label_join(ha_change_timestamp_seconds{exported_service=~"postgres.*"}, "service", "", "exported_service")
           )
 
       - record: ha_difference_info
         expr: >-
           max without (exported_service) (
-            label_join(
-              ha_difference_info{exported_service=~"postgres.*"}
-              and present_over_time(ha_difference_info{exported_service!=""}[89s]),
-              "service", "", "exported_service"
-            )
+            label_join(ha_difference_info{exported_service=~"postgres.*"}, "service", "", "exported_service")
           )
 
       - record: ha_failed_machine_info
@@ -4715,41 +4698,25 @@ groups:
       - record: ha_last_failover_info
         expr: >-
           max without (exported_service) (
-            label_join(
-              ha_last_failover_info{exported_service=~"postgres.*"}
-              and present_over_time(ha_last_failover_info{exported_service!=""}[89s]),
-              "service", "", "exported_service"
-            )
+            label_join(ha_last_failover_info{exported_service=~"postgres.*"}, "service", "", "exported_service")
           )
 
       - record: ha_last_failover_lost_low_bytes
         expr: >-
           max without (exported_service) (
-            label_join(
-              ha_last_failover_lost_low_bytes{exported_service=~"postgres.*"}
-              and present_over_time(ha_last_failover_lost_low_bytes{exported_service!=""}[89s]),
-              "service", "", "exported_service"
-            )
+            label_join(ha_last_failover_lost_low_bytes{exported_service=~"postgres.*"}, "service", "", "exported_service")
           )
 
       - record: ha_last_failover_lost_low_seconds
         expr: >-
           max without (exported_service) (
-            label_join(
-              ha_last_failover_lost_low_seconds{exported_service=~"postgres.*"}
-              and present_over_time(ha_last_failover_lost_low_seconds{exported_service!=""}[89s]),
-              "service", "", "exported_service"
-            )
+            label_join(ha_last_failover_lost_low_seconds{exported_service=~"postgres.*"}, "service", "", "exported_service")
           )
 
       - record: ha_last_failover_timestamp_seconds
         expr: >-
           max without (exported_service) (
-            label_join(
-              ha_last_failover_timestamp_seconds{exported_service=~"postgres.*"}
-              and present_over_time(ha_last_failover_timestamp_seconds{exported_service!=""}[89s]),
-              "service", "", "exported_service"
-            )
+            label_join(ha_last_failover_timestamp_seconds{exported_service=~"postgres.*"}, "service", "", "exported_service")
           )
 
       - record: ha_last_outage_high_seconds
@@ -4777,11 +4744,7 @@ groups:
       - record: ha_rpo_objective_seconds
         expr: >-
           max without (exported_service) (
-            label_join(
-              ha_rpo_objective_seconds{exported_service=~"postgres.*"}
-              and present_over_time(ha_rpo_objective_seconds{exported_service!=""}[89s]),
-              "service", "", "exported_service"
-            )
+            label_join(ha_rpo_objective_seconds{exported_service=~"postgres.*"}, "service", "", "exported_service")
           )
 
       - record: ha_without

@@ -4045,11 +4045,7 @@ groups:
       - record: ha_difference_info
         expr: >-
           max without (exported_service) (
-            label_join(
-              ha_difference_info{exported_service=~"redis|redis_rw"}
-              and present_over_time(ha_difference_info{exported_service!=""}[89s]),
-              "service", "", "exported_service"
-            )
+            label_join(ha_difference_info{exported_service=~"redis|redis_rw"}, "service", "", "exported_service")
           )
 
       - record: ha_failovers_total
@@ -4065,19 +4061,14 @@ groups:
       - record: ha_last_failover_info
         expr: >-
           max without (exported_service) (
-            label_join(
-              ha_last_failover_info{exported_service=~"redis|redis_rw"}
-              and present_over_time(ha_last_failover_info{exported_service!=""}[89s]),
-              "service", "", "exported_service"
-            )
+            label_join(ha_last_failover_info{exported_service=~"redis|redis_rw"}, "service", "", "exported_service")
           )
 
       - record: ha_last_failover_lost_high_seconds
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_last_failover_lost_high_seconds{exported_service=~"redis|redis_rw"}
-              and present_over_time(ha_last_failover_lost_high_seconds{exported_service!=""}[89s]),
+              ha_last_failover_lost_high_seconds{exported_service=~"redis|redis_rw"},
               "service", "", "exported_service"
             )
           )
@@ -4086,8 +4077,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_last_failover_lost_low_seconds{exported_service=~"redis|redis_rw"}
-              and present_over_time(ha_last_failover_lost_low_seconds{exported_service!=""}[89s]),
+              ha_last_failover_lost_low_seconds{exported_service=~"redis|redis_rw"},
               "service", "", "exported_service"
             )
           )
@@ -4096,8 +4086,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_last_failover_outage_seconds{exported_service=~"redis|redis_rw"}
-              and present_over_time(ha_last_failover_outage_seconds{exported_service!=""}[89s]),
+              ha_last_failover_outage_seconds{exported_service=~"redis|redis_rw"},
               "service", "", "exported_service"
             )
           )
@@ -4106,8 +4095,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_last_failover_timestamp_seconds{exported_service=~"redis|redis_rw"}
-              and present_over_time(ha_last_failover_timestamp_seconds{exported_service!=""}[89s]),
+              ha_last_failover_timestamp_seconds{exported_service=~"redis|redis_rw"},
               "service", "", "exported_service"
             )
           )
@@ -4127,11 +4115,7 @@ groups:
       - record: ha_rpo_objective_seconds
         expr: >-
           max without (exported_service) (
-            label_join(
-              ha_rpo_objective_seconds{exported_service=~"redis|redis_rw"}
-              and present_over_time(ha_rpo_objective_seconds{exported_service!=""}[89s]),
-              "service", "", "exported_service"
-            )
+            label_join(ha_rpo_objective_seconds{exported_service=~"redis|redis_rw"}, "service", "", "exported_service")
           )
 
       - record: ha_unavailable_seconds_total

@@ -1198,7 +1198,7 @@ groups:
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
       # The lowest share of downtime if all exporters have just seen a failure, or else 0. One exporter may have a broken
-      # network. Thresholds: site:recent_failure_seconds = 75.
+      # network. Thresholds: site:recent_failure_seconds = 75, site:repeated_outage_ratio = 0, site:repeated_outages = 0.
       - record: site:public_name_failing_again
         expr: >-
           min by (namespace, env, environment, team, service, scope) (
@@ -1218,9 +1218,28 @@ groups:
             )
             * (ha_since_last_failure_seconds{exported_service=""} < bool 75 or 0 * ha_downtime_ratio{exported_service=""})
           )
+          and (
+            (
+              max by (namespace, env, environment, team, service, scope) (
+                ha_downtime_ratio{service=~"site.*",exported_service=""}
+              ) > 0
+            )
+            unless (
+              max by (namespace, env, environment, team, service, scope) (
+                ha_recent_outages{service=~"site.*",exported_service=""}
+              ) <= 0
+            )
+          )
+
+      # The requests to the public name fail because those to the active site do, which has paged.
+      - record: site:active_paged
+        expr: >-
+          ha_active{service="site",scope="all",exported_service=""} == 1
+          and on (namespace, env, environment, team, holder)
+            label_join(ALERTS{alertname="SiteRequestsFail",alertstate="firing"}, "holder", "", "target_site")
 
       # Each outage may be too short for its own alert, but together they do as much harm as a long one. Thresholds:
-      # site:often_down_ratio = 0.12, site:repeated_outage_ratio = 0, site:repeated_outages = 0.
+      # site:often_down_ratio = 0.12.
       - alert: SiteOftenDown
         expr: >-
           max by (namespace, env, environment, team, scope) (
@@ -1230,21 +1249,7 @@ groups:
                 ha_cause_level_info{cause_alert="SiteOftenDown",exported_service=""}
             )
             and on (namespace, env, environment, team, scope) (
-              (
-                (site:public_name_failing_again and present_over_time(site:public_name_failing_again[89s])) > 0.12
-                and (
-                  (
-                    max by (namespace, env, environment, team, service, scope) (
-                      ha_downtime_ratio{service=~"site.*",exported_service=""}
-                    ) > 0
-                  )
-                  unless (
-                    max by (namespace, env, environment, team, service, scope) (
-                      ha_recent_outages{service=~"site.*",exported_service=""}
-                    ) <= 0
-                  )
-                )
-              )
+              (site:public_name_failing_again and present_over_time(site:public_name_failing_again[89s])) > 0.12
               or ALERTS{alertname="SiteOftenDown",component="site"}
             )
           )
@@ -1276,9 +1281,7 @@ groups:
             unless on (namespace, env, environment, team, scope) ALERTS{alertname="SiteOftenDown",alertstate="firing"}
           )
           unless on (namespace, env, environment, team, scope) (
-            ha_active{service="site",scope="all",exported_service=""} == 1
-            and on (namespace, env, environment, team, holder)
-              label_join(ALERTS{alertname="SiteRequestsFail",alertstate="firing"}, "holder", "", "target_site")
+            site:active_paged and present_over_time(site:active_paged[89s])
             unless on (namespace, env, environment, team, scope) ALERTS{alertname="SiteOftenDown",alertstate="firing"}
           )
         keep_firing_for: 2m
@@ -3622,8 +3625,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_last_failover_timestamp_seconds{exported_service=~"site|site_path"}
-              and present_over_time(ha_last_failover_timestamp_seconds{exported_service!=""}[89s]),
+              ha_last_failover_timestamp_seconds{exported_service=~"site|site_path"},
               "service", "", "exported_service"
             )
           )

@@ -27,9 +27,10 @@ MOST_DEPTH = 2  # Recording rules between a P0 or P1 and the exporters' series.
 LOOKBACK_SECONDS = 300  # An alert that waits this long outlasts a series that was never marked stale.
 # The shared series that month.yml and global/sentinel.yml read.
 READ_BY_OTHER_FILES = {"ha_service_up", "ha_active", "ha_unavailable_seconds_total", "ha_failovers_total"}
-# No rule asks for the age or the past of these series, so a copy may stay visible for as long as the series itself.
-READ_AT_PRESENT = {"ha_holder_info", "ha_last_outage_high_seconds", "ha_last_outage_low_seconds", "ha_last_outage_seconds",
-                   "ha_open_outage_start_timestamp_seconds", "ha_recent_outages", "ha_rto_objective_seconds", "ha_since_last_failure_seconds"}
+# Some rule asks for the age or the past of these series. The copy of any other may stay visible for as long as the series itself.
+READ_OVER_TIME = {"ha_active", "ha_cause_info", "ha_cause_level_info", "ha_downtime_ratio", "ha_failed_machine_info", "ha_failovers_total",
+                  "ha_last_outage_end_timestamp_seconds", "ha_look_interval_seconds", "ha_open_outage_seconds", "ha_outages_total",
+                  "ha_service_up", "ha_split_brain", "ha_split_brain_seconds_total", "ha_unavailable_seconds_total", "ha_without"}
 TEMPLATE_LABEL = re.compile(r'([lL]abels\.|[lL]abel ")(\w+)')
 TEMPLATE_QUERY = re.compile(r'printf "([^"]*)"((?: (?:\$labels|\.Labels)\.\w+)*) \| query|\bquery "([^"]*)"')
 
@@ -198,7 +199,7 @@ def _corrected_copies(compiler: Compiler, parts: list[Part]) -> list[Group]:
 
     def copy_of(name: str) -> Compiled:
         renamed = f'{name}{{exported_service=~"{file.services}"}}'
-        source = renamed if name in READ_AT_PRESENT else f"fresh({renamed})"
+        source = f"fresh({renamed})" if name in READ_OVER_TIME else renamed
         return compiler.compile(record(name, f'max without (exported_service) (label_join({source}, "service", "", "exported_service"))'))
 
     copies = list(map(copy_of, sorted(intervals)))

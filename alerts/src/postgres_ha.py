@@ -738,12 +738,17 @@ RULES: list[Rule] = [
     record("postgres:sites_with_unknown_loss",
            f"group by (pg_cluster, target_site) {only_out_of_reach('PostgresRpoAtRisk')} or postgres:former_leader_sites",
            why="The sites with a member that only the exporter cannot reach, and the site of a former leader."),
+    record(
+        "postgres:loss_beyond_rpo_seconds",
+        why="The loss that exceeds the RPO. Once the alert fires, it lasts until half of the RPO, or for five minutes below it.",
+        expr=above_objective("PostgresRpoAtRisk", "pg_cluster, target_site", "postgres:site_prospective_loss_seconds:fresh",
+                             "on (pg_cluster) group_left () postgres:rpo_objective_seconds")),
     alert(
         "PostgresRpoAtRisk", P1, for_="90s", keep="1m", site=TARGET_SITE,
         when="a failover to a site would lose more than the RPO",
         why="The site's best standby counts. A loss that is only unknown, because a server is out of reach, has other alerts.",
-        expr=above_objective("PostgresRpoAtRisk", "pg_cluster, target_site", "postgres:site_prospective_loss_seconds:fresh",
-                             "on (pg_cluster) group_left () postgres:rpo_objective_seconds") + """
+        expr="""
+            postgres:loss_beyond_rpo_seconds
             unless on (pg_cluster, target_site) postgres:sites_with_unknown_loss
             unless on (pg_cluster) postgres:leader_out_of_reach""",
         summary="""

@@ -638,15 +638,15 @@ RULES: list[Rule] = [
         dashboard=FAILOVER,
         covered_by={"SiteDown|SiteLost|SiteStandbyNotReady": "target_site", "SiteAddressDown": Together("target_site")}),
     # With a record of its own, this P0 does not make the rules on all sites and checks as frequent as itself.
-    share_after_failure(FILE, "site:public_name_failing_again", "site", INSIDE_ACTIVE_SITE),
-    define(
-        "site:active_site_reported",
+    share_after_failure(FILE, "site:public_name_failing_again", "site", INSIDE_ACTIVE_SITE, only=BEYOND_THRESHOLDS),
+    record(
+        "site:active_paged",
         why="The requests to the public name fail because those to the active site do, which has paged.",
         expr=f"""
             ha_active{{service="site",scope="all"}} == 1
             and on (holder) label_join({firing("SiteRequestsFail")}, "holder", "", "target_site")"""),
-    often_down(FILE, "SiteOftenDown", P0, {f"{OUTAGES}|{POSTGRES_DOWN}": WITH_LATEST_OUTAGE, "site:active_site_reported": "scope"},
-               subject="The public name", begins=BEYOND_THRESHOLDS, outages_of="the public name", again="site:public_name_failing_again"),
+    often_down(FILE, "SiteOftenDown", P0, {f"{OUTAGES}|{POSTGRES_DOWN}": WITH_LATEST_OUTAGE, "site:active_paged": "scope"},
+               subject="The public name", outages_of="the public name", again="site:public_name_failing_again"),
     fails_often(FILE, "target_site",
                 {f"{OUTAGES}|{SERVICE_DOWN}": WITH_LATEST_OUTAGE, "SiteOftenDown|SiteRequestsFail|PostgresOftenDown|RedisOftenDown": Together(),
                  "SiteResolverDown|SiteClientsNotServed": "scope", "SiteStandbyNotReady": "target_site"},

@@ -103,14 +103,16 @@ def counted_downtime(services: str, inside: str) -> str:
     return f"({share} unless on (job, instance, scope) ({inside}) or on (service, scope) {share})" if inside else f"({share})"
 
 
-def share_after_failure(file: RuleFile, name: str, services: str, inside: str) -> Rule:
+def share_after_failure(file: RuleFile, name: str, services: str, inside: str, only: str = "") -> Rule:
+    """only: a further condition, with the labels `service` and `scope`."""
     return record(
         name, stays_true=True,
         why="The lowest share of downtime if all exporters have just seen a failure, or else 0. One exporter may have a broken network.",
         expr=f"""
             min by (service, scope) (
               {counted_downtime(services, inside)}
-              * (ha_since_last_failure_seconds < bool scalar({file.prefix}:recent_failure_seconds) or 0 * ha_downtime_ratio))""")
+              * (ha_since_last_failure_seconds < bool scalar({file.prefix}:recent_failure_seconds) or 0 * ha_downtime_ratio))
+            {only and f"and {only}"}""")
 
 
 def failing_again(file: RuleFile, more_services: str = "", inside: str = "") -> list[Rule]:
@@ -164,10 +166,10 @@ def with_latest_outage(services: str, by: str = "") -> Together:
 
 
 def often_down(file: RuleFile, name: str, priority: str, covered_by: Mapping[str, Reason], label: str = "", subject: str = "",
-               begins: str = "", *, outages_of: str, again: str = "") -> Alert:
+               *, outages_of: str, again: str = "") -> Alert:
     """covered_by: the alerts on a single outage. label: what they call the scope. subject: it replaces the scope in the text.
     outages_of: what fails, in words."""
-    share = repeated_outages(file, name, pages=True, begins=begins, again=again)
+    share = repeated_outages(file, name, pages=True, again=again)
     return alert(
         name, priority,
         when=f"several outages of {outages_of} fill about a quarter of ten minutes",

@@ -162,7 +162,7 @@
 - {rule: "postgres:site_prospective_loss_seconds:fresh", alert: PostgresRpoAtRisk, name: one that streams lacks much for who does not see it,
    old: "postgres_ha_replication_receiver_streaming == 1",
    new: "postgres_ha_replication_receiver_streaming == 2"}
-- {rule: PostgresRpoAtRisk, name: boundary, old: "> on", new: ">= on"}
+- {rule: "postgres:loss_beyond_rpo_seconds", alert: PostgresRpoAtRisk, name: boundary, old: "> on", new: ">= on"}
 - {rule: PostgresMemberDiverged, name: no merging of observers,
    old: "max by (pg_cluster, target_site, member) (", new: "("}
 - {rule: PostgresMemberDiverged, name: bytes without proof, old: "and postgres_ha_member_diverged == 1",

@@ -92,7 +92,7 @@
 - why: The failures of the site that has the users have paged, and are those of the public name.
   same: []
   pages: [SiteOftenDown]
-  holders: [site:active_site_reported, SiteRequestsFail]
+  holders: [site:active_paged, SiteRequestsFail]
 - why: No metrics pass a broken link.
   same: [site]
   pages: [SiteMetricsStale]

@@ -254,7 +254,7 @@ FAULTS: dict[str, Fault] = {
     "site:returning": (outage("site", "@", lambda began, now: 600 + age(began, now))
                        + appears('site_failover_expected_timestamp_seconds{target_site="@"}', -300)),
     "site:not_serving": SITE_FAILS,
-    "site:active_site_reported": USERS_STAY + appears('ALERTS{alertname="SiteRequestsFail",alertstate="firing",target_site="@"}'),
+    "site:active_paged": USERS_STAY + appears('ALERTS{alertname="SiteRequestsFail",alertstate="firing",target_site="@"}'),
     "site:database_may_return": NO_LEADER,
 
     "BackupWalOld": (becomes('backup_wal_newest_timestamp_seconds{backup="$"}', clock, beginning)
