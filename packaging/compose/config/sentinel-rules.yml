@@ -1,6 +1,5 @@
 # Settings of the alert rules, such as `thresholds` and `leave_out`: see ../../examples/sentinel-rules.yml.
-# ../setup/run adds the addresses from .env. For the example's own Prometheus, it also sets `only_generated_jobs`. Set that to
-# false here if you add a job for an exporter to prometheus.yml.
+# ../setup/run adds the addresses from .env.
 receivers: {page: page, ticket: ticket}
 jobs:    # Your Prometheus may already have a job such as `pihole`.
   postgres-ha: sentinel-postgres-ha

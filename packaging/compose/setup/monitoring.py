@@ -41,10 +41,6 @@ def _settings(env: Env) -> str:
         "alertmanagers": hosts,
         "links": {"dashboards": env["GRAFANA_URL"]}}
     own = (EXAMPLE / "config/sentinel-rules.yml").read_text()
-    # The user's own Prometheus may have other jobs for the exporters, and `exporters` may name one that is not in .env.
-    may_have_other_jobs = env["PROMETHEUS_DIRECTORY"] or re.search(r"(?m)^(exporters|only_generated_jobs) *:", own)
-    if not may_have_other_jobs:
-        added["only_generated_jobs"] = True
     if len(hosts) > 1 and not re.search(r"(?m)^prometheus_on_each_site *:", own):
         added["prometheus_on_each_site"] = True
     lines = "".join(f"{key}: {json.dumps(value)}\n" for key, value in added.items())
