@@ -33,21 +33,18 @@ groups:
           site: all
         annotations:
           summary: >-
-            {{ $labels.backup }}: the last backup failed{{ range printf
-            "max(backup_last_run_exit_code{backup=%q,namespace=%q,env=%q,environment=%q,team=%q}) > 0" $labels.backup
-            $labels.namespace $labels.env $labels.environment $labels.team | query }} (exit status {{ .Value }}){{ end }}{{
-            range printf "max by (state) (backup_newest_file_state{backup=%q,namespace=%q,env=%q,environment=%q,team=%q}) ==
-            1" $labels.backup $labels.namespace $labels.env $labels.environment $labels.team | query }}{{ if eq .Labels.state
-            "valid" }}; the newest file passes its checks, but may be from an earlier run{{ else }}, the newest file is {{
-            .Labels.state }}{{ end }}{{ end }}{{ with printf "group by (cause, who, is)
-            (ha_cause_level_info{service='backup',scope=%q,cause_alert='BackupFailed',cause!='run_failed',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
-            $labels.backup $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" |
-            sortByLabel "cause" }}{{ with first . }}; {{ .Labels.is }}{{ end }}{{ end }}
+            {{ $labels.backup }}: the last backup failed{{ range printf "max by (state)
+            (backup_newest_file_state{backup=%q,state!='valid',namespace=%q,env=%q,environment=%q,team=%q}) == 1"
+            $labels.backup $labels.namespace $labels.env $labels.environment $labels.team | query }}, the newest file is {{
+            .Labels.state }}{{ end }}{{ range printf "topk(1,
+            ha_cause_level_info{scope=%q,cause_alert='BackupFailed',is!='the last run
+            failed',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})" $labels.backup $labels.namespace
+            $labels.env $labels.environment $labels.team | query }}; {{ .Labels.is }}{{ end }}
           description: >-
             The last run ended with an error, was killed, or left a file that is broken or nearly empty. Older backups may be
-            good. The exporter's status page shows the reason, and what to do. If a database was emptied on purpose, it has
-            the values for accept_sizes_until (this time) and transient (for good).{{ with query
-            "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks" }}runbooks/BackupFailed.md{{ end }}
+            good. The exporter's status page says what to do. If a database was emptied on purpose, it has the values for
+            accept_sizes_until (this time) and transient (for good).{{ with query "sentinel:links{runbooks!=''}" }} {{ first
+            . | label "runbooks" }}runbooks/BackupFailed.md{{ end }}
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/BackupFailed.md{{ end }}
           dashboard_url: >-
@@ -349,10 +346,14 @@ groups:
           component: backup
           site: all
         annotations:
-          summary: "{{ $labels.drill }}: the last drill failed"
+          summary: >-
+            {{ $labels.drill }}: the last drill failed{{ range printf "topk(1,
+            ha_cause_level_info{scope=%q,cause='drill_failed',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            $labels.drill $labels.namespace $labels.env $labels.environment $labels.team | query }}; {{ .Labels.is }}{{ end
+            }}
           description: >-
             The restore or failover that it tests would not have worked in an emergency, either. The exporter's status page
-            shows the reason.
+            shows the drill's reason.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/BackupDrillFailed.md{{ end }}
           dashboard_url: >-

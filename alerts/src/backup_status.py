@@ -1,7 +1,7 @@
 """The rules of alerts/backup-status.yml."""
 from between_sites import SILENT_SITES
 from between_sites import cut_off
-from common import (IS, cause_query, causes, certificate_expiring, declared, exporter_faults, freshness, labels_renamed,
+from common import (IS, causes, certificate_expiring, declared, exporter_faults, freshness, labels_renamed,
                     name_conflict, no_exporter, one_cause, same_event)
 from rule import HEALTH, OVERVIEW, P1, P2, TARGET_SITE, Rule, RuleFile, Together, alert, define, record, threshold
 from undiagnosed import needs_attention
@@ -20,6 +20,13 @@ MARKER = "backup_retention_objective_seconds or backup_drill_age_objective_secon
 OUT_OF_REACH = {"SiteLost|SiteLinkDown": "target_site"}
 IF_ARCHIVE_IS_EMPTY = """{{ if printf "backup:wal_archive_state{backup='%s',place='%s',state='not_found'} == 1"
     $labels.backup $labels.place | query }}"""
+
+
+def failure_of(label: str, matchers: str) -> str:
+    """The end of a summary, in the words of the status page."""
+    return f"""{{{{ range printf "topk(1, ha_cause_level_info{{scope=%q,{matchers}}})" $labels.{label} | query
+        }}}}{IS}{{{{ end }}}}"""
+
 
 RULES: list[Rule] = [
     threshold("backup:wal_wait_seconds", 900, "How long completed WAL segments may wait for the archive."),
@@ -46,16 +53,13 @@ RULES: list[Rule] = [
         why="The newest good backup grows older with each such run, and the rotation may delete it.",
         expr="backup:last_run_success == 0",
         summary="""
-            {{ $labels.backup }}: the last backup failed{{ range printf "max(backup_last_run_exit_code{backup='%s'}) > 0"
-            $labels.backup | query }} (exit status {{ .Value }}){{ end }}{{ range printf "max by (state)
-            (backup_newest_file_state{backup='%s'}) == 1" $labels.backup | query }}{{ if eq .Labels.state "valid"
-            }}; the newest file passes its checks, but may be from an earlier run{{ else
-            }}, the newest file is {{ .Labels.state }}{{ end }}{{ end }}""" + one_cause(cause_query(
-                "ha_cause_level_info{service='backup',scope=%q,cause_alert='BackupFailed',cause!='run_failed'}",
-                arguments="$labels.backup"), IS),
+            {{ $labels.backup }}: the last backup failed{{ range printf "max by (state)
+            (backup_newest_file_state{backup='%s',state!='valid'}) == 1" $labels.backup | query
+            }}, the newest file is {{ .Labels.state }}{{ end }}""" + failure_of(
+                "backup", "cause_alert='BackupFailed',is!='the last run failed'"),
         description="""
             The last run ended with an error, was killed, or left a file that is broken or nearly empty. Older backups may
-            be good. The exporter's status page shows the reason, and what to do. If a database was emptied on purpose, it has
+            be good. The exporter's status page says what to do. If a database was emptied on purpose, it has
             the values for accept_sizes_until (this time) and transient (for good).""",
         dashboard=OVERVIEW),
 
@@ -230,10 +234,10 @@ RULES: list[Rule] = [
     alert(
         "BackupDrillFailed", P2, for_="1m",
         expr='max by (drill) (backup_drill_success{drill!=""}) == 0',
-        summary="{{ $labels.drill }}: the last drill failed",
+        summary="{{ $labels.drill }}: the last drill failed" + failure_of("drill", "cause='drill_failed'"),
         description="""
             The restore or failover that it tests would not have worked in an emergency, either. The exporter's
-            status page shows the reason.""",
+            status page shows the drill's reason.""",
         dashboard=HEALTH),
 
     alert(

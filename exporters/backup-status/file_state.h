@@ -51,7 +51,7 @@ struct Finding {
   std::int64_t contents_bytes = 0;  // After decompression.
   // The ETags that a copy in S3 may have, by the part size of the upload. The key 0 stands for a single upload.
   std::map<std::int64_t, std::string> etags{};
-  std::string note{};  // What the file is instead, or why it is unreadable: "an error message: connection refused".
+  std::string note{};       // What the file is instead, or why it is unreadable. It never quotes the contents.
   std::string first_wal{};  // For a base backup, the segments in which it begins and, if known, ends.
   std::string last_wal{};
   FindingKind kind = FindingKind::kOther;

@@ -2,14 +2,16 @@
 
 #include <algorithm>
 
+#include "common/dumps/known_errors.h"
 #include "common/json.h"
 #include "common/system/network_fault.h"
+#include "common/text/strings.h"
 #include "common/utf8.h"
 
 namespace {
 
 // pgBackRest's status codes for a repository.
-constexpr long long kOk = 0, kNoStanza = 1, kNoBackups = 2, kNoStanzaData = 3, kDiffers = 4;
+constexpr long long kOk = 0, kNoStanza = 1, kNoBackups = 2, kNoStanzaData = 3, kDiffers = 4, kOtherError = 99;
 
 absl::StatusCode Meaning(long long code, std::string_view message) {
   if (code == kOk) return absl::StatusCode::kOk;
@@ -19,6 +21,15 @@ absl::StatusCode Meaning(long long code, std::string_view message) {
     return absl::StatusCode::kNotFound;
   return message.find("Permission denied") != message.npos ? absl::StatusCode::kPermissionDenied
                                                            : absl::StatusCode::kUnknown;
+}
+
+// Only the message of another error is free text. It begins with the error's type, and may quote a file or a response.
+std::string StatusInWords(long long code, std::string_view message) {
+  if (code != kOtherError) return Abbreviate(message, 300);
+  const std::size_t end = message.find("Error]");
+  const bool has_type = message.starts_with('[') && end < 40 && IsVisibleAscii(message.substr(0, end));
+  return (has_type ? std::string(message.substr(0, end)) + "Error]" : "an error") + KnownErrorIn(message) +
+         ". `pgbackrest info` shows the message";
 }
 
 void ReadStatus(JsonView stanza, PgbackrestInfo& info) {
@@ -31,12 +42,13 @@ void ReadStatus(JsonView stanza, PgbackrestInfo& info) {
     info.is_readable[key] = code == kOk || Meaning(code, message) == absl::StatusCode::kNotFound;
     if (code == kOk) continue;
     if (worst == absl::StatusCode::kOk || worst == absl::StatusCode::kNotFound) worst = Meaning(code, message);
-    words += (words.empty() ? "repo" : "; repo") + std::to_string(key) + ": " + Abbreviate(message, 300);
+    words += (words.empty() ? "repo" : "; repo") + std::to_string(key) + ": " + StatusInWords(code, message);
   }
   const long long code = stanza["status"]["code"].Integer().value_or(kDiffers);
   if (worst == absl::StatusCode::kOk && code != kOk) {
-    words = stanza["status"]["message"].String().value_or("unknown");
-    worst = Meaning(code, words);
+    const std::string_view message = stanza["status"]["message"].String().value_or("unknown");
+    words = StatusInWords(code, message);
+    worst = Meaning(code, message);
   }
   info.status = absl::Status(worst, words);
 }

@@ -31,7 +31,7 @@ absl::StatusOr<RunReport> ReadRunReport(std::string_view json) {
   report.started = *started;
   if (ended) report.finished = *view["finished_at"].Number();
   report.exit_code = static_cast<int>(exit_code.value_or(0));
-  report.message = OneLine(view["message"].String().value_or(""));
+  report.signal = static_cast<int>(view["signal"].Integer().value_or(0));
   report.last_success = view["last_success_at"].Number().value_or(0);
   report.successes_in_row = static_cast<int>(view["successes_in_row"].Integer().value_or(0));
   report.lacks_recent_success = view["successes_in_row"].Integer() == 0;
@@ -41,13 +41,12 @@ absl::StatusOr<RunReport> ReadRunReport(std::string_view json) {
   if (IsUnmeasured(report, restore)) report.newest_data.reset();
   report.rows = restore["rows"].Number();
   report.tables = restore["tables"].Number();
+  report.public_reason = OneLine(restore["public_reason"].String().value_or(""));
   return report;
 }
 
 std::optional<RunReport> FailureBefore(const RunReport& running) {
   if (!running.lacks_recent_success || running.last_success == 0) return std::nullopt;
-  return RunReport{.started = running.last_success + 1,
-                   .died = true,
-                   .message = "The next run has replaced the report, so the reason and the exact time are unknown.",
-                   .last_success = running.last_success};
+  return RunReport{
+      .started = running.last_success + 1, .died = true, .is_replaced = true, .last_success = running.last_success};
 }

@@ -11,9 +11,10 @@ struct RunReport {
   double started = 0;
   double finished = 0;  // 0: it goes on
   int exit_code = 0;
-  bool died = false;        // it began, and is gone without a word: killed, or the machine was restarted
-  std::string message{};    // the last line of its errors
-  double last_success = 0;  // when the last one that worked was over; 0: none did
+  int signal = 0;            // the signal that ended it, if any
+  bool died = false;         // it began, and is gone without a word: killed, or the machine was restarted
+  bool is_replaced = false;  // See FailureBefore().
+  double last_success = 0;   // when the last one that worked was over; 0: none did
   int successes_in_row = 0;
 
   // Of a restore:
@@ -21,6 +22,8 @@ struct RunReport {
   std::optional<double> newest_data{};  // the time of the newest data that came back
   std::optional<double> target{};       // the time to which it was to bring the data back; none: all there is
   std::optional<double> rows{}, tables{};
+  // Why a drill failed, in words that it has written for publication. No other text of a report is read.
+  std::string public_reason{};
 
   bool lacks_recent_success = false;  // It states that the last run that ended was no success.
 

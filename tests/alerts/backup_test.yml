@@ -23,19 +23,27 @@ tests:
               summary: "a: the last backup failed, the newest file is incomplete"
       - {eval_time: 8m, alertname: BackupFailed}
 
-  - name: "BackupFailed: a run that left no file is told from one that left a broken one"
+  - name: "BackupFailed: the job's failure is named beside a valid file, about which nothing is claimed, and beside an empty one"
     interval: 15s
     input_series:
       - {series: 'backup_last_run_success{backup="a"}', values: 0x10}
-      - {series: 'backup_last_run_exit_code{backup="a"}', values: 3x10}
-      - {series: 'backup_newest_file_state{backup="a",state="valid"}', values: 1x10}
+      - {series: 'backup_newest_file_state{backup="a",state="valid"}', values: 1x4 0x5}
+      - {series: 'backup_newest_file_state{backup="a",state="empty"}', values: 0x4 1x5}
+      - series: 'ha_cause_level_info{service="backup",scope="a",cause="run_failed",is="the job ended with exit status 3 at 2027-01-05 02:30:12 UTC; see the job''s own log",cause_level="danger",cause_alert="BackupFailed"}'
+        values: 1x10
     alert_rule_test:
       - eval_time: 60s
         alertname: BackupFailed
         exp_alerts:
           - exp_labels: {backup: a, severity: critical, priority: P1, component: backup, site: all}
             exp_annotations:
-              summary: "a: the last backup failed (exit status 3); the newest file passes its checks, but may be from an earlier run"
+              summary: "a: the last backup failed; the job ended with exit status 3 at 2027-01-05 02:30:12 UTC; see the job's own log"
+      - eval_time: 120s
+        alertname: BackupFailed
+        exp_alerts:
+          - exp_labels: {backup: a, severity: critical, priority: P1, component: backup, site: all}
+            exp_annotations:
+              summary: "a: the last backup failed, the newest file is empty; the job ended with exit status 3 at 2027-01-05 02:30:12 UTC; see the job's own log"
 
   - name: "BackupFailed: a collapse has both sizes, and the general cause adds nothing"
     interval: 15s
@@ -272,6 +280,8 @@ tests:
     interval: 15s
     input_series:
       - {series: 'backup_drill_success{drill="a",instance="x"}', values: 1x3 0x20 1x40}
+      - series: 'ha_cause_level_info{service="backup",scope="a",cause="drill_failed",is="the job ended with exit status 3 at 2027-01-05 02:30:12 UTC; see the job''s own log",cause_level="defect",cause_alert="BackupDrillFailed"}'
+        values: _x4 1x20
       - {series: 'backup_drill_success{drill="b",instance="x"}', values: 0x64}
       - {series: 'backup_drill_success{drill="b",instance="y"}', values: 1x64}
       - {series: 'backup_drill_age_objective_seconds{drill="c"}', values: 9000x64}
@@ -282,7 +292,7 @@ tests:
         exp_alerts:
           - exp_labels: {drill: a, severity: warning, priority: P2, component: backup, site: all}
             exp_annotations:
-              summary: "a: the last drill failed"
+              summary: "a: the last drill failed; the job ended with exit status 3 at 2027-01-05 02:30:12 UTC; see the job's own log"
       - {eval_time: 10m, alertname: BackupDrillFailed}
 
   - name: "BackupNoExporter: fires after 15 min; one of two observers is enough to be quiet; resolves"

@@ -109,7 +109,7 @@ neutral:
   - sentinel_exporter_{collector,scrape}_duration_seconds
   - sentinel_exporter_{config_last_reload_success_timestamp_seconds,http_requests_total,scrapes_shared_total}
   - backup_drill_{rows,tables,successes_in_row,timestamp_seconds}
-  - backup_{last_run_duration_seconds,newest_file_bytes,oldest_valid_timestamp_seconds,run_active,runs_expected,wal_timeline}
+  - backup_{last_run_duration_seconds,last_run_exit_code,newest_file_bytes,oldest_valid_timestamp_seconds,run_active,runs_expected,wal_timeline}
   - backup_pgbackrest_{last_bytes,last_timestamp_seconds,sets}
   - backup_place_{files,other_files,read_timestamp_seconds,size_bytes}
   - pihole_api_{logins_total,part_timestamp_seconds,request_duration_seconds,requests_total}

@@ -10,3 +10,6 @@
 A given CA is verified:
   interfaces:
     - "postgres-ha: the configuration 'everything' is refused: *: patroni: ca_file cannot verify 10.0.0.11:8008 over http*"
+A job's output is no longer shown:
+  stored_data:
+    - "*/backup-status.yml: *.json: .failed_run.message was *, is None"

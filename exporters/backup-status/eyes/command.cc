@@ -8,9 +8,9 @@
 
 #include <cstring>
 
+#include "common/dumps/known_errors.h"
 #include "common/system/descriptor.h"
 #include "common/text/strings.h"
-#include "common/utf8.h"
 
 using namespace std::chrono_literals;
 
@@ -128,11 +128,10 @@ absl::Status RunWithSinks(const std::vector<std::string>& command, const Sink& t
                                                       : ": was killed by signal " + std::to_string(WTERMSIG(status))));
 }
 
-absl::Status WithLastLine(const absl::Status& status, std::string_view output) {
-  output = output.substr(0, output.find_last_not_of(kWhitespace) + 1);
-  const std::string reason = Abbreviate(output.substr(output.rfind('\n') + 1), 300);
-  if (!absl::IsUnknown(status) || reason.empty()) return status;
-  return absl::UnknownError(std::string(status.message()) + ": " + reason);
+absl::Status WithKnownError(const absl::Status& status, std::string_view output) {
+  if (!absl::IsUnknown(status)) return status;
+  return absl::UnknownError(std::string(status.message()) + KnownErrorIn(output) +
+                            ". Run it by hand to see its messages");
 }
 
 }  // namespace
@@ -146,22 +145,12 @@ absl::StatusOr<std::string> RunProgram(const std::vector<std::string>& command, 
   if (text.size() > max_bytes && !absl::IsDeadlineExceeded(status))
     return absl::DataLossError(command[0] + ": its output is too large");
   // Some programs write their errors to standard output.
-  if (!status.ok()) return WithLastLine(status, errors.empty() ? text : errors);
+  if (!status.ok()) return WithKnownError(status, errors.empty() ? text : errors);
   return text;
 }
 
 absl::Status StreamProgram(const std::vector<std::string>& command, const Sink& output, const Deadline& deadline) {
   std::string errors;
   const absl::Status status = RunWithSinks(command, output, AppendingTo(errors, kMaxErrors), deadline);
-  return WithLastLine(status, errors);
-}
-
-absl::StatusOr<std::string> RunProgramWithSecrets(const std::vector<std::string>& command, std::size_t max_bytes,
-                                                  const Deadline& deadline) {
-  std::string text;
-  const absl::Status status = RunWithSinks(
-      command, AppendingTo(text, max_bytes), [](std::string_view) {}, deadline);
-  if (!status.ok()) return status;
-  if (text.size() > max_bytes) return absl::DataLossError(command[0] + ": its output is too large");
-  return text;
+  return WithKnownError(status, errors);
 }

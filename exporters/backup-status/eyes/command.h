@@ -7,15 +7,11 @@
 #include "common/deadline.h"
 
 // Runs a program from PATH and returns its standard output, up to `max_bytes`. At the deadline it is killed with all
-// its children. Errors name the program and quote its last line of standard error. They are NotFound (no such program),
+// its children. Errors name the program, but never repeat its output. They are NotFound (no such program),
 // DeadlineExceeded, Unknown (it failed) and DataLoss (it wrote too much).
 absl::StatusOr<std::string> RunProgram(const std::vector<std::string>& command, std::size_t max_bytes,
                                        const Deadline& deadline);
 
-// Passes the standard output to `output` as it arrives. Errors quote only standard error.
+// Passes the standard output to `output` as it arrives.
 absl::Status StreamProgram(const std::vector<std::string>& command, const std::function<void(std::string_view)>& output,
                            const Deadline& deadline);
-
-// Like RunProgram(), but errors quote nothing that the program wrote.
-absl::StatusOr<std::string> RunProgramWithSecrets(const std::vector<std::string>& command, std::size_t max_bytes,
-                                                  const Deadline& deadline);

@@ -35,9 +35,8 @@ absl::Status ProcessError(const std::string& cause) {
 
 absl::StatusOr<TemporaryKeys> RunCredentialProcess(const std::vector<std::string>& command, double now,
                                                    const Deadline& deadline) {
-  const auto output = RunProgramWithSecrets(command, kMaxKeysBytes, deadline);
-  if (!output.ok())
-    return ProcessError(std::string(output.status().message()) + ". Run it by hand to see its messages");
+  const auto output = RunProgram(command, kMaxKeysBytes, deadline);
+  if (!output.ok()) return ProcessError(std::string(output.status().message()));
   auto keys = ParseTemporaryKeys(*output);
   if (keys.ok() && keys->expiration && *keys->expiration <= now) return ProcessError("its keys have expired already");
   return keys;

@@ -5,11 +5,11 @@
 #include <vector>
 
 #include "absl/strings/ascii.h"
+#include "common/dumps/known_errors.h"
 #include "common/dumps/names.h"
 #include "common/dumps/signatures.h"
 #include "common/text/strings.h"
 #include "common/utf8.h"
-#include "common/verdict/words.h"
 
 using namespace std::string_view_literals;
 
@@ -84,8 +84,6 @@ bool IsBase64(std::string_view line) {
   return line.size() >= 60 && std::ranges::all_of(line, is_digit);
 }
 
-std::string Excerpt(std::string_view line) { return OneLine(Abbreviate(line, 160)); }
-
 std::string FirstLine(std::string_view head) {
   head.remove_prefix(std::min(head.find_first_not_of(" \t\r\n"), head.size()));
   return std::string(head.substr(0, head.find_first_of("\r\n")));
@@ -130,13 +128,13 @@ Finding KindOf(std::string_view name, std::string_view head, Contents wanted) {
     return {.state = kOther, .note = "encrypted by " + std::string(*program), .kind = FindingKind::kEncrypted};
   const bool text = IsText(head);
   if (IsErrorMessage(head))
-    return {.state = kNone, .note = "an error message: " + Excerpt(line), .kind = FindingKind::kErrorOutput};
+    return {.state = kNone, .note = "an error message" + KnownErrorIn(head), .kind = FindingKind::kErrorOutput};
   if (text && IsBase64(line)) return {kOther, 0, {}, "in base64"};
   if (!text && PromisesOther(name)) return {kOther, 0, {}, "in an unknown format"};
   // A PostgreSQL dump is required, so this is at best a fragment of one.
   if (wanted == Contents::kPgDump) return {FileState::kIncomplete, 0, {}, "it does not begin like a PostgreSQL dump"};
   if (text && BeginsWithAny(begin, kSql)) return {kOther, 0, {}, "SQL that pg_dump did not write"};
   if (PromisesDump(name) || (text && wanted == Contents::kNamed && is_short && !PromisesOther(name)))
-    return {kNone, 0, {}, text ? "text, not a dump: " + Excerpt(line) : "not a dump"};
+    return {kNone, 0, {}, text ? "text, not a dump" : "not a dump"};
   return {kOther, 0, {}, "in an unknown format"};
 }

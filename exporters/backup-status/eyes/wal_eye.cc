@@ -195,7 +195,7 @@ absl::StatusOr<std::uint64_t> WalEye::QueryServer(const Deadline& deadline) {
   const std::uint64_t bytes = ParseExact<std::uint64_t>(columns[1]).value_or(0);
   const std::chrono::seconds archive_timeout(ParseExact<int>(columns[2]).value_or(0));
   const bool hides_system_id = columns[3] == "f";
-  if (!position || bytes == 0) return absl::DataLossError("psql: no position in the WAL: " + *answer);
+  if (!position || bytes == 0) return absl::DataLossError("psql: its output has no position in the WAL");
   server_bytes_ = bytes;
   switches_in_time_ = archive_timeout > 0s && archive_timeout <= options_.max_age;
   archive_timeout_ = archive_timeout >= 0s ? std::optional(Seconds(archive_timeout)) : std::nullopt;

@@ -47,7 +47,10 @@ void AddMetrics(const std::vector<DrillSnapshot>& drills, const Now& now, Sample
   for (const DrillSnapshot& drill : drills) {
     const std::string& name = drill.options.name;
     kOfDrillOptions.Add(out, {name}, drill.options);
-    if (const auto fault = FaultOf(drill, now)) ShowCauses("backup", name, {{fault->cause}}, out);
+    if (const auto fault = FaultOf(drill, now)) {
+      const std::string wording = fault->cause == &cause::kDrillFailed ? FailureInWords(drill.report.value()) : "";
+      ShowCauses("backup", name, {{.cause = fault->cause, .wording = wording}}, out);
+    }
     if (!drill.report) continue;
     if (drill.report->last_success > 0) out.Add(kLastWorked, {name}, drill.report->last_success);
     if (drill.report->started != 0) kOfFinishedDrill.Add(out, {name}, *drill.report);
@@ -60,7 +63,7 @@ std::vector<Story> EventsOf(const std::map<std::string, RunReport>& drill_report
     if (r.started == 0) continue;
     std::string text = "drill " + name + (r.failed() ? " failed" : " succeeded");
     if (r.finished > 0) text += " after " + InWords(r.finished - r.started);
-    if (r.failed() && !r.message.empty()) text += ": " + r.message;
+    if (r.failed()) text += ": " + (r.public_reason.empty() ? FailureInWords(r) : r.public_reason);
     if (!r.failed() && r.restore_seconds) text += ". The data was restored in " + InWords(*r.restore_seconds);
     if (auto lost = LostSeconds(r); !r.failed() && lost) text += ", and lacked the last " + InWords(*lost);
     if (!r.failed() && r.rows && !r.newest_data) text += ". The age of the restored data was not measured";
@@ -74,10 +77,14 @@ std::vector<Story> EventsOf(const std::map<std::string, RunReport>& drill_report
 Problem ProblemOf(const DrillSnapshot& drill, const DrillFault& fault, const Now& now) {
   const std::string name = "drill " + drill.options.name;
   const RunReport report = drill.report.value_or(RunReport());
-  if (fault.cause == &cause::kDrillFailed)
-    return {"The " + name + " failed",
-            "It ended " + AgoText(report.ended(), now) + ".",
-            {{"Why", report.message.empty() ? "Unknown. See the log of the drill." : report.message}}};
+  if (fault.cause == &cause::kDrillFailed) {
+    Problem problem{"The " + name + " failed",
+                    "It ended " + AgoText(report.ended(), now) + ".",
+                    {{"Why", Capitalised(FailureInWords(report)) + "."}}};
+    if (!report.public_reason.empty()) problem.rows.emplace_back("The drill reports", report.public_reason);
+    problem.rows.emplace_back(kAdviceHeading, kReadTheLog);
+    return problem;
+  }
   if (fault.cause == &cause::kDrillObjective)
     return {"The " + name + " exceeded its " + std::string(fault.objective),
             "It measured " + InWords(fault.measured_seconds) + ", and the objective is " +

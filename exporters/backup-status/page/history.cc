@@ -1,17 +1,25 @@
 #include <algorithm>
 
 #include "common/text/quantity.h"
+#include "common/text/utc_text.h"
 #include "common/verdict/words.h"
 #include "exporters/backup-status/page/page.h"
+
+std::string FailureInWords(const RunReport& run) {
+  const std::string time = UtcText(run.ended(), "%F %T UTC");
+  const std::string how =
+      run.signal != 0 ? "signal " + std::to_string(run.signal) : "exit status " + std::to_string(run.exit_code);
+  const std::string what = run.is_replaced ? "failed after " + time + ", and its next run has replaced the report"
+                           : run.died      ? "started at " + time + ", and was killed or lost its machine"
+                                           : "ended with " + how + " at " + time;
+  return "the job " + what + "; see the job's own log";
+}
 
 std::vector<Story> EventsOf(const BackupHistory& history) {
   std::vector<Story> events;
   if (auto& run = history.finished_report; run && run->failed()) {
-    const std::string how = !run->died             ? "failed after " + InWords(run->finished - run->started)
-                            : run->message.empty() ? "was killed"
-                                                   : "failed";
-    events.push_back(
-        {run->ended(), history.name + ": the run " + how + (run->message.empty() ? "" : ": " + run->message)});
+    const std::string duration = run->died ? "" : " after " + InWords(run->finished - run->started);
+    events.push_back({run->ended(), history.name + ": the run failed" + duration + ": " + FailureInWords(*run)});
   }
   for (const FileRecord& record : history.files) {
     if (events.size() == BackupHistory::kMinFiles) break;

@@ -57,7 +57,10 @@ ReportCard StatusCardOf(const BackupSnapshot& backup, const Now& now);
 std::string WordingOf(const BackupSnapshot& backup, const BackupFault& fault);
 // Returns the details of the state of a file, or "".
 std::string NoteOf(const FileRecord& file);
-// Explains why the last run failed. It is empty if the run's report gives no reason.
+// States how and when a job failed, and where to look. The status page, the log and the alerts all use these words.
+std::string FailureInWords(const RunReport& run);
+inline constexpr char kReadTheLog[] = "Read the job's log: the journal of its unit, cron's mail, or its log file.";
+// Explains why the last run failed.
 std::string FailureReasonOf(const BackupSnapshot& backup);
 
 std::vector<Story> EventsOf(const BackupHistory& history);

@@ -213,10 +213,9 @@ Problem DamageProblem(const BackupSnapshot& backup) {
 
 Problem FailedRunProblem(const BackupSnapshot& backup, const Now& now) {
   const LastRun& run = backup.last_run.value();
-  const std::string reason = FailureReasonOf(backup);
   Problem problem{"The backup of " + backup.options.name + " failed",
                   "The last run ended " + AgoAt(run.end, now) + ".",
-                  {{"Why", reason.empty() ? "Unknown. See the log of the run." : reason}}};
+                  {{"Why", FailureReasonOf(backup)}}};
   AddShrunkFiles(backup, run.file.shrink ? run.file.file.name : "", problem);
   if (!backup.shrunk.empty()) AddMissingDatabases(backup.missing, problem);
   AddLastGood(backup, now, problem);
@@ -225,7 +224,9 @@ Problem FailedRunProblem(const BackupSnapshot& backup, const Now& now) {
                               ClockText(due->deadline, now));
   const bool has_shrunk = run.file.state == FileState::kTooSmall || !backup.shrunk.empty();
   if (has_shrunk) problem.rows.emplace_back(kAdviceHeading, kCheckDataFirst);
-  problem.rows.emplace_back(has_shrunk ? "If it does" : kAdviceHeading, "Fix the cause, then start the backup again.");
+  const std::string first = run.has_failed_job ? std::string(kReadTheLog) + " " : "";
+  problem.rows.emplace_back(has_shrunk ? "If it does" : kAdviceHeading,
+                            first + "Fix the cause, then start the backup again.");
   if (!backup.shrunk.empty()) AddHowToAccept(backup, backup.missing, problem);
   if (run.file.state == FileState::kWrongFormat && run.file.kind != FindingKind::kErrorOutput)
     problem.rows.emplace_back("If that file is not a backup",
@@ -483,8 +484,12 @@ std::string WordingOf(const BackupSnapshot& backup, const BackupFault& fault) {
   if (fault.cause == &cause::kShrunk) return "a backup has shrunk " + SizesOf(backup.shrunk.at(0));
   if (fault.cause == &cause::kNotDumped) return MissingInWords(backup);
   if (fault.cause == &cause::kBackupUnchecked && fault.hides_backups) return "no backup has been verified yet";
-  if (fault.cause != &cause::kTooSmall) return "";
-  return NoteOf(backup.last_run.value().file);
+  if (fault.cause != &cause::kTooSmall && fault.cause != &cause::kRunFailed) return "";
+  const LastRun& run = backup.last_run.value();
+  std::vector<std::string> parts;
+  if (fault.cause == &cause::kTooSmall) parts.push_back(NoteOf(run.file));
+  if (run.has_failed_job) parts.push_back(FailureInWords(backup.finished_report.value()));
+  return Join(parts, "; ");
 }
 
 std::string NoteOf(const FileRecord& file) {
@@ -500,20 +505,15 @@ std::string NoteOf(const FileRecord& file) {
 }
 
 std::string FailureReasonOf(const BackupSnapshot& backup) {
-  const FileRecord& file = backup.last_run.value().file;
-  switch (backup.last_run->outcome) {
-    case LastRun::kBrokenFile:
-      return file.file.name + " is " + FileStateWords(file.state) + (NoteOf(file).empty() ? "" : ": " + NoteOf(file)) +
-             ".";
-    case LastRun::kDamagedPages:
-      return "pgBackRest found data pages with wrong checksums.";
-    case LastRun::kReportedFailure:
-      return backup.finished_report.value().died && backup.finished_report->message.empty()
-                 ? "The run was killed."
-                 : backup.finished_report->message;
-    default:
-      return "";
-  }
+  const LastRun& run = backup.last_run.value();
+  const FileRecord& file = run.file;
+  std::vector<std::string> sentences;
+  if (run.has_failed_job) sentences.push_back(Capitalised(FailureInWords(backup.finished_report.value())) + ".");
+  if (run.outcome == LastRun::kBrokenFile)
+    sentences.push_back(file.file.name + " is " + FileStateWords(file.state) +
+                        (NoteOf(file).empty() ? "" : ": " + NoteOf(file)) + ".");
+  if (run.outcome == LastRun::kDamagedPages) sentences.push_back("pgBackRest found data pages with wrong checksums.");
+  return Join(sentences, " ");
 }
 
 ReportCard Problem::Card(const Cause& cause, Tri is_protected) const {

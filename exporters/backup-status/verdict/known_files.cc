@@ -90,6 +90,13 @@ JsonValue EncodeFile(const BackupFile& file, const Finding& finding) {
   return JsonValue(fields);
 }
 
+// Releases up to 0.9.0 quoted the first line of such a file, which may hold a password or a row.
+std::string WithoutQuotation(std::string_view note) {
+  for (const std::string_view words : {"an error message: ", "text, not a dump: ", "text, and no dump: "})
+    if (const std::size_t at = note.find(words); at != note.npos) note = note.substr(0, at + words.rfind(':'));
+  return std::string(note);
+}
+
 void DecodeTagged(long long tag, std::string_view text, Finding& finding) {
   if (tag >= 0) finding.etags[tag] = text;
   if (tag == kFirstWalTag) finding.first_wal = DecodeName(text);
@@ -189,7 +196,7 @@ void KnownFiles::Restore(JsonView saved, long long reader_version) {
       const auto text = fields[i + 1].String();
       if (tag && text) DecodeTagged(*tag, *text, finding);
     }
-    if (fields.size() % 2 == 0) finding.note = fields.back().String().value_or("");
+    if (fields.size() % 2 == 0) finding.note = WithoutQuotation(fields.back().String().value_or(""));
     Key& latest = latest_by_name_[file.name];
     latest = std::max(latest, KeyOf(file));
     const bool outdated = reader_version < kReaderVersion && !file.name.empty();

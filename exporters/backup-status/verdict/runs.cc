@@ -79,8 +79,11 @@ std::optional<LastRun> LatestResult(std::optional<LastRun> last, const Sources& 
   if (const auto info = sources.pgbackrest.Last())
     if (const auto result = PgbackrestResult(*info)) consider(*result, sources.pgbackrest.IsUnavailable(now));
   if (auto& report = sources.finished_report;
-      report && report->failed() && !HasYieldedToOtherJob(*report, sources, now))
+      report && report->failed() && !HasYieldedToOtherJob(*report, sources, now)) {
     consider({LastRun::kReportedFailure, report->ended()}, false);
+    // A broken file is the symptom, and must not hide the job's failure. The end of a killed job is unknown.
+    last->has_failed_job = last->failed() && (report->died || last->end <= report->finished + kSameRunSeconds);
+  }
   // A later run may have failed unseen, so a success expires with its source. A failure stands until it is superseded.
   return last && expired && !last->failed() ? std::nullopt : last;
 }

@@ -51,6 +51,7 @@ struct LastRun {
   Outcome outcome = kSucceeded;
   double end = 0;
   FileRecord file{};
+  bool has_failed_job = false;  // BackupSnapshot::finished_report is the failure of this run, whatever its outcome is.
   bool failed() const { return outcome >= kBrokenFile; }
 };
 

@@ -16,8 +16,11 @@ std::optional<RunReport> FailureIn(const Sources& sources) {
 
 JsonValue EncodeFailure(const std::optional<RunReport>& run) {
   if (!run) return JsonObject{};
-  return JsonObject{
-      {"started", run->started}, {"finished", run->finished}, {"exit_code", run->exit_code}, {"message", run->message}};
+  return JsonObject{{"started", run->started},
+                    {"finished", run->finished},
+                    {"exit_code", run->exit_code},
+                    {"signal", run->signal},
+                    {"is_replaced", run->is_replaced}};
 }
 
 std::optional<RunReport> DecodeFailure(JsonView saved) {
@@ -27,8 +30,9 @@ std::optional<RunReport> DecodeFailure(JsonView saved) {
   return RunReport{.started = *started,
                    .finished = finished,
                    .exit_code = static_cast<int>(saved["exit_code"].Integer().value_or(0)),
+                   .signal = static_cast<int>(saved["signal"].Integer().value_or(0)),
                    .died = finished == 0,
-                   .message = std::string(saved["message"].String().value_or(""))};
+                   .is_replaced = saved["is_replaced"].Bool().value_or(false)};
 }
 
 // Releases up to 0.7.0 saved the usual size under a name with the time zone. It holds the sizes that were accepted.
@@ -69,6 +73,7 @@ void Backup::Step(const BackupEvidence& evidence, const Now& now) {
     watched_since_ = now.unix_seconds;
     ++saved_revision_;
   }
+  saved_revision_ += std::exchange(is_state_outdated_, false);
   last_step_ = now;
   acceptance_.Observe(now.unix_seconds);
   const double retired_until = RetiredUntil(now);
@@ -378,5 +383,6 @@ absl::Status Backup::Restore(const std::string& saved, const Now& now) {
   const auto since = json->view()["watched_since"].Number();
   if (since && *since > 0 && *since <= now.unix_seconds) watched_since_ = since;
   last_step_ = now;
+  is_state_outdated_ = Save(now) != saved;
   return absl::OkStatus();
 }

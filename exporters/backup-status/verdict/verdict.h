@@ -87,4 +87,6 @@ class Backup {
   int looks_revision_ = 0;
   int targets_revision_ = 0;
   int saved_revision_ = 0;
+  // The state file has more than was restored from it, such as a job's output, and is replaced at the first poll.
+  bool is_state_outdated_ = false;
 };

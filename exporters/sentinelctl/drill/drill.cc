@@ -6,6 +6,7 @@
 #include <cstdio>
 #include <cstdlib>
 #include <filesystem>
+#include <fstream>
 #include <set>
 
 #include "absl/strings/str_format.h"
@@ -19,6 +20,7 @@
 #include "exporters/sentinelctl/command.h"
 #include "exporters/sentinelctl/drill/parts.h"
 #include "exporters/sentinelctl/environment.h"
+#include "exporters/sentinelctl/public_reason.h"
 
 namespace sentinelctl {
 namespace {
@@ -220,7 +222,11 @@ void WatchDrill(const DrillKind& kind, DrillQueries& queries, const StopSignals&
   }
 }
 
-// Returns the exit status. sentinel-backup-run copies the last line of standard error into the report.
+void ReportFailure(const std::string& reason) {
+  if (const char* details = std::getenv("SENTINEL_REPORT_DETAILS")) std::ofstream(details) << FailureDetails(reason);
+}
+
+// Returns the exit status.
 int PrintScore(const std::string& name, const DrillScore& score) {
   std::string text = "\n" + name + ":\n";
   int passed = 0;
@@ -232,7 +238,10 @@ int PrintScore(const std::string& name, const DrillScore& score) {
   text += absl::StrFormat("%d of %d passed\n", passed, score.measurements.size());
   const bool printed = Print(text, Result::kYes) == Result::kYes;
   const std::vector<std::string> failures = score.Failures();
-  if (!failures.empty()) std::fprintf(stderr, "sentinel-drill: %s\n", Join(failures, "; ").c_str());
+  if (!failures.empty()) {
+    std::fprintf(stderr, "sentinel-drill: %s\n", Join(failures, "; ").c_str());
+    ReportFailure(Join(failures, "; "));
+  }
   return printed && failures.empty() ? 0 : 1;
 }
 
@@ -283,6 +292,7 @@ int RunDrill(const std::string& called, const std::vector<std::string_view>& wor
   const absl::Status& error = exit_status.status();
   const std::string why(absl::IsCancelled(error) ? "stopped before the drill began" : error.message());
   std::fprintf(stderr, "sentinel-drill: %s\n", Redacted(why).c_str());
+  ReportFailure("the drill did not begin");  // `why` may quote a server.
   return 2;
 }
 

@@ -54,6 +54,7 @@ absl::StatusOr<Command> ToolCommand(const std::string& name, const Options& opti
 
   Command command{
       .name = name, .words = {}, .environment = EnvironmentFor(account, options.environment), .account = account};
+  command.shows_errors = true;
   command.environment.push_back("TMPDIR=" + StateFolder(workspace));
   command.confine = [folders] { return !HasLandlock() || LimitFileAccess({"/"}, folders, Neighbours::kReachable); };
   return command;

@@ -85,7 +85,7 @@ absl::StatusOr<double> QueryNewestData(const ScratchServer& server, const std::s
   const auto value = server.QueryValue(database, "SELECT extract(epoch FROM (" + query + "\n)::timestamptz)");
   if (!value.ok()) return Named("--newest failed in the database " + database, value.status());
   const double seconds = std::strtod(value->value_or("nan").c_str(), nullptr);
-  if (!std::isfinite(seconds)) return absl::DataLossError("--newest returned no time: " + query);
+  if (!std::isfinite(seconds)) return absl::DataLossError("--newest returned no time");
   return seconds;
 }
 

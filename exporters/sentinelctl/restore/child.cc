@@ -15,6 +15,7 @@
 #include <filesystem>
 #include <utility>
 
+#include "common/dumps/known_errors.h"
 #include "common/system/errors.h"
 #include "common/text/strings.h"
 #include "exporters/sentinelctl/restore/messages.h"
@@ -62,14 +63,6 @@ bool ArrangeDescriptors(std::vector<int> sources) {
   ExitChild("start " + command.words[0]);
 }
 
-// The first line that is marked as an error, or else the last line.
-std::string ErrorLine(const std::string& log) {
-  for (const char* mark : {"ERROR: ", "error: "})
-    if (auto line = TextBetween(log, mark, "\n")) return *line;
-  const std::vector<std::string_view> lines = SplitWords(log, "\n");
-  return lines.empty() ? "" : std::string(lines.back());
-}
-
 }  // namespace
 
 std::optional<Account> FindAccount(const std::string& name) {
@@ -97,11 +90,12 @@ absl::StatusOr<Child> Child::Start(const Command& command, const Streams& stream
   const pid_t pid = fork();
   if (pid < 0) return SystemError("starting " + command.name, errno);
   if (pid == 0) Execute(command, streams, log.fd());
-  return Child(command.name, pid, std::move(log));
+  return Child(command, pid, std::move(log));
 }
 
 Child::Child(Child&& other) noexcept
     : name_(std::move(other.name_)),
+      shows_errors_(other.shows_errors_),
       pid_(other.pid_),
       log_(std::move(other.log_)),
       exit_status_(std::exchange(other.exit_status_, 0)) {}
@@ -137,9 +131,16 @@ int Child::Wait() {
 
 absl::Status Child::Finish() {
   if (Wait() == 0) return absl::OkStatus();
-  const std::string line = ErrorLine(Log());
-  if (line.starts_with(name_ + ": ")) return absl::UnknownError(line);
-  return absl::UnknownError(name_ + ": " + (line.empty() ? "exit status " + std::to_string(Wait()) : line));
+  const std::string message = name_ + ": exit status " + std::to_string(Wait()) + KnownErrorIn(Log());
+  return WithErrorOutput(absl::UnknownError(message), name_, shows_errors_ ? ErrorLine() : "");
+}
+
+std::string Child::ErrorLine() const {
+  const std::string log = Log();
+  for (const char* mark : {"ERROR: ", "error: "})
+    if (auto line = TextBetween(log, mark, "\n")) return *line;
+  const std::vector<std::string_view> lines = SplitWords(log, "\n");
+  return lines.empty() ? "" : std::string(lines.back());
 }
 
 std::string Child::Log() const {

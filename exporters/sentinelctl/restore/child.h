@@ -35,6 +35,8 @@ struct Command {
   std::string directory = "/";             // empty: the caller's
   // Runs in the child just before the program starts. If it returns false, the program does not start.
   std::function<bool()> confine{};
+  // If it fails, its error goes to the drill's error output. That is wrong for a program whose errors may quote a dump.
+  bool shows_errors = false;
 };
 
 // PostgreSQL's programs print local times, which are ambiguous when summer time ends.
@@ -58,16 +60,20 @@ class Child {
   bool Running();
   // Waits for the end. Returns the exit status as a shell reports it.
   int Wait();
-  // Waits for the end. A failure names the program and quotes its error message.
+  // Waits for the end. A failure names the program and its exit status, but does not repeat its output.
   absl::Status Finish();
+  // The first line of its log that is marked as an error, or else the last line.
+  std::string ErrorLine() const;
   // The last megabyte of its standard error.
   std::string Log() const;
 
  private:
-  Child(std::string name, pid_t pid, Descriptor log) : name_(std::move(name)), pid_(pid), log_(std::move(log)) {}
+  Child(const Command& command, pid_t pid, Descriptor log)
+      : name_(command.name), shows_errors_(command.shows_errors), pid_(pid), log_(std::move(log)) {}
   void Reap(int flags);
 
   std::string name_;
+  bool shows_errors_;
   pid_t pid_;
   Descriptor log_;
   std::optional<int> exit_status_;

@@ -29,6 +29,12 @@ std::vector<std::string> DecompressorFor(Compression compression) {
   return {"bzip2", "-dc"};
 }
 
+absl::Status AsNotFound(const absl::Status& error) {
+  absl::Status not_found = absl::NotFoundError(error.message());
+  error.ForEachPayload([&](auto key, auto& payload) { not_found.SetPayload(key, payload); });
+  return not_found;
+}
+
 }  // namespace
 
 std::optional<Command> DecryptCommand(const Options& options) {
@@ -36,7 +42,8 @@ std::optional<Command> DecryptCommand(const Options& options) {
   return Command{.name = "--decrypt",
                  .words = {"/bin/sh", "-c", options.decrypt},
                  .environment = options.environment,
-                 .directory = ""};
+                 .directory = "",
+                 .shows_errors = true};
 }
 
 Decoded DecodePartly(const Workspace& workspace, const std::optional<Command>& decrypt, const std::string& path) {
@@ -49,7 +56,7 @@ Decoded DecodePartly(const Workspace& workspace, const std::optional<Command>& d
     std::string head;
     const absl::Status read = stream->ReadInto(head, kFormatHeadBytes);
     const FileFormat format = FormatOf(head);
-    if (!read.ok()) return {contents, format, decrypts_on_trial ? absl::NotFoundError(read.message()) : read};
+    if (!read.ok()) return {contents, format, decrypts_on_trial ? AsNotFound(read) : read};
     decrypts_on_trial = may_decrypt && format == FileFormat::kUnknown;
     if (format == FileFormat::kCompressed) {
       std::vector<std::string> words = DecompressorFor(*CompressionOf(path, head));

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <initializer_list>
+#include <span>
 
 #include "common/text/strings.h"
 #include "exporters/sentinelctl/restore/messages.h"
@@ -127,11 +128,26 @@ bool ChangesSession(const ScriptItem& statement) {
 std::string KindOf(const ScriptItem& item) {
   if (item.words.empty()) return "a statement";
   const std::string& first = item.words[0];
-  if (item.is_meta_command) return "\\" + first.substr(0, first.starts_with('!') ? 1 : 20);
+  if (item.is_meta_command) {
+    if (first.starts_with('!')) return "\\!";
+    const bool is_known = IsOneOf(first, {"i", "ir", "include", "include_relative", "copy", "g", "gexec", "gset", "o",
+                                          "out", "w", "write", "cd", "setenv", "lo_import", "lo_export"});
+    return is_known ? "\\" + first : "a backslash command";
+  }
+  if (!IsOneOf(first, {"ALTER",  "ANALYZE",  "BEGIN",  "CALL",  "COMMENT",  "COMMIT", "COPY",    "CREATE",
+                       "DELETE", "DO",       "DROP",   "GRANT", "INSERT",   "LOAD",   "REFRESH", "RESET",
+                       "REVOKE", "SECURITY", "SELECT", "SET",   "TRUNCATE", "UPDATE"}))
+    return "a statement";
   if (first == "COPY" && TreatmentOfCopy(item) != Treatment::kCopyIn) return "COPY with a file or a program";
-  const bool names_kind_of_object = item.words.size() > 1 && IsOneOf(first, {"CREATE", "ALTER", "DROP"});
   if (HasWords(item, {"MATERIALIZED", "VIEW"})) return first + " MATERIALIZED VIEW";
-  return names_kind_of_object ? first + " " + item.words[1] : first;
+  if (!IsOneOf(first, {"CREATE", "ALTER", "DROP"})) return first;
+  // One word such as UNIQUE or UNLOGGED may come between.
+  for (const std::string& word : std::span(item.words).first(std::min<std::size_t>(item.words.size(), 3)))
+    if (IsOneOf(word, {"COLLATION", "DATABASE",    "DOMAIN",     "EXTENSION", "FUNCTION", "INDEX",  "POLICY",
+                       "PROCEDURE", "PUBLICATION", "ROLE",       "SCHEMA",    "SEQUENCE", "SERVER", "SUBSCRIPTION",
+                       "SYSTEM",    "TABLE",       "TABLESPACE", "TRIGGER",   "TYPE",     "VIEW"}))
+      return first + " " + word;
+  return first;
 }
 
 }  // namespace sentinelctl::restore

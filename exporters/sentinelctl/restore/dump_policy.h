@@ -36,7 +36,7 @@ std::optional<std::string> CreatedExtension(const ScriptItem& statement);
 // Whether the statement changes a setting of the session.
 bool ChangesSession(const ScriptItem& statement);
 
-// The first words of an item, without arguments, because those may hold passwords.
+// Names an item by known keywords only. Arguments may hold passwords, and in a damaged dump an item may be a row.
 std::string KindOf(const ScriptItem& item);
 
 }  // namespace sentinelctl::restore

@@ -12,6 +12,7 @@
 #include "exporters/sentinelctl/restore/messages.h"
 #include "exporters/sentinelctl/restore/restored.h"
 #include "exporters/sentinelctl/restore/sql_script.h"
+#include "exporters/sentinelctl/restore/sql_states.h"
 
 namespace sentinelctl::restore {
 namespace {
@@ -148,16 +149,20 @@ absl::Status DumpLoader::Execute(const ScriptItem& statement) {
 
 absl::Status DumpLoader::Judge(const ScriptItem& statement, const SqlError& error) {
   if (IsHarmless(statement, error, tables_were_created_)) return absl::OkStatus();
+  const std::optional<std::string> extension = CreatedExtension(statement);
+  const std::string failure = KindOf(statement) + (extension ? " " + *extension : "") + " failed" +
+                              (error.copy_row ? " at its row " + std::to_string(*error.copy_row) : "") + ": " +
+                              SqlStateInWords(error.state);
   // A dump has amounts in the notation of its server, and does not say which that is.
   if (error.message.starts_with("invalid input syntax for type money"))
-    return absl::DataLossError("ERROR: " + error.message +
-                               ". Install the locale that `SHOW lc_monetary` names on the original server, and add "
-                               "--setting lc_monetary=LOCALE");
-  if (!NeedsRemoteServer(statement, error)) return absl::DataLossError("ERROR: " + error.message);
+    return absl::DataLossError(failure +
+                               ". The type is money. Install the locale that `SHOW lc_monetary` names on the "
+                               "original server, and add --setting lc_monetary=LOCALE");
+  if (!NeedsRemoteServer(statement, error)) return absl::DataLossError(failure);
   // Rows that belong in a local table must arrive, even if one of its constraints asks another server.
   const bool loads_rows = statement.words[0] == "COPY" || statement.words[0] == "INSERT";
   const bool table_is_foreign = error.message.starts_with("could not connect to server \"");
-  if (loads_rows && !table_is_foreign) return absl::DataLossError("ERROR: " + error.message);
+  if (loads_rows && !table_is_foreign) return absl::DataLossError(failure);
   ReportSkipped(statement, "it needs data from outside the scratch server");
   return absl::OkStatus();
 }
@@ -227,10 +232,11 @@ absl::Status CreateCluster(const Workspace& workspace, const std::string& progra
   if (absl::Status created = workspace.CreateFolder(workspace.data, workspace.sandbox.account()); !created.ok())
     return created;
   if (absl::Status created = workspace.CreateFolder(workspace.tablespaces, std::nullopt); !created.ok()) return created;
-  return RunToEnd(workspace.sandbox.Unconfined({programs + "/initdb", "--pgdata", workspace.data, "--username",
-                                                kScratchSuperuser, "--auth=trust", "--encoding=UTF8", "--locale=C",
-                                                "--no-sync"}))
-      .status();
+  Command initdb =
+      workspace.sandbox.Unconfined({programs + "/initdb", "--pgdata", workspace.data, "--username", kScratchSuperuser,
+                                    "--auth=trust", "--encoding=UTF8", "--locale=C", "--no-sync"});
+  initdb.shows_errors = true;
+  return RunToEnd(initdb).status();
 }
 
 // An older server rejects the syntax of a newer pg_dump, which says nothing about the dump.

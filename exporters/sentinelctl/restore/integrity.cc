@@ -1,6 +1,7 @@
 // Finds damage in a physical backup that counting the rows does not touch: in indexes, in TOAST data and in catalogues.
 #include <unistd.h>
 
+#include "common/dumps/known_errors.h"
 #include "common/text/strings.h"
 #include "exporters/sentinelctl/restore/census.h"
 #include "exporters/sentinelctl/restore/messages.h"
@@ -17,8 +18,10 @@ constexpr char kRelationWithoutFile[] =
 
 absl::StatusOr<Child> StartReader(const Workspace& workspace, std::vector<std::string> words,
                                   const std::map<std::string, std::string>& mounts = {}) {
-  return Child::Start(workspace.sandbox.Confined(
-      std::move(words), {.readable = {workspace.data, workspace.tablespaces}, .mounts = mounts}));
+  Command command = workspace.sandbox.Confined(std::move(words),
+                                               {.readable = {workspace.data, workspace.tablespaces}, .mounts = mounts});
+  command.shows_errors = true;  // They name files and blocks.
+  return Child::Start(command);
 }
 
 absl::Status CheckRelationFiles(Session& session) {
@@ -35,8 +38,11 @@ absl::Status VerifyManifest(const Workspace& workspace, const std::string& progr
   if (verifier->Wait() == 0) return absl::OkStatus();
   const std::string log = verifier->Log();
   // A file that was added later, such as the log of the backup job, does no harm.
-  for (const std::string_view line : SplitWords(log, "\n"))
-    if (!line.ends_with("is present on disk but not in the manifest")) return absl::DataLossError(std::string(line));
+  for (const std::string_view line : SplitWords(log, "\n")) {
+    if (line.ends_with("is present on disk but not in the manifest")) continue;
+    return WithErrorOutput(absl::DataLossError("pg_verifybackup rejects the backup" + KnownErrorIn(line)),
+                           "pg_verifybackup", std::string(line));
+  }
   return log.empty() ? verifier->Finish() : absl::OkStatus();
 }
 

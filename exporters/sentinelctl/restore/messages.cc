@@ -2,11 +2,14 @@
 
 #include <cstdio>
 
+#include "absl/strings/cord.h"
 #include "common/text/redact.h"
 #include "common/verdict/words.h"
 
 namespace sentinelctl::restore {
 namespace {
+
+constexpr char kErrorOutputKey[] = "sentinel/error-output";
 
 void PrintLine(std::FILE* stream, std::string_view line) {
   std::fprintf(stream, "%s\n", OneLine(line).c_str());
@@ -18,7 +21,14 @@ void PrintLine(std::FILE* stream, std::string_view line) {
 void PrintProgress(std::string_view message) { PrintLine(stdout, message); }
 
 void PrintFailure(const absl::Status& failure) {
+  if (const auto output = failure.GetPayload(kErrorOutputKey)) PrintLine(stderr, Redacted(std::string(*output)));
   PrintLine(stderr, "sentinel-restore-drill: " + Redacted(std::string(failure.message())));
+}
+
+absl::Status WithErrorOutput(absl::Status failure, const std::string& program, const std::string& line) {
+  const std::string prefix = line.starts_with(program + ": ") ? "" : program + ": ";
+  if (!line.empty()) failure.SetPayload(kErrorOutputKey, absl::Cord(prefix + line));
+  return failure;
 }
 
 std::optional<std::string> TextBetween(std::string_view text, std::string_view before, std::string_view after) {

@@ -11,6 +11,10 @@ namespace sentinelctl::restore {
 void PrintProgress(std::string_view message);
 void PrintFailure(const absl::Status& failure);
 
+// Attaches another program's error to a failure. PrintFailure() passes it on to the error output, where it would go
+// without the drill. It is no part of the message, and so stays out of the report.
+absl::Status WithErrorOutput(absl::Status failure, const std::string& program, const std::string& line);
+
 // Returns the text between the first `before` and the next `after`.
 std::optional<std::string> TextBetween(std::string_view text, std::string_view before, std::string_view after);
 

@@ -5,6 +5,9 @@
 // pipes or the scratch folder (workspace.h). Only the drill itself, the decryption command and the backup tools see the
 // backups, the network and the caller's environment.
 //
+// The message of a failure is published in the report. It may name files, databases and tables, but must not repeat a
+// row, the server's error on a statement, or the output of a program.
+//
 //   from_dumps.cc        dump_folder -> dump_reader -> dump_stream -> sql_script -> dump_policy
 //   from_base_backup.cc  base_backup or backup_tools -> data_folder -> wal_feed -> timelines, integrity
 //   both                 server, session, census; supervisor enforces the timeout and cleans up
@@ -20,6 +23,7 @@
 #include "common/text/quantity.h"
 #include "common/text/strings.h"
 #include "exporters/sentinelctl/command.h"
+#include "exporters/sentinelctl/public_reason.h"
 #include "exporters/sentinelctl/restore/census.h"
 #include "exporters/sentinelctl/restore/messages.h"
 #include "exporters/sentinelctl/restore/restored.h"
@@ -156,8 +160,12 @@ int RunRestoreDrill(const std::string& program, const std::vector<std::string_vi
   std::signal(SIGPIPE, SIG_IGN);
   std::ofstream details(details_file);
   restore::BecomePostgresIfDenied(options->dumps.empty() ? options->base_backups : options->dumps);
-  return restore::Supervise(
-      options->timeout, [&](const std::string& folder) { return restore::PerformDrill(*options, folder, details); });
+  const auto perform = [&](const std::string& folder) { return restore::PerformDrill(*options, folder, details); };
+  const auto report = [&](const absl::Status& failure) {
+    restore::PrintFailure(failure);
+    details << FailureDetails(std::string(failure.message())) << std::endl;
+  };
+  return restore::Supervise(options->timeout, perform, report);
 }
 
 }  // namespace sentinelctl

@@ -58,9 +58,11 @@ absl::StatusOr<Sandbox> Sandbox::Probe(const std::string& scratch_folder) {
   sandbox.bubblewrap_ = *bubblewrap;
   Command trial = sandbox.Confined({"/bin/sh", "-c", ":"}, {});
   trial.name = "bubblewrap failed";
-  if (const auto tried = RunToEnd(trial); !tried.ok()) {
+  if (auto tried = Child::Start(trial); !tried.ok() || tried->Wait() != 0) {
     sandbox.bubblewrap_.clear();
-    sandbox.bubblewrap_failure_ = std::string(tried.status().message());
+    // The trial gets neither a backup nor the caller's environment, so its error holds no secret.
+    sandbox.bubblewrap_failure_ =
+        tried.ok() ? trial.name + ": " + tried->ErrorLine() : std::string(tried.status().message());
   }
   return sandbox;
 }

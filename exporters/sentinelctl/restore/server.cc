@@ -11,6 +11,7 @@
 
 #include "absl/strings/str_format.h"
 #include "common/deadline.h"
+#include "common/dumps/known_errors.h"
 #include "common/system/errors.h"
 #include "common/system/file.h"
 #include "exporters/sentinelctl/restore/messages.h"
@@ -143,11 +144,12 @@ absl::Status ScratchServer::AwaitReady(const WalSource& wal_source) {
     if (Deadline::In(std::chrono::milliseconds(20)).Wait(wal_requests_.fd(), POLLIN) == 0) continue;
     if (absl::Status answered = AnswerWalRequest(wal_requests_.fd(), wal_source); !answered.ok()) return answered;
   }
+  // The server has run no statement yet, so its log has no rows.
   const std::string log = Log();
-  for (const char* mark : {"FATAL:  ", "PANIC:  "})
-    if (const auto reason = TextBetween(log, mark, "\n"))
-      return absl::UnavailableError("the scratch server does not start: " + *reason);
-  return absl::UnavailableError("the scratch server does not start: " + std::string(postmaster_->Finish().message()));
+  const std::string reason = TextBetween(log, "FATAL:  ", "\n")
+                                 .value_or(TextBetween(log, "PANIC:  ", "\n").value_or(postmaster_->ErrorLine()));
+  return WithErrorOutput(absl::UnavailableError("the scratch server does not start" + KnownErrorIn(reason)), "postgres",
+                         reason);
 }
 
 }  // namespace sentinelctl::restore

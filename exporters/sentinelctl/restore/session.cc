@@ -4,7 +4,9 @@
 
 #include <cstring>
 
+#include "common/text/strings.h"
 #include "exporters/sentinelctl/restore/messages.h"
+#include "exporters/sentinelctl/restore/sql_states.h"
 
 namespace sentinelctl::restore {
 namespace {
@@ -29,6 +31,14 @@ std::string ConnectionError(const PGconn* connection) {
   return message.substr(begin, message.find('\n', begin) - begin) + (detail ? ": " + *detail : "");
 }
 
+// The context is like "COPY orders, line 7, column id: ...".
+std::optional<long> CopyRowOf(const PGresult* result) {
+  const char* context = PQresultErrorField(result, PG_DIAG_CONTEXT);
+  if (context == nullptr || !std::string_view(context).starts_with("COPY ")) return std::nullopt;
+  const auto rest = TextBetween(std::string(context) + ",", ", line ", ",");
+  return rest ? ParseExact<long>(rest->substr(0, rest->find(':'))) : std::nullopt;
+}
+
 std::optional<SqlError> ErrorOf(const PGconn* connection, const PGresult* result) {
   const ExecStatusType status = PQresultStatus(result);
   if (status == PGRES_COMMAND_OK || status == PGRES_TUPLES_OK || status == PGRES_EMPTY_QUERY) return std::nullopt;
@@ -36,9 +46,7 @@ std::optional<SqlError> ErrorOf(const PGconn* connection, const PGresult* result
   const char* message = PQresultErrorField(result, PG_DIAG_MESSAGE_PRIMARY);
   if (state == nullptr || message == nullptr) return SqlError{"", ConnectionError(connection)};
   const char* detail = PQresultErrorField(result, PG_DIAG_MESSAGE_DETAIL);
-  // Details of bad data and violated constraints quote rows, which must stay out of the world-readable report.
-  const bool quotes_data = std::string_view(state).starts_with("23") || std::string_view(state).starts_with("22P");
-  return SqlError{state, detail == nullptr || quotes_data ? message : std::string(message) + ": " + detail};
+  return SqlError{state, detail == nullptr ? message : std::string(message) + ": " + detail, CopyRowOf(result)};
 }
 
 }  // namespace
@@ -90,7 +98,8 @@ std::optional<SqlError> Session::CopyIn(const std::string& statement, const Copy
 
 absl::StatusOr<Session::Rows> Session::Query(const std::string& statement) {
   const QueryResult result = SendStatement(connection_.get(), statement);
-  if (const auto error = ErrorOf(connection_.get(), result.get())) return absl::UnknownError(error->message);
+  if (const auto error = ErrorOf(connection_.get(), result.get()))
+    return absl::UnknownError(SqlStateInWords(error->state));
   Rows rows(PQntuples(result.get()));
   for (int row = 0; row < PQntuples(result.get()); ++row) {
     for (int column = 0; column < PQnfields(result.get()); ++column) {

@@ -13,8 +13,9 @@ struct pg_conn;
 namespace sentinelctl::restore {
 
 struct SqlError {
-  std::string state;    // SQLSTATE
-  std::string message;  // followed by the detail, if there is one
+  std::string state;               // SQLSTATE
+  std::string message;             // followed by the detail, if there is one. It may quote rows, so it is never shown.
+  std::optional<long> copy_row{};  // the row of COPY that was rejected, counted from 1
 };
 
 // Where a scratch server listens, and the random cluster_name that proves its identity.

@@ -84,7 +84,8 @@ absl::StatusOr<std::string> CreateScratchFolder() {
 
 }  // namespace
 
-int Supervise(std::chrono::seconds timeout, const std::function<absl::Status(const std::string& folder)>& work) {
+int Supervise(std::chrono::seconds timeout, const std::function<absl::Status(const std::string& folder)>& work,
+              const std::function<void(const absl::Status& failure)>& report) {
   sigset_t signals;
   sigemptyset(&signals);
   for (const int signal : {SIGCHLD, SIGINT, SIGQUIT, SIGTERM}) sigaddset(&signals, signal);
@@ -98,7 +99,7 @@ int Supervise(std::chrono::seconds timeout, const std::function<absl::Status(con
 
   const auto folder = CreateScratchFolder();
   if (!folder.ok()) {
-    PrintFailure(folder.status());
+    report(folder.status());
     return 1;
   }
   const pid_t worker = fork();
@@ -107,7 +108,7 @@ int Supervise(std::chrono::seconds timeout, const std::function<absl::Status(con
     std::signal(SIGQUIT, SIG_DFL);  // A shell starts background jobs with this signal ignored.
     sigprocmask(SIG_UNBLOCK, &signals, nullptr);
     const absl::Status result = work(*folder);
-    if (!result.ok()) PrintFailure(result);
+    if (!result.ok()) report(result);
     _exit(result.ok() ? 0 : 1);
   }
   const absl::StatusOr<int> status = worker < 0 ? SystemError("fork", errno) : AwaitWorker(worker, signals, timeout);
@@ -115,7 +116,7 @@ int Supervise(std::chrono::seconds timeout, const std::function<absl::Status(con
   std::error_code error;
   std::filesystem::remove_all(*folder, error);
   if (error) PrintProgress("cannot remove " + *folder + ": " + error.message());
-  if (!status.ok()) PrintFailure(status.status());
+  if (!status.ok()) report(status.status());
   return status.value_or(1);
 }
 

@@ -69,8 +69,9 @@ struct Workspace {
 
 // Creates a scratch folder in TMPDIR and runs `work` on it in a child process. When the work ends, the timeout passes
 // or a signal arrives, it ends every descendant and removes the folder. So the work may block without deadlines of its
-// own. Prints the failure, if any, and returns the exit status of the drill.
-int Supervise(std::chrono::seconds timeout, const std::function<absl::Status(const std::string& folder)>& work);
+// own. Passes the failure, if any, to `report`, and returns the exit status of the drill.
+int Supervise(std::chrono::seconds timeout, const std::function<absl::Status(const std::string& folder)>& work,
+              const std::function<void(const absl::Status& failure)>& report);
 
 // An error such as "cannot create /tmp/x: No space left on device", from errno.
 absl::Status FileError(const std::string& action, const std::string& path);

@@ -81,10 +81,10 @@ TEST(Contents, OtherContentsAreIdentified) {
   };
   for (auto& [name, bytes, state, note] :
        {Case{"a.sql.gz", Gzip("pg_dump: error: connection to server failed\n"), FileState::kWrongFormat,
-             "an error message: pg_dump: error: connection to server failed"},
+             "an error message"},
         Case{"a.dump", "<html>504</html>\n", FileState::kWrongFormat, "a web page"},
         Case{"a.dump", std::string(100'000, '\0'), FileState::kWrongFormat, "nothing but zeros"},
-        Case{"a.sql.gz", Gzip("failed\n"), FileState::kWrongFormat, "text, not a dump: failed"},
+        Case{"a.sql.gz", Gzip("failed\n"), FileState::kWrongFormat, "text, not a dump"},
         Case{"a.sql", std::string("\xff\xfe-\0-\0", 6), FileState::kWrongFormat,
              "saved as UTF-16, which psql cannot read"},
         Case{"a.sql.gz", Gzip("pg_dump: last built-in OID is 16383\n" + Dump()), FileState::kCorrupt,
@@ -108,11 +108,10 @@ TEST(Contents, OtherContentsAreIdentified) {
              "in base64"},
         Case{"a.sql.zst", "\x28\xb5\x2f\xfd\x21\x07\x05" + std::string("\x29\0\0hello", 8), FileState::kNotCheckable,
              "compressed with an external zstd dictionary"},
-        Case{"a.gz", Gzip("command terminated with exit code 1\n"), FileState::kWrongFormat,
-             "an error message: command terminated with exit code 1"},
+        Case{"a.gz", Gzip("command terminated with exit code 1\n"), FileState::kWrongFormat, "an error message"},
         Case{"a.tgz", Gzip(Tarred({{"a.sql", Dump()}, {"b.sql", "pg_dump: error: no pg_hba.conf entry\n"}})),
              FileState::kWrongFormat,
-             "b.sql in it is wrong format: an error message: pg_dump: error: no pg_hba.conf entry"},
+             "b.sql in it is wrong format: an error message (it says \"no pg_hba.conf entry\")"},
         Case{"a.tgz", Gzip(Tarred({{"a/", ""}}, '5')), FileState::kEmpty, "no file is in the tar archive"},
         Case{"a.gz", Gzip("anything else"), FileState::kNotCheckable, "in an unknown format"}}) {
     Expect(state, name, bytes);

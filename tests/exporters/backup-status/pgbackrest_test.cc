@@ -54,11 +54,13 @@ TEST(Pgbackrest, RepositoryErrorsAreReported) {
   EXPECT_EQ(Recorded("12-repo2-permission-denied", "lab").backups.size(), 4u);
 }
 
-TEST(Pgbackrest, ALongErrorShowsThatItWasCut) {
-  const std::string status = R"("status":{"code":99,"message":")" + std::string(1000, 'x') + R"("})";
+TEST(Pgbackrest, AnErrorIsNamedButNotRepeated) {
+  const std::string status =
+      R"("status":{"code":99,"message":"[FormatError] missing '=' in key/value at line 2: hush"})";
   const auto info = ReadPgbackrestInfo(R"([{"name":"lab","repo":[{"key":1,)" + status + "}]}]", "lab");
   ASSERT_TRUE(info.ok()) << info.status();
-  EXPECT_THAT(std::string(info->status.message()), testing::EndsWith("x..."));
+  EXPECT_THAT(std::string(info->status.message()),
+              testing::AllOf(HasSubstr("repo1: [FormatError]"), testing::Not(HasSubstr("hush"))));
 }
 
 TEST(Pgbackrest, UnexpectedOutputIsAnError) {
@@ -123,10 +125,13 @@ TEST(Command, ReturnsTheStandardOutput) {
 }
 
 TEST(Command, ErrorsDescribeTheFailure) {
-  EXPECT_THAT(std::string(Shell("echo first >&2; echo why >&2; exit 3").status().message()),
-              "sh: exited with status 3: why");
-  EXPECT_THAT(std::string(Shell("printf %0999d 0 >&2; exit 3").status().message()), testing::EndsWith("0..."));
-  EXPECT_THAT(std::string(Shell("kill -9 $$").status().message()), "sh: was killed by signal 9");
+  const std::string advice = ". Run it by hand to see its messages";
+  for (const std::string output : {">&1", ">&2"}) {
+    EXPECT_EQ(Shell("echo hush " + output + "; exit 3").status().message(), "sh: exited with status 3" + advice);
+    EXPECT_EQ(Shell("echo hush: permission denied " + output + "; exit 3").status().message(),
+              "sh: exited with status 3 (it says \"Permission denied\")" + advice);
+  }
+  EXPECT_EQ(Shell("kill -9 $$").status().message(), "sh: was killed by signal 9" + advice);
   EXPECT_TRUE(absl::IsNotFound(RunProgram({"no-such-program"}, 1, Deadline::In(20s)).status()));
   EXPECT_TRUE(absl::IsDataLoss(Shell("head -c 100001 /dev/zero").status()));
 }

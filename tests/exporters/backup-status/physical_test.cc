@@ -397,9 +397,9 @@ TEST_F(PhysicalTest, PgbackrestFilesAreComparedWithTheManifests) {
 TEST_F(PhysicalTest, PgbackrestDataThatCannotBeSeenIsNotVerified) {
   EXPECT_THAT(Polling(WritePgbackrest()).Result(), Says("not_checkable, unknown", "pgbackrest.repository"));
   const std::string only_info =
-      "case $* in *info) cat " + directory_ / "info.json" + " ;; *) echo not allowed >&2; false ;; esac";
+      "case $* in *info) cat " + directory_ / "info.json" + " ;; *) echo Permission denied >&2; false ;; esac";
   EXPECT_THAT(Polling("pgbackrest: {stanza: s, command: [sh, -c, '" + only_info + "']}").Result(),
-              Says("unreadable, unknown", "not allowed"));
+              Says("unreadable, unknown", "Permission denied"));
 }
 
 TEST_F(PhysicalTest, AnUpgradedStanzaHasNoBackupOfItsNewCluster) {

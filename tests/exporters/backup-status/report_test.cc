@@ -73,7 +73,8 @@ TEST_F(ReportTest, ReportsHowTheCommandEnded) {
   ASSERT_TRUE(report);
   EXPECT_TRUE(report->failed());
   EXPECT_EQ(report->exit_code, 3);
-  EXPECT_EQ(report->message, "no space \"left\" \\ on device");
+  EXPECT_THAT(failed.output, testing::HasSubstr("no space"));
+  EXPECT_THAT(ReadText(directory_ / "orders.json"), testing::Not(testing::HasSubstr("no space")));
   EXPECT_EQ(Run("true").code, 0);
   EXPECT_EQ(Run("echo '{\"seconds\":2.5,\"rows\":7}' >$SENTINEL_REPORT_DETAILS").code, 0);
   report = Look();
@@ -86,22 +87,6 @@ TEST_F(ReportTest, ReportsHowTheCommandEnded) {
   report = Look();
   EXPECT_EQ(report->successes_in_row, 0);
   EXPECT_EQ(report->last_success, success);
-}
-
-TEST_F(ReportTest, KeepsTheLinesThatExplainAFailure) {
-  const std::vector<std::pair<std::string, std::string>> cases = {
-      {"WARN: unable to check\\nERROR: [051]: system-id does not match\\n   HINT: is this the correct stanza?\\n",
-       "ERROR: [051]: system-id does not match | HINT: is this the correct stanza?"},
-      {"/var/log/error.log\\nFailed to create/acquire the lock\\nFailed to create/acquire the lock\\nsummary:\\nNeed "
-       "help?\\n",
-       "Failed to create/acquire the lock | Need help?"},
-      {"10%%\\r20%%\\r\\033[31mFatal: locked\\033[0m\\n\\n", "Fatal: locked"},
-      {"error 1\\nerror 2\\nerror 3\\nerror 4\\nerror 5", "error 1 | error 2 | error 3 | error 5"},
-      {"%0400d", std::string(300, '0') + "..."}};
-  for (const auto& [output, message] : cases) {
-    Run("printf '" + output + "' >&2; exit 1");
-    EXPECT_EQ(Look().value().message, message);
-  }
 }
 
 TEST_F(ReportTest, ARunIsActiveUntilItEndsOrIsKilled) {
@@ -118,25 +103,50 @@ TEST_F(ReportTest, ARunIsActiveUntilItEndsOrIsKilled) {
 
 TEST_F(ReportTest, ASignalToTheWrapperEndsTheJobAndIsReported) {
   for (const int signal : {SIGTERM, SIGUSR1}) {
-    Process run(Command("echo 'error: interrupted' >&2; echo $$; exec tail -f /dev/null"), Reports());
+    Process run(Command("echo $$; exec tail -f /dev/null"), Reports());
     ASSERT_TRUE(Eventually([&] { return !run.Out().empty(); }));
     run.Signal(signal);
     EXPECT_EQ(run.Await(), 128 + signal);
     EXPECT_EQ(Look().value().exit_code, 128 + signal);
-    EXPECT_EQ(seen_->message, "error: interrupted");
+    EXPECT_EQ(seen_->signal, signal);
   }
+  Run("exit 143");
+  EXPECT_EQ(Look().value().signal, 0);
 }
 
-TEST_F(ReportTest, TheFirstErrorOfALongOutputIsKept) {
-  Run("exec >&2; echo 'error: first'; seq 200000; echo last; exit 1");
-  EXPECT_EQ(Look().value().message, "error: first | last");
+// Each parameter is a script that prepares the folder of reports, and then starts "$@".
+class LockTest : public ReportTest, public testing::WithParamInterface<std::pair<const char*, const char*>> {};
+
+TEST_P(LockTest, ARunningJobDoesNotLookKilled) {
+  Run("true");
+  // Without these capabilities, root obeys the mode of a file as other users do.
+  const std::string unprivileged = geteuid() == 0 ? "setpriv --bounding-set=-dac_override,-dac_read_search" : "";
+  std::vector<std::string> command = {"bash", "-c",
+                                      "cd $SENTINEL_REPORTS; mkdir bin; PATH=$PWD/bin:$PATH; " +
+                                          std::string(GetParam().second) + "; exec " + unprivileged + " \"$@\"",
+                                      "bash"};
+  std::ranges::copy(Command("echo $$; exec tail -f /dev/null"), std::back_inserter(command));
+  Process run(command, Reports());
+  ASSERT_TRUE(Eventually([&] { return !run.Out().empty(); }));
+  // The exporter may have more rights than the job.
+  chmod((directory_ / "orders.lock").c_str(), 0644);
+  EXPECT_FALSE(Look().value().failed());
+  const bool has_lock = std::string_view(GetParam().first) == "OfAnotherUser";
+  EXPECT_EQ(seen_->running(), has_lock);
+  EXPECT_EQ(run.Err().find("cannot lock") == std::string::npos, has_lock) << run.Err();
+  run.Signal(SIGTERM);
+  run.Await();
+  EXPECT_EQ(Look().value().signal, SIGTERM);
 }
 
-TEST_F(ReportTest, AFailureIsExplainedWhileALeftProcessHoldsTheErrorOutput) {
-  const Finished run = Run("tail -f /dev/null & echo $!; echo 'error: full' >&2; exit 3");
-  EXPECT_EQ(Look().value().message, "error: full");
-  kill(std::stoi(run.output), SIGKILL);
-}
+INSTANTIATE_TEST_SUITE_P(
+    Lock, LockTest,
+    testing::Values(std::pair("OfAnotherUser", "chmod 444 orders.lock"), std::pair("Unreadable", "chmod 0 orders.lock"),
+                    std::pair("WithoutFlock", "echo 'exit 127' >bin/flock; chmod +x bin/flock"),
+                    std::pair("FileSystemWithoutLocks", "echo 'exit 71' >bin/flock; chmod +x bin/flock"),
+                    std::pair("HeldByAnotherProcess", "exec 9<orders.lock; flock -s 9"),
+                    std::pair("NamedPipe", "rm orders.lock; mkfifo orders.lock")),
+    [](const auto& lock) { return lock.param.first; });
 
 TEST_F(ReportTest, ASecondJobReportsNoFailureWhileTheFirstWorks) {
   Process first(Command("echo $$; exec tail -f /dev/null"), Reports());
@@ -254,10 +264,15 @@ TEST(RunReport, TheStartOfAnOldDrillIsNotTheTimeOfItsNewestData) {
   EXPECT_EQ(newest_data(R"("newest_data_at":1000,"newest_data_source":"query")"), 1000);
 }
 
-TEST(RunReport, ItsMessageHasNoEscapeCode) {
+TEST(RunReport, ADrillsReasonHasNoEscapeCode) {
   const auto report = ReadRunReport(R"({"schema":"sentinel-report/1","started_at":1,"finished_at":2,"exit_code":1,)"
-                                    R"("message":"\u001b[31mfailed"})");
-  EXPECT_EQ(report.value().message, " [31mfailed");
+                                    R"("restore":{"public_reason":"\u001b[31mfailed"}})");
+  EXPECT_EQ(report.value().public_reason, " [31mfailed");
+}
+
+TEST_F(ReportTest, DetailsMayHaveQuotesAndBackslashes) {
+  Run(R"(printf %s '{"public_reason":"no \"\\i\""}' >$SENTINEL_REPORT_DETAILS; exit 1)");
+  EXPECT_EQ(Look().value().public_reason, R"(no "\i")");
 }
 
 TEST_F(ReportTest, AnInvalidReportIsAnError) {

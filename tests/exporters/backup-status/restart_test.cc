@@ -48,6 +48,26 @@ TEST(Restart, AFileThatIsNeverReadStaysAFault) {
   EXPECT_EQ(w.Card(32).runbook, "BackupUnchecked");
 }
 
+TEST(Restart, AStateFileLosesOnlyTheOutputThatItQuotes) {
+  Watched before;
+  before.List(1, "disk", {FileOf(0)});
+  before.Run(1, {.started = Unix(0), .finished = Unix(0.5), .exit_code = 143, .signal = 15});
+  before.Post(1,
+              ContentsLook{FileOf(0), {.state = FileState::kWrongFormat, .note = "a.sql in it is text, not a dump"}});
+  const std::string clean = before.backup.Save(HourNow(1));
+  std::string old = clean;
+  old.insert(old.find("\"exit_code\""), R"("message":"curl -u backup:hush",)");
+  old.insert(old.find("not a dump") + std::string_view("not a dump").size(), ": 7 hush");
+  for (const std::string& state : {clean, old}) {
+    Watched w;
+    ASSERT_TRUE(w.backup.Restore(state, HourNow(1)).ok());
+    const int revision = w.backup.saved_revision();
+    w.Post(1, ReportLook{});
+    EXPECT_EQ(w.backup.saved_revision() > revision, state == old);
+    EXPECT_EQ(w.backup.Save(HourNow(1)), clean);
+  }
+}
+
 TEST(Restart, ASavedFailureStandsUntilARunSucceeds) {
   Watched before(kReports);
   before.Run(2, {.started = Unix(1), .finished = Unix(2), .exit_code = 3});

@@ -54,17 +54,49 @@ TEST(BackupPage, OnlyABackupThatHasShrunkAsksForACheckOfTheDatabase) {
 
 TEST(BackupPage, AFailedBackupComesFirstWithItsReason) {
   Watched good = Good(), bad = Good();
-  bad.Run(6.5, {.started = kMidnight + 6.2 * 3600,
-                .finished = kMidnight + 6.4 * 3600,
-                .exit_code = 1,
-                .message = "No space left on /srv/backup"});
+  bad.Run(6.5, {.started = kMidnight + 6.2 * 3600, .finished = kMidnight + 6.4 * 3600, .exit_code = 1});
   const Report report = BackupsPage({BoardOf(good), BoardOf(bad)}, nullptr).Describe(HourNow(6.5));
   EXPECT_EQ(report.now.title, "The backup of orders failed");
-  EXPECT_EQ(report.now.rows[0].second, "No space left on /srv/backup");
+  EXPECT_EQ(report.now.rows[0].second,
+            "The job ended with exit status 1 at 2023-11-14 06:24:00 UTC; see the job's own log.");
   EXPECT_EQ(report.now.runbook, "BackupFailed");
-  EXPECT_THAT(report.events[0].text, HasSubstr("No space left"));
+  EXPECT_THAT(report.events[0].text, HasSubstr("exit status 1"));
   EXPECT_EQ(report.strips[1].words, "at least 3 runs, 1 failed");
   EXPECT_TRUE(report.tables[0].rows[1][1].bad);
+}
+
+// The file is from the second in which the job ended, which its report has rounded down.
+TEST(BackupPage, TheCardAndTheAlertNameAFailedJobInTheSameWordsWhateverItsFileIs) {
+  BackupFile file = FileOf(6);
+  const double end = file.modified;
+  file.modified += 0.4;
+  const std::vector<std::pair<RunReport, std::string>> runs = {
+      {{.started = file.start, .finished = end, .exit_code = 3}, "ended with exit status 3 at 2023-11-14 06:10:00 UTC"},
+      {{.started = file.start, .finished = end, .exit_code = 137, .signal = 9},
+       "ended with signal 9 at 2023-11-14 06:10:00 UTC"},
+      {{.started = file.start, .died = true},
+       "started at 2023-11-14 06:00:00 UTC, and was killed or lost its machine"}};
+  for (const auto& [run, words] : runs) {
+    for (const FileState state : {FileState::kEmpty, FileState::kTruncated}) {
+      Watched w;
+      w.Run(6.5, run);
+      w.List(6.5, "disk", {FileOf(0), file});
+      w.Read(6.5, FileOf(0));
+      w.Read(6.5, file, state);
+      const std::string sentence = "job " + words + "; see the job's own log";
+      EXPECT_EQ(w.Card(6.5).rows.at(0).second,
+                "The " + sentence + ". " + file.name + " is " + FileStateWords(state) + ".");
+      EXPECT_TRUE(w.Show(6.5).Has("ha_cause_level_info", {{"cause_alert", "BackupFailed"}, {"is", "the " + sentence}}));
+    }
+  }
+}
+
+TEST(BackupPage, AnEarlierFailureOfTheJobDoesNotExplainABrokenFile) {
+  Watched w;
+  w.Run(6.5, {.started = kMidnight, .finished = kMidnight + 60, .exit_code = 3});
+  w.List(6.5, "disk", {FileOf(6)});
+  w.Read(6.5, FileOf(6), FileState::kEmpty);
+  EXPECT_EQ(w.Card(6.5).rows.at(0).second, FileOf(6).name + " is empty.");
 }
 
 TEST(BackupPage, ManyHealthyBackupsAreSummarised) {

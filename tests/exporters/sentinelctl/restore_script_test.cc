@@ -122,6 +122,11 @@ TEST(DumpPolicy, OnlyAViewMayLackAFileOutside) {
 TEST(DumpPolicy, MessagesDoNotQuoteArguments) {
   EXPECT_EQ(KindOf(Item("\\!PGPASSWORD=secret psql")), "\\!");
   EXPECT_EQ(KindOf(Item("CREATE SUBSCRIPTION s CONNECTION 'password=secret';")), "CREATE SUBSCRIPTION");
+  EXPECT_EQ(KindOf(Item("CREATE UNIQUE INDEX i ON t (a);")), "CREATE INDEX");
+  // These are rows of a damaged dump.
+  EXPECT_EQ(KindOf(Item("secret\t7;")), "a statement");
+  EXPECT_EQ(KindOf(Item("drop secret;")), "DROP");
+  EXPECT_EQ(KindOf(Item("\\nsecret")), "a backslash command");
 }
 
 TEST(UnpackDumps, AListOfLargeObjectsAlsoGetsItsNameInTheTableOfContents) {

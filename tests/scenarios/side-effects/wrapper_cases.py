@@ -13,6 +13,7 @@ from trial import Trial, case
 
 LIMIT_SECONDS = 60
 DETAILS = "SENTINEL_REPORT_DETAILS"
+AS_ANOTHER_USER = "setpriv --reuid=nobody" if os.geteuid() == 0 else ""
 # It prints the number of each signal that it gets, whatever it has inherited.
 SIGNAL_PRINTER = """import signal
 wanted = signal.valid_signals() - {signal.SIGCHLD}
@@ -189,9 +190,11 @@ def descriptors(trial: Trial) -> None:
         "a reader of the errors that leaves": "WRAP sh -c 'exec yes >&2' 2>&1 | head -n 1; echo ${PIPESTATUS[0]}",
         "a child that stays": "WRAP sh -c '(read line <done; echo late >ready) >/dev/null 2>&1 &'; echo >done; cat ready",
         "a child that stays with the error output": "{ WRAP sh -c '(read line <done; echo late >&2) &'; echo early; echo >done; } 2>&1 | cat",
-        "the lines in one log": "WRAP sh -c 'for n in 1 2 3; do echo out$n; echo error$n >&2; done' >one.log 2>&1; sort one.log",
+        "the lines in one log": "WRAP sh -c 'for n in 1 2 3; do echo out$n; echo error$n >&2; done' >one.log 2>&1; cat one.log",
+        "the error output is the caller's file": "WRAP test /dev/stderr -ef one.log 2>one.log",
+        "another user opens /dev/stderr": "install -m 666 /dev/null open.log; "
+                                          f"WRAP {AS_ANOTHER_USER} sh -ec 'echo starting >>/dev/stderr; echo dump' >>open.log 2>&1; cat open.log",
     })
-    trial.compare("the error output is the caller's file", lambda: jobs.run("WRAP test -f /dev/stderr 2>one.log")[0] == 0, unavoidable=False)
 
 
 ENVIRONMENTS = {

@@ -3,6 +3,7 @@
 
 #include <filesystem>
 
+#include "common/text/strings.h"
 #include "tests/exporters/sentinelctl/lab/restore_drill_lab.h"
 #include "tests/support/dump_files.h"
 #include "tests/support/files.h"
@@ -115,7 +116,8 @@ TEST_P(BadBackupLab, FailsTheDrill) {
   MakeDumps(kOldDump + GetParam().script);
   EXPECT_THAT(DrillDumps(GetParam().arguments), Fails(GetParam().output));
   EXPECT_THAT(ReportText(), HasSubstr("\"exit_code\":1"));
-  EXPECT_THAT(ReportText(), Not(HasSubstr("\"restore\"")));
+  EXPECT_THAT(ReportText(), HasSubstr("\"public_reason\""));
+  EXPECT_EQ(Reported("rows"), std::nullopt);
 }
 
 INSTANTIATE_TEST_SUITE_P(
@@ -159,6 +161,44 @@ INSTANTIATE_TEST_SUITE_P(
          "within 1 s",
          {"--decrypt", "tail -f /dev/null", "--timeout", "1"}}}),
     CaseName);
+
+TEST_F(RestoreDrillLab, GivesItsReasonWithoutTheDumpsRows) {
+  const std::string table = "CREATE TABLE t (n int, word text);\n";
+  const std::string copy = "COPY t FROM stdin;\n1\thush\n";
+  const std::vector<BackupCase> cases = {
+      {"InvalidValue", table + copy + "hush\tx\n\\.", "line 3: COPY failed at its row 2: SQLSTATE 22P02 (a value is"},
+      {"MissingColumn", table + copy + "2\n\\.", "COPY failed at its row 2: SQLSTATE 22P04"},
+      {"DuplicateKey", table + copy + "2\thush\n\\.\nALTER TABLE t ADD UNIQUE (word);",
+       "line 7: ALTER TABLE failed: SQLSTATE 23505 (a key is duplicated)"},
+      {"RowsAsStatement", "hush\t1\nSELECT 1;", "line 2: a statement failed: SQLSTATE 42601"},
+      {"RowAsCommand", "\\nhush", "does not run a backslash command"},
+      {"Exception", "DO $$ BEGIN RAISE 'hush' USING DETAIL = 'hush'; END $$;", "DO failed: SQLSTATE P0001"},
+      {"MissingExtension", "CREATE EXTENSION absent;", "CREATE EXTENSION absent failed: SQLSTATE"},
+      {"Newest",
+       table + copy + "\\.",
+       "--newest failed in the database restored: SQLSTATE 22007",
+       {"--newest", "select word from t"}}};
+  for (const BackupCase& backup : cases) {
+    MakeDumps("cat >a.sql <<'END'\n-- PostgreSQL database dump\n" + backup.script +
+              "\n-- PostgreSQL database dump complete\nEND");
+    const Finished drill = DrillDumps(backup.arguments);
+    EXPECT_THAT(drill, Fails(backup.output)) << backup.name;
+    EXPECT_THAT(ReportText(), HasSubstr(backup.output)) << backup.name;
+    EXPECT_THAT(AsciiLower(drill.output + ReportText()), Not(HasSubstr("hush"))) << backup.name;
+  }
+}
+
+TEST_F(RestoreDrillLab, TheErrorOfAUsersCommandStaysOutOfTheReport) {
+  MakeDumps(kOrders + " | " + kEncrypt + " >shop.sql.enc");
+  const std::string command = "echo hush: Connection refused >&2; exit 7";
+  for (const std::string option : {"--decrypt", "--fetch-command"}) {
+    const Finished drill =
+        option == "--decrypt" ? DrillDumps({option, command}) : Drill({option, command, "--to", "latest"});
+    EXPECT_THAT(drill, Fails(option + ": hush"));
+    EXPECT_THAT(ReportText(), HasSubstr(option + ": exit status 7 (it says \\\"Connection refused"));
+    EXPECT_THAT(ReportText(), Not(HasSubstr("hush")));
+  }
+}
 
 TEST_F(RestoreDrillLab, RestoresExactlyTheFilesThatTheExporterCallsValid) {
   for (const DumpFile& file : DumpFiles()) {
