@@ -70,7 +70,7 @@ class BackupRecipesLab : public testing::Test {
     Shell(manual.substr(grant, manual.find("/var/", grant) - grant) + var_);
     for (std::string folder : {"backups/orders", "backups/folders", "backups/all", "backups/base",
                                "backups/postgres/last", "backups/postgres/daily", "backups/wal-g/basebackups_005",
-                               "backups/wal-g/wal_005", "lib/postgresql/wal-archive", "reports"})
+                               "backups/wal-g/wal_005", "lib/postgresql/wal-archive", "reports", "tmp"})
       Shell("mkdir -p " + var_ + "/" + folder);
     Shell(ServerPreparation());
     OpenSocketFolder(host_);
@@ -320,6 +320,31 @@ TEST_F(BackupRecipesLab, ResticAndBorgRecipesWork) {
     if (works) ExpectHealthyStatus(*exporter);
   }
   ExpectNoOpenFile(*exporter, var_);
+}
+
+// An older restic rejects the option of the recipe for 0.17, and stores nothing at all.
+TEST_F(BackupRecipesLab, ResticAndBorgStoreNoDumpThatWasCutOff) {
+  Shell("mkdir " + var_ + "/cut && cd " + var_ + "/cut && printf '#!/bin/sh\\n%s \"$@\" | head -c 9000; exit 1\\n' " +
+        "$(command -v pg_dump) >pg_dump && chmod +x pg_dump");
+  const bool is_new = Shell("restic backup --help").find("--stdin-from-command") != std::string::npos;
+  int number = 0;
+  for (const std::string title : {"restic", "restic 0.17 and later", "borg"}) {
+    const std::string repository = var_ + "/repository" + std::to_string(++number);
+    const std::string with = "export SENTINEL_REPORTS=" + var_ + "/reports RESTIC_REPOSITORY=" + repository +
+                             " RESTIC_PASSWORD=x BORG_REPO=" + repository + " BORG_PASSPHRASE=x; ";
+    const bool is_borg = title == "borg";
+    const bool works = is_new || title != "restic 0.17 and later";
+    const std::string job = Replaced(recipes_.at(title).command, "/usr/bin", SOURCE_DIR "/packaging");
+    Shell(with + (is_borg ? "borg init -e repokey" : "restic init -q"));
+    Shell(with + (works ? "" : "! ") + job);
+    // borg names an archive after the second of its start.
+    Shell(with + "PATH=" + var_ + "/cut:$PATH; ! " + Replaced(job, "{now}", "cut"));
+    const std::string list = is_borg ? "borg list --short --consider-checkpoints" : "restic -q list snapshots";
+    EXPECT_EQ(Trim(Shell(with + list + " | wc -l")), works ? "1" : "0") << title;
+    const std::string latest =
+        is_borg ? "borg extract --stdout ::$(borg list --short --last 1)" : "restic dump latest orders.sql";
+    if (works) Shell(with + latest + " | grep -c 'PostgreSQL database dump complete'");
+  }
 }
 
 }  // namespace recipes_lab_test
