@@ -68,8 +68,8 @@ TEST(BackupWalLab, AGapThatPgbackrestMissesIsReportedWithinTwoPolls) {
                                        [](const Page& p) { return p.Is("backup_wal_missing_segments", kOrders, 1); });
   EXPECT_LE(looks, 2u);
   // What comes after the hole is of no use.
-  lab.Run("pgbackrest", "archive", {"2"});
   const double newest = *exporter.Scrape().Get("backup_wal_newest_timestamp_seconds");
+  lab.Run("pgbackrest", "archive", {"2"});
   const Page page = exporter.Await(60 * kSlower, "newer segments", [&](const Page& p) {
     return p.Get("backup_wal_newest_timestamp_seconds").value_or(0) > newest && !PgbackrestIs(p, "timeout");
   });

@@ -105,12 +105,12 @@ TEST(PiholeSeatsLab, WithoutAStateDirectoryKilledOnesTakeNoMoreThanTheirSeat) {
 // Within 15 s of the fast loop, at its real pace: 5 requests over 1 connection, and no login.
 TEST(PiholeSeatsLab, FiveRequestsAndNoLoginInFifteenSeconds) {
   FakePihole fake(R"({"password": "secret"})");
+  const Instant begin = Clock::now();  // Before the first poll, from which the interval counts.
   PiholeProgram program("piholes:\n" + EntryOf("pi", fake));
   program.Await(10, "the first poll", [](const Page& page) {
     return page.Is("pihole_api_up", {{"pihole", "pi"}}, 1);
   });
   ASSERT_TRUE(Eventually(10, [&] { return fake.Count({"requests", "GET /api/domains"}) == 1; }));
-  const Instant begin = Clock::now();
   fake.ResetCounts();
   for (int i = 0; i < 50; ++i) program.Scrape();  // those ask nothing
   ASSERT_TRUE(Eventually(20, [&] { return fake.Count({"requests_total"}) >= 5; }));

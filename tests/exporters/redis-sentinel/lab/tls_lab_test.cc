@@ -127,8 +127,13 @@ TEST_F(RedisTlsLab, ANewPasswordInTheFileIsReadWithoutAReload) {
   });
   std::ofstream(lab["REDIS_EXPORTER_PASSWORD_FILE"]) << "another-password\n";
   exporter.AwaitHealthy();
-  for (std::string node : {"r1", "r2", "r3"}) lab.Cli(node, {"CLIENT", "KILL", "USER", "exporter"});
   const double before = Failures(exporter.Scrape(), "redis", "denied");
+  for (std::string node : {"r1", "r2", "r3"}) {
+    lab.Cli(node, {"CLIENT", "KILL", "USER", "exporter"});
+    EXPECT_TRUE(Eventually(10, "it logs in again to " + node, [&] {
+      return lab.Cli(node, {"CLIENT", "LIST"}).find("user=exporter") != std::string::npos;
+    }));
+  }
   Page page = exporter.AwaitHealthy();
   EXPECT_EQ(Failures(page, "redis", "denied"), before) << page.Lines("failures_total{");
 }
