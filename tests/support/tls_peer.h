@@ -3,9 +3,12 @@
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/mman.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <algorithm>
+#include <filesystem>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -17,7 +20,8 @@
 #include "openssl/ssl.h"
 #include "openssl/x509v3.h"
 
-// A self-signed certificate with its key in temporary PEM files.
+// A self-signed certificate with its key in PEM files. They exist only in memory, so nothing remains even if the
+// process ends without running destructors, as an isolated test does. Other processes of the user can read them, too.
 class Certificate {
  public:
   // `names` like "DNS:localhost,IP:127.0.0.1"; valid from an hour ago for `seconds` from now.
@@ -38,28 +42,29 @@ class Certificate {
     X509_add_ext(x, san, -1);
     X509_EXTENSION_free(san);
     EXPECT_GT(X509_sign(x, key, EVP_sha256()), 0);
-    Write(cert_file_, [&](FILE* f) { PEM_write_X509(f, x); });
-    Write(key_file_, [&](FILE* f) {
+    cert_.Write([&](FILE* f) { PEM_write_X509(f, x); });
+    key_.Write([&](FILE* f) {
       PEM_write_PrivateKey(f, key, nullptr, nullptr, 0, nullptr, nullptr);
     });
     X509_free(x);
     EVP_PKEY_free(key);
   }
-  ~Certificate() {
-    unlink(cert_file_);
-    unlink(key_file_);
-  }
-  const char* cert_file() const { return cert_file_; }
-  const char* key_file() const { return key_file_; }
+  const char* cert_file() const { return cert_.path.c_str(); }
+  const char* key_file() const { return key_.path.c_str(); }
 
  private:
-  template <class F>
-  static void Write(char* name, F&& write) {
-    FILE* f = fdopen(mkstemp(name), "w");
-    write(f);
-    fclose(f);
-  }
-  char cert_file_[32] = "/tmp/tls_peer_certXXXXXX", key_file_[32] = "/tmp/tls_peer_keyXXXXXX";
+  struct MemoryFile {
+    template <class F>
+    void Write(F&& write) {
+      EXPECT_EQ(fchmod(fileno(file.get()), 0600), 0);
+      write(file.get());
+      EXPECT_EQ(fflush(file.get()), 0);
+    }
+    std::unique_ptr<FILE, int (*)(FILE*)> file{fdopen(memfd_create("pem", MFD_CLOEXEC), "w"), fclose};
+    std::string path = std::filesystem::canonical("/proc/self/fd") / std::to_string(fileno(file.get()));
+  };
+  MemoryFile cert_;
+  MemoryFile key_;
 };
 
 // The server's end of a TLS connection; its handshake may fail.

@@ -25,7 +25,8 @@ std::string TextOf(const std::string& file) {
 
 // A file with a password, as set-ups have one.
 std::string PasswordFile() {
-  std::string file = testing::TempDir() + "pihole_config_password";
+  static const TemporaryDirectory directory;
+  std::string file = directory / "password";
   std::ofstream(file) << "from the file\n";
   setenv("PIHOLE_PASSWORD_FILE", file.c_str(), 1);
   return file;

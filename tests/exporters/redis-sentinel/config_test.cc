@@ -24,7 +24,8 @@ std::string TextOf(const std::string& file) {
 
 // A file with a password, as deployments have one.
 std::string PasswordFile() {
-  std::string file = testing::TempDir() + "redis_sentinel_config_password";
+  static const TemporaryDirectory directory;
+  std::string file = directory / "password";
   std::ofstream(file) << "from the file\n";
   setenv("REDIS_PASSWORD_FILE", file.c_str(), 1);
   return file;
