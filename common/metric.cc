@@ -4,9 +4,9 @@
 #include <charconv>
 #include <cmath>
 
+#include "common/short_name.h"
 #include "common/text/json_writer.h"
 #include "common/text/strings.h"
-#include "common/utf8.h"
 
 namespace {
 
@@ -29,20 +29,6 @@ bool IsPlain(std::string_view s) {
   return std::none_of(s.begin(), s.end(), special);
 }
 
-// Replaces what is not UTF-8, and cuts the value after a whole character.
-std::string ValidLabelValue(std::string_view s, std::size_t max_bytes = 128) {
-  if (IsPlain(s)) return std::string(s.substr(0, max_bytes));
-  std::string valid;
-  while (!s.empty()) {
-    std::size_t n = Utf8Length(s);
-    std::string_view character = n > 0 ? s.substr(0, n) : kReplacement;
-    if (valid.size() + character.size() > max_bytes) break;
-    valid.append(character);
-    s.remove_prefix(std::max<std::size_t>(n, 1));
-  }
-  return valid;
-}
-
 }  // namespace
 
 MetricBase::MetricBase(std::string_view n, Type t, std::string_view h,
@@ -61,11 +47,11 @@ const std::vector<const MetricBase*>& MetricBase::Catalogue() {
 }
 
 void AppendLabelValue(std::string& out, std::string_view s, std::size_t max_bytes) {
-  if (IsPlain(s)) {
-    out.append(s.substr(0, max_bytes));
+  if (s.size() <= max_bytes && IsPlain(s)) {
+    out.append(s);
     return;
   }
-  for (char c : ValidLabelValue(s, max_bytes)) {
+  for (char c : ShortName(s, max_bytes)) {
     if (c == '\n' || c == '"' || c == '\\') out += '\\';
     out += c == '\n' ? 'n' : c;
   }
@@ -93,7 +79,7 @@ void AppendNumber(std::string& out, double v) {
 }
 
 Samples::Samples(TargetLabels base, int max_samples) : base_(std::move(base)), max_samples_(max_samples) {
-  for (auto& [name, value] : base_) value = ValidLabelValue(value);
+  for (auto& [name, value] : base_) value = ShortName(value);
 }
 
 std::span<const Samples::Sample> Samples::of(const MetricBase& m) const {
@@ -106,7 +92,7 @@ Samples::Sample& Samples::NewSample(const MetricBase& m, std::span<const std::st
   if (by_metric_.empty()) by_metric_.resize(Registered().size());
   Sample& sample = by_metric_[m.index].emplace_back();
   sample.label_values.reserve(values.size());
-  for (std::string_view value : values) sample.label_values.push_back(ValidLabelValue(value));
+  for (std::string_view value : values) sample.label_values.push_back(ShortName(value));
   return sample;
 }
 

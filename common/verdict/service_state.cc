@@ -2,6 +2,7 @@
 #include <cmath>
 #include <fstream>
 
+#include "common/short_name.h"
 #include "common/system/state_files.h"
 #include "common/verdict/service.h"
 #include "common/verdict/service_verdict.h"
@@ -36,7 +37,7 @@ constexpr std::pair<const char*, std::optional<double> Loss::*> kLossNumbers[] =
     {"lost_high_bytes", &Loss::high_bytes}};
 
 std::string Text(JsonView json) {
-  return std::string(json.String().value_or("").substr(0, kMaxText));
+  return ShortName(json.String().value_or(""), kMaxText);
 }
 
 JsonObject Write(const OutageFact& f) {

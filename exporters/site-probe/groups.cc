@@ -97,7 +97,7 @@ std::vector<ProbeTarget> ProbesOf(const std::shared_ptr<SitesBoard>& board) {
   const SitesOptions all = board->With([](const Sites& sites) { return sites.options(); });
   std::vector<ProbeTarget> probes;
   const auto add = [&](const std::string& name, const std::string& site, const CheckOptions& check) {
-    probes.push_back({name, {{"target_site", site}, {"check", check.name}}});
+    probes.push_back({name, {{"target_site", site}, {"check", LabelOfCheck(site, check.name)}}});
     std::ranges::copy(check.labels, std::back_inserter(probes.back().labels));
     probes.back().Make<CheckProber>(board, site, check);
   };

@@ -39,23 +39,36 @@ TEST(LabelValue, IsEscaped) {
   EXPECT_EQ(Label("a\"b\\c\nd"), "a\\\"b\\\\c\\nd");
 }
 
+// Returns the label without the hash at its end.
+std::string StartOfLabel(std::string_view value) {
+  const std::string label = Label(value);
+  return label.substr(0, label.rfind('~'));
+}
+
 TEST(LabelValue, BecomesValidUtf8) {
   const std::string bad = "\xEF\xBF\xBD";
   EXPECT_EQ(Label("\xC3\xBC\xE2\x82\xAC\xF0\x9F\x90\x98"), "\xC3\xBC\xE2\x82\xAC\xF0\x9F\x90\x98");
-  EXPECT_EQ(Label("a\xFF" "b"), "a" + bad + "b");
-  EXPECT_EQ(Label("\xC0\x80"), bad + bad);                    // overlong
-  EXPECT_EQ(Label("\xE0\x80\x80"), bad + bad + bad);          // overlong
-  EXPECT_EQ(Label("\xED\xA0\x80"), bad + bad + bad);          // a surrogate
-  EXPECT_EQ(Label("\xF4\x90\x80\x80"), bad + bad + bad + bad);  // above U+10FFFF
-  EXPECT_EQ(Label("\xE2\x82"), bad + bad);                    // cut off
+  EXPECT_EQ(StartOfLabel("a\xFF" "b"), "a" + bad + "b");
+  EXPECT_EQ(StartOfLabel("\xC0\x80"), bad + bad);                    // overlong
+  EXPECT_EQ(StartOfLabel("\xE0\x80\x80"), bad + bad + bad);          // overlong
+  EXPECT_EQ(StartOfLabel("\xED\xA0\x80"), bad + bad + bad);          // a surrogate
+  EXPECT_EQ(StartOfLabel("\xF4\x90\x80\x80"), bad + bad + bad + bad);  // above U+10FFFF
+  EXPECT_EQ(StartOfLabel("\xE2\x82"), bad + bad);                    // cut off
 }
 
 TEST(LabelValue, IsCutTo128BytesAtACharacter) {
   EXPECT_EQ(Label(std::string(128, 'x')), std::string(128, 'x'));
-  EXPECT_EQ(Label(std::string(129, 'x')), std::string(128, 'x'));
-  EXPECT_EQ(Label(std::string(127, 'x') + "\xC3\xBC"), std::string(127, 'x'));
+  EXPECT_EQ(Label(std::string(129, 'x')), std::string(115, 'x') + "~0ec9eb33e745") << "recorded series depend on it";
+  EXPECT_EQ(StartOfLabel(std::string(114, 'x') + "\xC3\xBC" + std::string(20, 'x')), std::string(114, 'x'));
   EXPECT_EQ(Label(std::string(126, 'x') + "\xC3\xBC"), std::string(126, 'x') + "\xC3\xBC");
-  EXPECT_EQ(Label(std::string(500, '\n')).size(), 256u);  // the value counts, not its escapes
+  EXPECT_EQ(StartOfLabel(std::string(500, '\n')).size(), 230u);  // the value counts, not its escapes
+}
+
+TEST(LabelValue, DifferentNamesStayDifferent) {
+  const std::string start(500, 'x');
+  EXPECT_NE(Label(start + "1"), Label(start + "2"));
+  EXPECT_NE(Label("caf\xE8"), Label("caf\xE9"));
+  EXPECT_EQ(Label(Label(start)), Label(start)) << "a page is written from values that were already cut";
 }
 
 TEST(LabelValue, AnyBytesStayOneValue) {
@@ -176,7 +189,8 @@ TEST(Page, HistogramsHaveTheSameSeriesInBothFormats) {
 TEST(Page, LabelValuesAreValidAndEscapedInBothFormats) {
   Samples out(TargetLabels{{"node", "\xFF"}});
   out.Add(kGauge, {"a\"b\\c\nd", std::string(200, 'x')}, 1);
-  const std::string labels = "{node=\"\xEF\xBF\xBD\",a=\"a\\\"b\\\\c\\nd\",b=\"" + std::string(128, 'x') + "\"} 1\n";
+  const std::string labels =
+      "{node=\"" + Label("\xFF") + "\",a=\"a\\\"b\\\\c\\nd\",b=\"" + Label(std::string(200, 'x')) + "\"} 1\n";
   for (Format format : {Format::kText, Format::kOpenMetrics})
     EXPECT_NE(RenderPage({&out}, format).find(labels), std::string::npos);
 }

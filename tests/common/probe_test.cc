@@ -41,7 +41,7 @@ TEST(ProbePage, StaysValidWhateverAServerReports) {
   page.Add({"1st-setting ", ProbeType::kCounter, "Other."}, {{"v", "a\"\n\xff"}}, 2);
   EXPECT_EQ(page.Render(),
             "# HELP _1st_setting_ Two\\nlines.\n# TYPE _1st_setting_ gauge\n"
-            "_1st_setting_{v=\"a\\\"\\n\xef\xbf\xbd\"} 1\n");
+            "_1st_setting_{v=\"a\\\"\\n\xef\xbf\xbd~53b339bf11df\"} 1\n");
 }
 
 TEST(ProbePage, CommonLabelsYieldToThoseOfASample) {
@@ -50,6 +50,12 @@ TEST(ProbePage, CommonLabelsYieldToThoseOfASample) {
   page.Add(kCommits, 1);
   page.Add(kCommits, {{"db", "a"}}, 2);
   EXPECT_TRUE(page.Render().ends_with("db_commits{db=\"all\",env=\"\\\"\"} 1\ndb_commits{db=\"a\",env=\"\\\"\"} 2\n"));
+}
+
+TEST(ProbePage, LongNamesStayDifferent) {
+  ProbePage page;
+  for (const char* end : {"1", "2"}) page.Add(kCommits, {{"db", std::string(2000, 'x') + end}}, 1);
+  EXPECT_EQ(ReadPage(page.Render()).samples.size(), 2u);
 }
 
 TEST(ProbePage, LimitsSamplesAndLabelValues) {
@@ -65,16 +71,16 @@ TEST(ProbePage, LimitsSamplesAndLabelValues) {
 TEST(ProbePage, TablesJoinTheFamiliesOfTheirMetrics) {
   constexpr ProbeMetric kMetrics[] = {kCommits, {"db_age", ProbeType::kGauge, "Age."}};
   const auto table = std::make_shared<ProbeTable>(kMetrics);
-  table->AddRow(std::vector<ProbeLabel>{{"db", "b\xff"}}, {2, 3});
-  table->AddRow(std::vector<ProbeLabel>{{"db", "b\xfe"}}, {4, 5});
+  table->AddRow(std::vector<ProbeLabel>{{"db", "b"}}, {2, 3});
+  table->AddRow(std::vector<ProbeLabel>{{"db", "b"}}, {4, 5});
   table->AddRow(std::vector<ProbeLabel>{{"db", "c"}}, {NAN, 6});
   ProbePage page;
   page.AddTable(table);
   page.Add(kCommits, {{"db", "a"}}, 1);
   EXPECT_EQ(page.Render(),
-            "# HELP db_age Age.\n# TYPE db_age gauge\ndb_age{db=\"b\xef\xbf\xbd\"} 3\ndb_age{db=\"c\"} 6\n"
+            "# HELP db_age Age.\n# TYPE db_age gauge\ndb_age{db=\"b\"} 3\ndb_age{db=\"c\"} 6\n"
             "# HELP db_commits Commits.\n# TYPE db_commits counter\n"
-            "db_commits{db=\"a\"} 1\ndb_commits{db=\"b\xef\xbf\xbd\"} 2\n");
+            "db_commits{db=\"a\"} 1\ndb_commits{db=\"b\"} 2\n");
 }
 
 TEST(ProbePage, LargeTableIsWrittenAndCompressedInPieces) {

@@ -8,6 +8,8 @@
 
 // Adds all series of the verdict. A series whose value is unknown is absent.
 void ExportMetrics(const SitesSnapshot& snapshot, Samples& out);
+// Returns the label `check`. It is short enough for the label `scope`, which the rules join from the site and this one.
+std::string LabelOfCheck(const std::string& site, const std::string& check);
 // Adds the series of one check. This is a part of ExportMetrics().
 void ExportCheck(const std::string& site, const CheckSnapshot& check, Samples& out);
 

@@ -1,4 +1,7 @@
+#include <algorithm>
+
 #include "common/metric_table.h"
+#include "common/short_name.h"
 #include "common/system/internal_error.h"
 #include "exporters/site-probe/page/page.h"
 
@@ -70,8 +73,13 @@ bool WasDownLately(const Service& check, const Now& now) {
   return check.open_outage() || now.unix_seconds - LastOf(check.outages()).end_unix_seconds < kLatelySeconds;
 }
 
+std::string LabelOfCheck(const std::string& site, const std::string& check) {
+  constexpr std::size_t kLongestPrefix = kMaxLabelBytes - 2 * kNameHashBytes;
+  return ShortName(check, kMaxLabelBytes - std::min(ScopeOfCheck(site, "").size(), kLongestPrefix));
+}
+
 void ExportCheck(const std::string& site, const CheckSnapshot& check, Samples& out) {
-  const std::string& name = check.name;
+  const std::string name = LabelOfCheck(site, check.name);
   for (auto& [reason, count] : check.failures) out.Add(kCheckFailures, {site, name, reason}, count);
   kCheck.Add(out, {site, name}, check);
   if (check.certificate) kCertificate.Add(out, {site, name}, *check.certificate);

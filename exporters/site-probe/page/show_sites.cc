@@ -210,6 +210,17 @@ void ExportOtherFaults(const std::vector<Found>& faults, Samples& out) {
   }
 }
 
+// The state and the status page keep the whole name of a check, but its `scope` must match the label `check`.
+void ExportOutagesOfCheck(const Service& check, const Now& now, Samples& out) {
+  ServiceOptions options = check.options();
+  const std::string site = options.scope.substr(0, options.scope.find('/'));
+  options.scope = ScopeOfCheck(site, LabelOfCheck(site, options.scope.substr(site.size() + 1)));
+  if (options.scope == check.options().scope) return check.ShowOutages(now, out);
+  Service renamed = check;
+  renamed.Configure(std::move(options));
+  renamed.ShowOutages(now, out);
+}
+
 }  // namespace
 
 void ExportMetrics(const SitesSnapshot& snapshot, Samples& out) {
@@ -220,7 +231,7 @@ void ExportMetrics(const SitesSnapshot& snapshot, Samples& out) {
   ExportOtherFaults(snapshot.other_faults, out);
   // A check has no ha_service_up or objective, so that the rules and dashboards on services leave it to its own alerts.
   for (auto& check : snapshot.check_outages)
-    if (WasDownLately(check, snapshot.now)) check.ShowOutages(snapshot.now, out);
+    if (WasDownLately(check, snapshot.now)) ExportOutagesOfCheck(check, snapshot.now, out);
   // The checks come last, because a limit on the samples drops what is added last.
   for (auto& site : snapshot.sites)
     for (auto& check : site.checks) ExportCheck(site.name, check, out);

@@ -4,6 +4,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "common/short_name.h"
 #include "tests/exporters/postgres-ha/recorded_answers.h"
 
 namespace show_sessions_test {
@@ -63,12 +64,12 @@ TEST(Sessions, NamesAreHostile) {
   rows.rows.push_back({"idle", std::nullopt, "8", std::nullopt});
   add("a\"b\\c\nd", "9");
   std::string page = PageOf(rows);
-  EXPECT_THAT(page, HasSubstr(Application("\xEF\xBF\xBD", 3)));
-  EXPECT_THAT(page, HasSubstr(Application(std::string(128, 'x'), 7)));
+  EXPECT_THAT(page, HasSubstr(Application(ShortName("\xfe"), 2)));
+  EXPECT_THAT(page, HasSubstr(Application(ShortName(std::string(500, 'x') + "2"), 4)));
   EXPECT_THAT(page, HasSubstr(Application("unnamed", 11)));
   EXPECT_THAT(page, HasSubstr(Application("other", 15)));
   EXPECT_THAT(page, HasSubstr(Application("a\\\"b\\\\c\\nd", 9)));
-  EXPECT_EQ(Applications(page), 5u);
+  EXPECT_EQ(Applications(page), 7u);
 }
 
 TEST(Sessions, AServerThatSendsMoreNamesThanAskedForHasTenOfThem) {

@@ -41,6 +41,28 @@ TEST(StandaloneChecks, PassTheirLabelsOn) {
   }
 }
 
+// The rules join `target_site` and `check` to find the series of a check's outages by their `scope`.
+TEST(StandaloneChecks, WithLongNamesHaveTheirOwnSeriesAndMatchingLabels) {
+  for (const std::size_t length : {122u, 126u, 500u}) {
+    const std::string start(length, 'x');
+    const std::string config =
+        "checks: [{name: " + start + "1, ping: 10.0.0.1}, {name: " + start + "2, ping: 10.0.0.2}]";
+    Sites sites(OptionsOf(config));
+    for (const double at : {0, 15, 30}) {
+      Step(sites, Check(at, kNoSite, start + "1"));
+      Step(sites, Check(at + 1, kNoSite, start + "2", at > 0 ? Reason::kStatus : Reason::kPassed));
+    }
+    Fields fields = Fields::FromText("c.yml", config);
+    const auto probes = LoadSites(fields, {}).value().at(0).probes();
+    const std::string passing = probes.at(0).labels.at(1).second;
+    const std::string failing = probes.at(1).labels.at(1).second;
+    EXPECT_EQ(ValueOf(sites, 32, "site_check_up{target_site=\"none\",check=\"" + passing + "\"}"), "1") << length;
+    EXPECT_EQ(ValueOf(sites, 32, "site_check_up{target_site=\"none\",check=\"" + failing + "\"}"), "0") << length;
+    EXPECT_NE(ValueOf(sites, 32, "ha_open_outage_seconds{service=\"site_check\",scope=\"none/" + failing + "\"}"), "");
+    EXPECT_EQ(probes.at(1).name, start + "2");
+  }
+}
+
 TEST(StandaloneChecks, AreReportedWithoutAnySeriesOfSites) {
   Sites sites(OptionsOf(kChecks));
   auto headline = [&](double at) { return ReportAt(sites, at).now.title; };
