@@ -18,6 +18,9 @@ constexpr std::size_t kMaxPage = 8 << 20;
 // A distant link that loses packets may carry less than 100 kB a second, at which the largest range would time out.
 constexpr std::int64_t kMinPieceBytes = 128 << 10, kFirstPieceBytes = 512 << 10;
 constexpr Duration kLongestPieceTime = 4s;
+// Without this header, Google Cloud Storage and Cloudflare R2 unpack an object that has "Content-Encoding: gzip", and
+// ignore the range. The client decodes nothing.
+constexpr char kAsStored[] = "Accept-Encoding: gzip";
 
 HttpOptions ClientOptions(const S3Options& options) {
   HttpOptions http;
@@ -31,6 +34,10 @@ std::string HostOf(const std::string& url) {
   std::string host = url.substr(url.find("://") + 3);
   const std::string usual = url.starts_with("https") ? ":443" : ":80";
   return host.ends_with(usual) ? host.substr(0, host.size() - usual.size()) : host;
+}
+
+std::string RangeHeader(std::int64_t begin, std::int64_t end) {
+  return "Range: bytes=" + std::to_string(begin) + "-" + std::to_string(end - 1);
 }
 
 }  // namespace
@@ -105,6 +112,17 @@ absl::StatusOr<std::string> Bucket::GetOnce(const std::string& key, const Query&
   }
 }
 
+absl::StatusOr<std::string> Bucket::GetRange(const BackupFile& file, std::int64_t begin, std::int64_t end,
+                                             const Deadline& deadline) {
+  std::vector<std::string> headers = {RangeHeader(begin, end), "If-Match: \"" + file.version + "\""};
+  if (accepts_gzip_) headers.push_back(kAsStored);
+  auto piece = Get(KeyOf(file.name), {}, headers, deadline);
+  const bool has_wrong_size = piece.ok() && std::ssize(*piece) != end - begin;
+  if (!has_wrong_size || !accepts_gzip_ || !client_.header("Content-Encoding")) return piece;
+  accepts_gzip_ = false;
+  return GetRange(file, begin, end, deadline);
+}
+
 absl::StatusOr<S3Page> Bucket::GetPage(const Query& query, const Deadline& deadline) {
   auto answer = Get("", query, {}, deadline);
   if (answer.ok()) {
@@ -129,7 +147,9 @@ absl::Status Bucket::ListObjects(const std::string& prefix, Reach reach, const V
   while (true) {
     Query query = {{"list-type", "2"}, {"encoding-type", "url"}, {"prefix", prefix}};
     if (reach == Reach::kFolder) query.emplace_back("delimiter", "/");
-    if (!after.empty()) query.insert(query.end(), {{"start-after", after}, {"marker", after}});
+    if (!after.empty()) query.emplace_back("start-after", after);
+    // Only the first listing API has no tokens. Cloudflare R2 rejects its parameter beside those of the second.
+    if (!after.empty() && token.empty()) query.emplace_back("marker", after);
     if (after.empty() && !token.empty()) query.emplace_back("continuation-token", token);
     auto page = GetPage(query, deadline);
     if (!page.ok()) return page.status();
@@ -223,10 +243,7 @@ absl::StatusOr<std::size_t> Bucket::Read(const BackupFile& file, std::int64_t of
                     offset < piece_offset_ + static_cast<std::int64_t>(piece_.size());
   if (!have) {
     const std::int64_t end = std::min(offset + std::min(piece_bytes_, max_piece_bytes_), file.bytes);
-    auto piece = Get(KeyOf(file.name), {},
-                     {"Range: bytes=" + std::to_string(offset) + "-" + std::to_string(end - 1),
-                      "If-Match: \"" + file.version + "\""},
-                     deadline);
+    auto piece = GetRange(file, offset, end, deadline);
     if (absl::IsDeadlineExceeded(piece.status())) piece_bytes_ = kMinPieceBytes;
     if (!piece.ok()) return piece.status();
     if (end - offset == piece_bytes_) AdaptPieceSize();
@@ -244,11 +261,13 @@ absl::StatusOr<std::size_t> Bucket::Read(const BackupFile& file, std::int64_t of
 
 absl::Status Bucket::TryToRead(const BackupFile& file, const Deadline& deadline) {
   if (file.bytes == 0) return absl::OkStatus();
-  return Get(KeyOf(file.name), {}, {"Range: bytes=0-0"}, deadline).status();
+  return Get(KeyOf(file.name), {}, {RangeHeader(0, 1), kAsStored}, deadline).status();
 }
 
 absl::StatusOr<std::string> Bucket::ReadStart(const std::string& name, std::size_t bytes, const Deadline& deadline) {
-  auto text = Get(KeyOf(name), {}, {"Range: bytes=0-" + std::to_string(bytes - 1)}, deadline);
+  std::vector<std::string> headers = {RangeHeader(0, static_cast<std::int64_t>(bytes))};
+  if (name.ends_with(".gz")) headers.push_back(kAsStored);  // A text, such as a list of checksums, may be unpacked.
+  auto text = Get(KeyOf(name), {}, headers, deadline);
   // With the right to list only a prefix, S3 denies access to objects that do not exist.
   return absl::IsPermissionDenied(text.status()) ? absl::NotFoundError(text.status().message()) : text;
 }

@@ -31,6 +31,9 @@ class Bucket : public Source {
   // Makes one of those attempts. It takes two requests if the bucket is in another region.
   absl::StatusOr<std::string> GetOnce(const std::string& key, const Query& query,
                                       const std::vector<std::string>& headers, const Deadline& deadline);
+  // Returns the stored bytes from `begin` to before `end`, if the server supports ranges.
+  absl::StatusOr<std::string> GetRange(const BackupFile& file, std::int64_t begin, std::int64_t end,
+                                       const Deadline& deadline);
   // Calls visit() for each object whose key begins with `prefix`. The result is OK only after the last of them. visit()
   // may return a folder whose other objects are of no interest, and the listing then skips their pages.
   using VisitObject = std::function<std::string(S3Object&)>;
@@ -47,6 +50,7 @@ class Bucket : public Source {
   std::string region_;
   std::string refusal_code_;  // Of the last request, as in S3Error.
   bool can_skip_ = true;      // The server supports start-after.
+  bool accepts_gzip_ = true;  // No proxy has compressed a range.
   int cut_names_ = 0;         // Names in the last listing that began with a slash after the prefix.
   std::string subfolder_;     // The first of that listing below which a name would match.
   HttpClient client_;

@@ -116,6 +116,62 @@ TEST(Bucket, ATruncatedListingWithoutATokenIsContinuedOrFails) {
   EXPECT_EQ(SourceState(empty.Open().List(Deadline::In(20s)).status()), "bad_answer");
 }
 
+// Like Cloudflare R2, the server rejects a parameter of the first listing API.
+TEST(Bucket, TheDataOfAPlainBaseBackupIsSkippedWithoutAMarker) {
+  FakeS3 s3([](const std::string& request) {
+    if (Has(request, "marker=")) return Reply("501 Not Implemented", "<Error><Code>NotImplemented</Code></Error>");
+    if (Has(request, "start-after=orders%2Fa%2Fbase%2F")) return Reply("200 OK", ListingOf({"orders/b.gz"}, 7, ""));
+    return Reply("200 OK", ListingOf({"orders/a/backup_label", "orders/a/base/1/112"}, 7, "next"));
+  });
+  const auto listing = s3.Open("*.gz").List(Deadline::In(20s));
+  ASSERT_TRUE(listing.ok()) << listing.status();
+  EXPECT_EQ(listing->files.size(), 1u);
+}
+
+// Responds with the requested range of `stored`, which `encode` turns into a body with "Content-Encoding: gzip" if the
+// request accepts that.
+std::string RangeReply(const std::string& request, const std::string& stored,
+                       const std::function<std::string(const std::string&)>& encode) {
+  std::size_t first = 0;
+  std::size_t last = 0;
+  sscanf(request.c_str() + request.find("Range: "), "Range: bytes=%zu-%zu", &first, &last);
+  const std::string range = stored.substr(first, last - first + 1);
+  if (!Has(request, "Accept-Encoding: gzip")) return Reply("206 Partial Content", range);
+  return Reply("206 Partial Content\r\nContent-Encoding: gzip", encode(range));
+}
+
+std::string StateInBucket(Bucket& bucket, const std::string& name, const std::string& stored) {
+  const std::atomic<bool> stop = false;
+  const auto finding = ReadWhole(bucket, {name, std::ssize(stored), 1, 1, "e1"}, {.wanted = Contents::kPgDump}, stop);
+  return finding ? std::string(FileStateName(finding->state)) : "no finding";
+}
+
+constexpr char kNoSuchKey[] = "<Error><Code>NoSuchKey</Code></Error>";
+constexpr char kSmallDump[] =
+    "--\n-- PostgreSQL database dump\n--\nCOPY t FROM stdin;\n1\n\\.\n--\n-- PostgreSQL database dump complete\n--\n\n";
+
+// Like Google Cloud Storage, the server unpacks the object and ignores the range, unless the client accepts gzip.
+TEST(Bucket, AnObjectWithAContentEncodingIsReadAsItIsStored) {
+  const std::string stored = Gzip(kSmallDump);
+  FakeS3 s3([&](const std::string& request) {
+    if (!Has(request, "/a.sql.gz ") && !Has(request, "/notes.txt ")) return Reply("404 Not Found", kNoSuchKey);
+    if (!Has(request, "Accept-Encoding: gzip")) return Reply("200 OK", kSmallDump);
+    return RangeReply(request, stored, std::identity());
+  });
+  Bucket bucket = s3.Open();
+  EXPECT_EQ(StateInBucket(bucket, "a.sql.gz", stored), "valid");
+  EXPECT_EQ(bucket.ReadStart("a.sql.gz", 10, Deadline::In(20s)).value_or(""), stored.substr(0, 10));
+  EXPECT_EQ(bucket.ReadSmall("notes.txt", Deadline::In(20s)).value_or(""), kSmallDump);
+}
+
+TEST(Bucket, AnObjectIsReadThroughAProxyThatCompresses) {
+  FakeS3 s3([](const std::string& request) {
+    return Has(request, "/a.sql ") ? RangeReply(request, kSmallDump, Gzip) : Reply("404 Not Found", kNoSuchKey);
+  });
+  Bucket bucket = s3.Open();
+  EXPECT_EQ(StateInBucket(bucket, "a.sql", kSmallDump), "valid");
+}
+
 TEST(Bucket, ThePartOfALongChecksumListIsNotTakenForTheWhole) {
   FakeS3 s3([](const std::string&) { return Reply("206 Partial Content", std::string((4 << 20) + 1, 'x')); });
   EXPECT_TRUE(absl::IsInvalidArgument(s3.Open().ReadSmall("SHA256SUMS", Deadline::In(20s)).status()));
