@@ -23,6 +23,9 @@ constexpr Duration kStepTimeout = 5s;
 constexpr Duration kIdleTimeout = 2500ms;
 constexpr Duration kRecoveryTimeout = 10s;
 constexpr Duration kRecheckInterval = 20ms;
+// This target reads the backups one after the other, and the check does not wait for it. So its success says nothing
+// about them.
+constexpr std::string_view kReaderKind = "backup_contents";
 
 struct Line {
   std::string what, rest;
@@ -282,13 +285,18 @@ int CheckConfig(const Exporter& exporter, const std::string& file, const std::st
   Scraper& scraper = *new Scraper;
   const std::vector<TargetState> targets = PollAll(scraper, *groups);
   const std::vector<std::string> stopped = StoppedPeers(peers.Known());
+  const std::vector<Report> reports = scraper.Reports(Now::Read());
   for (const TargetState& target : targets) {
+    if (target.kind == kReaderKind && target.ok) {
+      if (std::ranges::any_of(reports, &Report::awaits_first_read))
+        lines.push_back({target.what, target.name + ": not read yet"});
+      continue;
+    }
     const bool is_stopped_peer = target.kind == kPeerKind && std::ranges::count(stopped, target.name) > 0;
     if (is_stopped_peer || target.kind == kMachineNamesKind) continue;
     ++(!target.ok ? fails : WasPolled(target) ? works : not_polled);
     lines.push_back({target.what, target.name + ": " + ResultText(target)});
   }
-  const std::vector<Report> reports = scraper.Reports(Now::Read());
   PrintSummary(*config, *groups, peers, reports);
   std::puts("");
   Print(lines);
