@@ -2,9 +2,12 @@
 
 #include <algorithm>
 #include <cmath>
+#include <map>
+#include <set>
 #include <tuple>
 
 #include "exporters/sentinelctl/ownership.h"
+#include "exporters/sentinelctl/reports/outages.h"
 
 namespace sentinelctl {
 namespace {
@@ -49,16 +52,22 @@ absl::Status FollowAlerts(const Prometheus& prometheus, const std::string& query
   if (!after.ok()) return after.status();
   std::vector<Alert> later;
   for (const Series& series : *after) AddFiringPeriods(series, rough_step, later);
+  std::map<Labels, double> rough_ends;
+  for (const Alert& continued : later)
+    if (continued.begin < to + kRestartGapSeconds) rough_ends[continued.labels] = continued.end;
+  std::map<double, std::multimap<Labels, Alert*>> ended;  // By their rough end.
   for (Alert& alert : alerts) {
     if (!still_fired(alert)) continue;
-    for (const Alert& continued : later)
-      if (continued.labels == alert.labels && continued.begin < to + kRestartGapSeconds) alert.end = continued.end;
-    if (alert.end >= now - rough_step) continue;
-    const double fine_step = StepFor(rough_step);
-    const auto edge = prometheus.Between(alert.end - rough_step, alert.end, fine_step, query);
+    if (rough_ends.contains(alert.labels)) alert.end = rough_ends.at(alert.labels);
+    if (alert.end < now - rough_step) ended[alert.end].emplace(alert.labels, &alert);
+  }
+  const double fine_step = StepFor(rough_step);
+  for (const auto& [rough_end, together] : ended) {
+    const auto edge = prometheus.Between(rough_end - rough_step, rough_end, fine_step, query);
     if (!edge.ok()) return edge.status();
     for (const Series& series : *edge)
-      if (series.labels == alert.labels) alert.end = series.last_time() + fine_step;
+      for (auto [at, end] = together.equal_range(series.labels); at != end; ++at)
+        at->second->end = series.last_time() + fine_step;
   }
   return absl::OkStatus();
 }
@@ -95,13 +104,47 @@ const Rule* RuleOf(const Alert& alert, const std::vector<Rule>& rules) {
   return found;
 }
 
-std::optional<double> ValueOfAlert(const Prometheus& prometheus, const Rule& rule, const Alert& alert) {
+// Returns the name or the scope of the check that a series concerns, or "" if it is about something else.
+std::string CheckIn(const Series& series) {
+  if (series.Label("service") != kServiceOfChecks || series.labels.contains("check")) return series.Label("check");
+  return series.Label(series.Label("scope") == "checks" ? "who" : "scope");
+}
+
+// The results of queries at one time. Each query runs once, however many alerts need it.
+class SharedResults {
+ public:
+  SharedResults(const Prometheus& prometheus, double time) : prometheus_(prometheus), time_(time) {}
+
+  // Leaves out the series of other checks than the alert's. A query that fails has no result.
+  std::vector<Series> For(const Alert& alert, const std::string& query, bool is_of_rule) {
+    const auto [stored, is_new] = results_.try_emplace({query, is_of_rule});
+    auto& by_check = stored->second;
+    if (is_new) {
+      auto result = is_of_rule ? prometheus_.RuleQueryAt(time_, query) : prometheus_.At(time_, query);
+      for (const Series& series : std::move(result).value_or(std::vector<Series>()))
+        by_check[CheckIn(series)].push_back(series);
+    }
+    std::set<std::string> keys = {"", alert.subject, LabelOf(alert.labels, "check"), ScopeOfItsCheck(alert)};
+    if (!alert.labels.contains("check"))
+      for (const auto& [check, series] : by_check) keys.insert(check);
+    std::vector<Series> found;
+    for (const std::string& key : keys)
+      if (const auto own = by_check.find(key); own != by_check.end())
+        found.insert(found.end(), own->second.begin(), own->second.end());
+    return found;
+  }
+
+ private:
+  const Prometheus& prometheus_;
+  const double time_;
+  std::map<std::pair<std::string, bool>, std::map<std::string, std::vector<Series>>> results_;
+};
+
+std::optional<double> ValueOfAlert(SharedResults& results, const Rule& rule, const Alert& alert) {
   if (rule.summary.find("$value") == std::string::npos) return std::nullopt;
-  const auto result = prometheus.RuleQueryAt(alert.begin, rule.query);
-  if (!result.ok()) return std::nullopt;
-  const auto cause =
-      std::find_if(result->begin(), result->end(), [&](auto& series) { return CausedAlert(series, alert); });
-  return cause == result->end() ? std::nullopt : std::optional(cause->last());
+  for (const Series& series : results.For(alert, rule.query, true))
+    if (CausedAlert(series, alert)) return series.last();
+  return std::nullopt;
 }
 
 }  // namespace
@@ -135,13 +178,16 @@ absl::StatusOr<std::vector<Alert>> AlertsFiringAt(const Prometheus& prometheus, 
 void AddSummaries(const Prometheus& prometheus, std::vector<Alert>& alerts) {
   const auto rules = prometheus.Rules();
   if (!rules.ok()) return;
-  for (Alert& alert : alerts) {
-    const Rule* rule = RuleOf(alert, *rules);
-    if (rule == nullptr) continue;
-    const QueryAt query = [&](const std::string& text) {
-      return prometheus.At(alert.begin, text).value_or(std::vector<Series>());
-    };
-    alert.summary = SummaryOf(alert, rule->summary, ValueOfAlert(prometheus, *rule, alert), query);
+  std::map<double, std::vector<Alert*>> by_begin;
+  for (Alert& alert : alerts) by_begin[alert.begin].push_back(&alert);
+  for (const auto& [begin, together] : by_begin) {
+    SharedResults results(prometheus, begin);
+    for (Alert* alert : together) {
+      const Rule* rule = RuleOf(*alert, *rules);
+      if (rule == nullptr) continue;
+      const QueryAt query = [&](const std::string& text) { return results.For(*alert, text, false); };
+      alert->summary = SummaryOf(*alert, rule->summary, ValueOfAlert(results, *rule, *alert), query);
+    }
   }
 }
 
@@ -150,17 +196,16 @@ void MergeDuplicateAlerts(std::vector<Alert>& alerts) {
     return std::tie(a.begin, a.name, a.subject) < std::tie(b.begin, b.name, b.subject);
   });
   std::vector<Alert> merged;
+  std::map<std::tuple<std::string, std::string, std::string>, std::size_t> latest;  // Positions in `merged`.
   for (const Alert& alert : alerts) {
-    const auto known = std::find_if(merged.begin(), merged.end(), [&](const Alert& other) {
-      const bool reads_same =
-          other.name == alert.name && other.subject == alert.subject && other.summary == alert.summary;
-      return reads_same && alert.begin <= other.end;
-    });
-    if (known == merged.end()) {
+    const auto [position, is_new] = latest.try_emplace({alert.name, alert.subject, alert.summary});
+    if (is_new || alert.begin > merged.at(position->second).end) {
+      position->second = merged.size();
       merged.push_back(alert);
     } else {
-      known->end = std::max(known->end, alert.end);
-      known->ongoing = known->ongoing || alert.ongoing;
+      Alert& known = merged.at(position->second);
+      known.end = std::max(known.end, alert.end);
+      known.ongoing = known.ongoing || alert.ongoing;
     }
   }
   alerts = std::move(merged);

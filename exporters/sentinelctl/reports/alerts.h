@@ -38,6 +38,9 @@ inline bool ReportsRepeatedOutages(const Alert& alert) {
 // Returns the cluster, site or other thing that an alert or a series concerns, or "" if it names none.
 std::string SubjectIn(const Labels& labels);
 
+// Returns the scope of the outages of the check that the alert names.
+inline std::string ScopeOfItsCheck(const Alert& alert) { return alert.subject + "/" + LabelOf(alert.labels, "check"); }
+
 // Exporters report such a site if the configuration has none, or a check belongs to none.
 inline bool IsUnnamedSite(const std::string& site) { return site == "local" || site == "none"; }
 
@@ -51,6 +54,7 @@ absl::StatusOr<std::vector<Alert>> AlertsFiringAt(const Prometheus& prometheus, 
                                                   const std::string& matchers);
 
 // Fills in the summaries from the server's rules. A server without rules, such as a remote store, leaves them empty.
+// Alerts that began together share their queries.
 void AddSummaries(const Prometheus& prometheus, std::vector<Alert>& alerts);
 
 // Merges alerts that read the same and overlap in time, such as those of two Prometheus replicas. Sorts by begin.

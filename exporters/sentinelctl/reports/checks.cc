@@ -108,9 +108,9 @@ absl::StatusOr<std::vector<Outage>> OngoingCheckOutages(const Prometheus& promet
       time, "group by (scope, is) (" +
                 WithScope("site_check_cause_info and on (job, instance, target_site, check) site_check_up == 0") + ")");
   if (!causes.ok()) return causes.status();
-  for (Outage& outage : outages)
-    for (const Series& cause : *causes)
-      if (cause.Label("scope") == outage.scope) outage.causes.push_back(cause.Label("is"));
+  std::map<std::string, std::vector<std::string>> by_scope;
+  for (const Series& cause : *causes) by_scope[cause.Label("scope")].push_back(cause.Label("is"));
+  for (Outage& outage : outages) std::ranges::copy(by_scope[outage.scope], std::back_inserter(outage.causes));
   return outages;
 }
 

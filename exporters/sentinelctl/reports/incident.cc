@@ -10,6 +10,7 @@
 
 #include "common/text/utc_text.h"
 #include "exporters/sentinelctl/reports/checks.h"
+#include "exporters/sentinelctl/reports/outage_index.h"
 
 namespace sentinelctl {
 namespace {
@@ -163,8 +164,9 @@ std::pair<const T*, double> Nearest(const std::vector<T>& items, DistanceOf dist
 // A check that has not paged ranks lowest.
 Incident ChooseIncident(const std::vector<Outage>& outages, std::vector<Alert> pages, std::optional<double> at) {
   const bool any_page = !pages.empty();
+  const OutageIndex index(outages);
   std::erase_if(pages, [&](auto& page) {
-    return std::any_of(outages.begin(), outages.end(), [&](auto& outage) { return IsAlertOf(page, outage); });
+    return std::ranges::any_of(index.CandidatesFor(page), [&](auto* outage) { return IsAlertOf(page, *outage); });
   });
   const bool any_major = std::any_of(outages.begin(), outages.end(), IsMajor);
   const auto [outage, to_outage] = Nearest(outages, [&](const Outage& one) {
@@ -188,14 +190,23 @@ Incident ChooseIncident(const std::vector<Outage>& outages, std::vector<Alert> p
   return incident;
 }
 
+void MarkPagedChecks(const std::vector<Alert>& pages, std::vector<Outage>& outages) {
+  const OutageIndex index(outages);
+  std::set<const Outage*> paged;
+  for (const Alert& page : pages)
+    for (const Outage* outage : index.CandidatesFor(page))
+      if (IsOfCheck(*outage) && IsAlertOf(page, *outage)) paged.insert(outage);
+  for (Outage& outage : outages) outage.has_paged = paged.contains(&outage);
+}
+
 void AddEarlierOutages(const std::vector<Outage>& all, Incident& incident) {
   const double begin = incident.Begin();
+  std::set<std::string> listed;
+  for (const Outage& own : incident.outages) listed.insert(own.Name());
   for (const Outage& outage : all) {
     if (IsOfCheck(outage) && !outage.has_paged) continue;  // Of many checks, some are always down.
     const bool lasted = outage.start < begin - kSameIncidentSeconds && outage.end > begin;
-    const bool listed = std::any_of(incident.outages.begin(), incident.outages.end(),
-                                    [&](auto& own) { return own.Name() == outage.Name(); });
-    if (outage.was_down && lasted && !listed) incident.earlier.push_back(outage);
+    if (outage.was_down && lasted && !listed.contains(outage.Name())) incident.earlier.push_back(outage);
   }
 }
 
@@ -208,7 +219,7 @@ bool IsMajor(const Outage& outage) {
 
 bool IsAbout(const Alert& alert, const Outage& outage) {
   if (!IsOfCheck(outage)) return alert.subject == outage.scope;
-  return outage.scope == alert.subject + "/" + LabelOf(alert.labels, "check");
+  return outage.scope == ScopeOfItsCheck(alert);
 }
 
 double Incident::Begin() const {
@@ -259,9 +270,7 @@ absl::StatusOr<Incident> FindIncident(const Prometheus& prometheus, std::optiona
     outages.insert(outages.end(), of_checks->begin(), of_checks->end());
   }
   std::ranges::stable_sort(outages, {}, &Outage::start);
-  for (Outage& outage : outages)
-    outage.has_paged =
-        IsOfCheck(outage) && std::ranges::any_of(*pages, [&](auto& page) { return IsAlertOf(page, outage); });
+  MarkPagedChecks(*pages, outages);
   const auto behind_link = TakeOutagesBehindLinks(prometheus, now, outages, *pages);
   if (!behind_link.ok()) return behind_link.status();
   std::erase_if(outages, [&](const Outage& outage) { return outage.end < since; });

@@ -1,11 +1,13 @@
 // Collects the context of an incident: its alerts and causes, what stayed up, and the state now.
 #include <algorithm>
+#include <map>
 #include <set>
 
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_replace.h"
 
 #include "exporters/sentinelctl/reports/incident.h"
+#include "exporters/sentinelctl/reports/outage_index.h"
 #include "exporters/sentinelctl/reports/watched.h"
 
 namespace sentinelctl {
@@ -29,32 +31,39 @@ absl::StatusOr<std::vector<Series>> QueryDuring(const Prometheus& prometheus, co
 std::string ServiceNameOf(const Series& series) { return ServiceName(series.Label("service"), series.Label("scope")); }
 
 // Other components may fail at the same time.
-bool Concerns(const Alert& alert, const Incident& incident) {
-  if (!alert.labels.contains("component")) return true;
-  const std::string& component = alert.labels.at("component");
-  const auto is_outage_of = [&](auto& outage) { return outage.service.starts_with(component); };
-  const auto is_page_of = [&](auto& page) {
-    return page.labels.contains("component") && page.labels.at("component") == component;
-  };
-  return std::any_of(incident.outages.begin(), incident.outages.end(), is_outage_of) ||
-         std::any_of(incident.pages.begin(), incident.pages.end(), is_page_of);
+void DropOtherComponents(const Incident& incident, std::vector<Alert>& alerts) {
+  std::set<std::string> services;
+  for (const Outage& outage : incident.outages) services.insert(outage.service);
+  std::set<std::string> paged;
+  for (const Alert& page : incident.pages) paged.insert(LabelOf(page.labels, "component"));
+  std::erase_if(alerts, [&](const Alert& alert) {
+    const std::string component = LabelOf(alert.labels, "component");
+    const auto is_of_component = [&](const std::string& service) { return service.starts_with(component); };
+    return !component.empty() && !paged.contains(component) && std::ranges::none_of(services, is_of_component);
+  });
+}
+
+std::map<Labels, const Alert*> LastByLabels(const std::vector<Alert>& alerts) {
+  std::map<Labels, const Alert*> last;
+  for (const Alert& alert : alerts) last[alert.labels] = &alert;
+  return last;
 }
 
 absl::Status AddAlerts(const Prometheus& prometheus, const std::vector<Outage>& all, Incident& incident) {
   // An alert that begins much later, or after the next outage, is about something else.
-  double until = (incident.outages.empty() ? incident.Begin() : RecoveryTime(incident)) + kAlertDelaySeconds;
+  const double recovered = RecoveryTime(incident);
+  double until = (incident.outages.empty() ? incident.Begin() : recovered) + kAlertDelaySeconds;
   for (const Outage& outage : all)
-    if (outage.start > RecoveryTime(incident) + kSameIncidentSeconds && IsMajor(outage))
-      until = std::min(until, outage.start);
+    if (outage.start > recovered + kSameIncidentSeconds && IsMajor(outage)) until = std::min(until, outage.start);
   auto alerts = AlertsBetween(prometheus, incident.Begin() - 60, std::min(incident.reported, until), incident.reported,
                               R"(priority!="none")");
   if (!alerts.ok()) return alerts.status();
   incident.alerts = *std::move(alerts);
-  std::erase_if(incident.alerts, [&](auto& alert) { return !Concerns(alert, incident); });
+  DropOtherComponents(incident, incident.alerts);
   // This shorter range has a finer step than the one in which the pages were found.
+  const auto finer = LastByLabels(incident.alerts);
   for (Alert& page : incident.pages)
-    for (const Alert& alert : incident.alerts)
-      if (alert.labels == page.labels) page = alert;
+    if (finer.contains(page.labels)) page = *finer.at(page.labels);
   for (std::vector<Alert>* list : {&incident.alerts, &incident.pages}) {
     AddSummaries(prometheus, *list);
     MergeDuplicateAlerts(*list);
@@ -69,13 +78,15 @@ absl::Status AddRepetition(const Prometheus& prometheus, Incident& incident) {
       prometheus, incident.Begin(), incident.reported,
       absl::StrFormat(R"(alertname=~"%s|SiteRequestsFail|SiteStandbyNotReady|SiteCheckDown")", kRepeatedOutageAlerts));
   if (!firing.ok()) return firing.status();
+  const auto listed = LastByLabels(incident.alerts);
+  const OutageIndex index(incident.outages);
   for (const Alert& alert : *firing) {
-    const bool is_listed = std::ranges::count(incident.alerts, alert.labels, &Alert::labels) > 0;
-    const bool has_outage = std::ranges::any_of(incident.outages, [&](auto& outage) {
-      return IsAbout(alert, outage) && IsOfCheck(outage) == alert.labels.contains("check");
+    const bool has_outage = std::ranges::any_of(index.CandidatesFor(alert), [&](const Outage* outage) {
+      return IsAbout(alert, *outage) && IsOfCheck(*outage) == alert.labels.contains("check");
     });
-    if (!is_listed && has_outage && Concerns(alert, incident)) incident.repetition.push_back(alert);
+    if (has_outage && !listed.contains(alert.labels)) incident.repetition.push_back(alert);
   }
+  DropOtherComponents(incident, incident.repetition);
   MergeDuplicateAlerts(incident.repetition);
   return absl::OkStatus();
 }
@@ -204,10 +215,11 @@ absl::Status AddPartlyListed(const Prometheus& prometheus, Incident& incident) {
                              " unless resets(%1$s[%2$.0fs]) > 0)",
                              "ha_outages_total", std::max(0.0, until - incident.Begin()) + 15));
   if (!counts.ok()) return counts.status();
+  const OutageIndex index(incident.outages);
   for (const Series& series : *counts) {
     const std::string name = ServiceNameOf(series);
     const auto listed =
-        std::ranges::count_if(incident.outages, [&](auto& outage) { return outage.was_down && outage.Name() == name; });
+        std::ranges::count(index.Of(series.Label("service"), series.Label("scope")), true, &Outage::was_down);
     if (listed > 0 && series.last() > static_cast<double>(listed)) incident.partly_listed.insert(name);
   }
   return absl::OkStatus();

@@ -1,5 +1,6 @@
 #include <algorithm>
 #include <iterator>
+#include <map>
 #include <set>
 #include <tuple>
 
@@ -11,6 +12,7 @@
 #include "common/verdict/report.h"
 #include "common/verdict/words.h"
 #include "exporters/sentinelctl/reports/incident.h"
+#include "exporters/sentinelctl/reports/outage_index.h"
 
 namespace sentinelctl {
 namespace {
@@ -75,27 +77,40 @@ std::string AlertTextWithoutFindings(const Alert& alert) {
   return text.substr(0, text.find(kBeforeFindings));
 }
 
-// Whether the alert only keeps firing after the end of the outage that it reports. An outage that has recurred may come
-// again at any moment.
-bool OutlastsOutage(const Alert& alert, const Incident& incident) {
-  if (std::ranges::count(incident.repetition, alert.labels, &Alert::labels) > 0) return false;
-  std::optional<double> end;
-  std::set<std::string> seen;
-  for (const Outage& outage : incident.outages) {
-    const bool is_its_outage = kOutageAlerts.contains({alert.name, outage.service}) && outage.was_down &&
-                               (alert.subject.empty() || IsAbout(alert, outage));
-    if (!is_its_outage) continue;
-    const bool has_recurred = !seen.insert(outage.Name()).second;
-    if (outage.ongoing || has_recurred || incident.down_again.contains(outage.Name())) return false;
-    end = std::max(end.value_or(0), outage.end);
+// Tells whether an alert of the incident needs action.
+class ActionTest {
+ public:
+  explicit ActionTest(const Incident& incident) : incident_(incident), outages_(incident.outages) {
+    for (const Alert& alert : incident.repetition) repeated_.insert(alert.labels);
   }
-  return end && incident.reported < *end + kLongestLingeringSeconds;
-}
 
-bool NeedsAction(const Alert& alert, const Incident& incident) {
-  const bool is_over = ReportsPastEvent(alert) || alert.outlasts_cause || OutlastsOutage(alert, incident);
-  return alert.ongoing && !is_over && !IsDetailOfSite(alert, incident);
-}
+  bool operator()(const Alert& alert) const {
+    const bool is_over = ReportsPastEvent(alert) || alert.outlasts_cause || OutlastsOutage(alert);
+    return alert.ongoing && !is_over && !IsDetailOfSite(alert, incident_);
+  }
+
+ private:
+  // Whether the alert only keeps firing after the end of the outage that it reports. An outage that has recurred may
+  // come again at any moment.
+  bool OutlastsOutage(const Alert& alert) const {
+    if (repeated_.contains(alert.labels)) return false;
+    std::optional<double> end;
+    std::set<std::string> seen;
+    for (const Outage* outage : outages_.CandidatesFor(alert)) {
+      const bool is_its_outage = kOutageAlerts.contains({alert.name, outage->service}) && outage->was_down &&
+                                 (alert.subject.empty() || IsAbout(alert, *outage));
+      if (!is_its_outage) continue;
+      const bool has_recurred = !seen.insert(outage->Name()).second;
+      if (outage->ongoing || has_recurred || incident_.down_again.contains(outage->Name())) return false;
+      end = std::max(end.value_or(0), outage->end);
+    }
+    return end && incident_.reported < *end + kLongestLingeringSeconds;
+  }
+
+  const Incident& incident_;
+  const OutageIndex outages_;
+  std::set<Labels> repeated_;
+};
 
 std::string PeriodText(double begin, double end, bool ongoing) {
   if (ongoing) return UtcText(begin, "since %T UTC");
@@ -183,10 +198,12 @@ Line StateOf(const Incident& incident) {
     if (outage.is_end_unknown && incident.unknown_now.contains(outage.Name()))
       return {{"It is unknown whether the incident is over: " + outage.Name() + " was down when it was last seen.", "",
                true}};
+  const ActionTest needs_action(incident);
   std::vector<std::string> firing;
+  std::set<std::string> listed;
   const auto add = [&](const Alert& alert) {
     const std::string text = AlertTextWithoutFindings(alert);
-    if (NeedsAction(alert, incident) && std::ranges::count(firing, text) == 0) firing.push_back(text);
+    if (needs_action(alert) && listed.insert(text).second) firing.push_back(text);
   };
   for (const Alert& page : incident.pages) add(page);
   for (const std::vector<Alert>* alerts : {&incident.alerts, &incident.repetition})
@@ -324,8 +341,9 @@ std::vector<Line> SiteSteps(const Incident& incident) {
     return {{"Do not promote a standby: site " + link->subject + " still serves its users."}};
   if (!incident.lost_site || !incident.lost_site->ongoing) return {};
   const std::string& site = incident.lost_site->name;
+  const ActionTest needs_action(incident);
   const auto needs_promotion = [&](auto& alert) {
-    return alert.name == "PostgresPromoteByHand" && NeedsAction(alert, incident);
+    return alert.name == "PostgresPromoteByHand" && needs_action(alert);
   };
   if (std::ranges::any_of(incident.alerts, needs_promotion))
     return {{"Before any promotion, confirm that the leader on site " + site +
@@ -340,19 +358,21 @@ std::vector<Line> SiteSteps(const Incident& incident) {
 // Data that has vanished is missing until the operator restores it or accepts that. The writes that a failover has lost
 // may have advice of their own.
 bool ReportsMissingData(const Alert& alert, const Incident& incident) {
+  if (!alert.ongoing) return false;
+  if (alert.name != "PostgresDataLost") return alert.name == "RedisDatasetReset";
   const auto follows_change = [&](auto& outage) {
     return outage.scope == alert.subject && outage.change.from != outage.change.to;
   };
   const bool has_advice = std::ranges::any_of(incident.outages, follows_change) && !LostWritesSteps(incident).empty();
-  return alert.ongoing && (alert.name == "RedisDatasetReset" || (alert.name == "PostgresDataLost" && !has_advice));
+  return !has_advice;
 }
 
 // Returns one step for each runbook, the most urgent first.
 std::vector<Line> AlertSteps(const Incident& incident) {
   std::vector<Alert> alerts = incident.pages;
   alerts.insert(alerts.end(), incident.alerts.begin(), incident.alerts.end());
-  std::erase_if(alerts,
-                [&](auto& alert) { return !NeedsAction(alert, incident) && !ReportsMissingData(alert, incident); });
+  const ActionTest needs_action(incident);
+  std::erase_if(alerts, [&](auto& alert) { return !needs_action(alert) && !ReportsMissingData(alert, incident); });
   std::stable_sort(alerts.begin(), alerts.end(), [](auto& a, auto& b) { return a.priority < b.priority; });
   std::vector<Line> steps;
   std::set<std::string> runbooks;
@@ -427,9 +447,10 @@ void AddPhaseRows(const Outage& outage, TableRows& rows) {
 
 void AddMeasurements(const std::vector<Outage>& outages, Document& document) {
   TableRows rows;
+  std::map<std::string, int> counts;
+  for (const Outage& outage : outages) ++counts[outage.Name()];
   for (const Outage& outage : outages) {
-    const bool repeated =
-        std::count_if(outages.begin(), outages.end(), [&](auto& other) { return other.Name() == outage.Name(); }) > 1;
+    const bool repeated = counts.at(outage.Name()) > 1;
     if (outage.was_down) {
       rows.push_back({{outage.Name() + ", downtime" + (repeated ? UtcText(outage.start, " at %T") : "")},
                       {outage.DurationText()},

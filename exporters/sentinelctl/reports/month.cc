@@ -12,6 +12,7 @@
 #include "exporters/sentinelctl/reports/checks.h"
 #include "exporters/sentinelctl/reports/incident.h"
 #include "exporters/sentinelctl/reports/month_sums.h"
+#include "exporters/sentinelctl/reports/outage_index.h"
 
 namespace sentinelctl {
 namespace {
@@ -211,10 +212,12 @@ absl::Status AddChecks(const Prometheus& prometheus, Month& month) {
   const auto ongoing = OngoingCheckOutages(prometheus, period.to);
   const auto outages = ongoing.ok() ? CheckOutagesBetween(prometheus, period.from, period.to, *ongoing) : ongoing;
   if (!outages.ok()) return outages.status();
+  const OutageIndex index(*outages);
   for (auto& [scope, seconds] : *monitored) {
-    ServiceMonth& check = ServiceIn(month, kServiceOfChecks, scope);
+    ServiceMonth& check = month.services.emplace_back(ServiceMonth{kServiceOfChecks, scope});
     AddMonitoredSeconds(period, seconds, check);
-    check.down_seconds = SecondsOf(*outages, check, period.from, period.to);  // A check has no counter.
+    // A check has no counter.
+    check.down_seconds = SecondsOf(index.Of(check.service, scope), check, period.from, period.to);
   }
   month.outages.insert(month.outages.end(), outages->begin(), outages->end());
   std::ranges::stable_sort(month.outages, {}, &Outage::start);

@@ -7,6 +7,7 @@
 #include "common/text/utc_text.h"
 #include "common/verdict/words.h"
 #include "exporters/sentinelctl/reports/month.h"
+#include "exporters/sentinelctl/reports/outage_index.h"
 
 namespace sentinelctl {
 namespace {
@@ -30,33 +31,34 @@ bool IsUnobservedApplication(const ServiceMonth& service) {
 
 // Returns how much of a service's totals the list leaves out. It is negative if the list has more. Exporters
 // differ a little, so less than a second or one percent counts as 0.
-double SecondsLeftOut(const Month& month, const ServiceMonth& service) {
-  const double listed = SecondsOf(month.outages, service, month.period.from, month.period.to);
+double SecondsLeftOut(const Month& month, const OutageIndex& index, const ServiceMonth& service) {
+  const double listed =
+      SecondsOf(index.Of(service.service, service.scope), service, month.period.from, month.period.to);
   const double left_out = service.down_seconds + service.planned_seconds - listed;
   return std::abs(left_out) < std::max(1.0, listed / 100) ? 0 : left_out;
 }
 
 // Whether an observed outage shows that the totals may lack downtime.
-bool MayLackDowntime(const Month& month, const ServiceMonth& service) {
+bool MayLackDowntime(const Month& month, const OutageIndex& index, const ServiceMonth& service) {
   const Period& period = month.period;
-  if (SecondsOf(month.outages, service, period.from, period.to) == 0) return false;
-  const bool is_behind_list = service.down_seconds + service.planned_seconds == 0 || SecondsLeftOut(month, service) < 0;
-  const bool has_unseen_end = std::ranges::any_of(month.outages, [&](const Outage& outage) {
-    return outage.is_end_unknown && outage.service == service.service && outage.scope == service.scope;
-  });
+  const std::vector<Outage> own = index.Of(service.service, service.scope);
+  if (SecondsOf(own, service, period.from, period.to) == 0) return false;
+  const bool is_behind_list =
+      service.down_seconds + service.planned_seconds == 0 || SecondsLeftOut(month, index, service) < 0;
+  const bool has_unseen_end = std::ranges::any_of(own, &Outage::is_end_unknown);
   // A check has no counter, and only the last of its outages in a gap is listed.
   const bool is_check_with_gap =
       service.service == kServiceOfChecks && service.monitored_seconds < period.to - period.from - kSampledStepSeconds;
   return is_behind_list || has_unseen_end || is_check_with_gap;
 }
 
-Availability AvailabilityOf(const Month& month, const ServiceMonth& service, double target) {
+Availability AvailabilityOf(const Month& month, const OutageIndex& index, const ServiceMonth& service, double target) {
   const Period& period = month.period;
   const double down = service.down_seconds;
   Availability availability{.unmonitored_seconds = std::max(0.0, period.to - period.from - service.monitored_seconds) +
                                                    service.unchecked_seconds,
                             .budget_left_seconds = (1 - target) * (period.budget_end - period.from) - down,
-                            .is_best_case = MayLackDowntime(month, service)};
+                            .is_best_case = MayLackDowntime(month, index, service)};
   const bool is_uncounted = availability.is_best_case && down == 0;
   if (service.monitored_seconds > 0 && !IsUnobservedApplication(service) && !is_uncounted)
     availability.ratio = std::clamp(1 - down / service.monitored_seconds, 0.0, down > 0 ? kBestRatioWithDowntime : 1);
@@ -85,9 +87,9 @@ std::string ChangeSummary(const Change& change) {
 void AddAvailabilityTable(const std::vector<Month>& months, double target, Document& document) {
   std::vector<std::vector<Line>> rows;
   for (const Month& month : months)
-    for (const ServiceMonth& service : month.services) {
+    for (const OutageIndex index(month.outages); const ServiceMonth& service : month.services) {
       if (IsUnobservedApplication(service)) continue;
-      const auto [unmonitored, budget, is_best_case, ratio] = AvailabilityOf(month, service, target);
+      const auto [unmonitored, budget, is_best_case, ratio] = AvailabilityOf(month, index, service, target);
       const char* counts = service.service == "postgres_clients" ? ", only while the database was up" : "";
       const std::string name = WithEnvironment(ServiceName(service.service, service.scope) + counts, month);
       const bool is_gap_negligible = unmonitored < kNegligibleGapSeconds && service.monitored_seconds > 0;
@@ -124,8 +126,9 @@ void AddOutageTable(const Month& month, Document& document) {
   if (month.listed_from)
     document.Paragraph({UtcText(*month.listed_from, "Outages before %-d %B %H:%M UTC") +
                         " are not listed: they are too many, or beyond the retention of Prometheus."});
+  const OutageIndex index(month.outages);
   for (const ServiceMonth& service : month.services) {
-    const double seconds = SecondsLeftOut(month, service);
+    const double seconds = SecondsLeftOut(month, index, service);
     const std::string name = ServiceName(service.service, service.scope);
     if (seconds > 0)
       document.Paragraph({name + ": the totals include " + InWords(seconds) + " that the list leaves out."});
@@ -208,8 +211,9 @@ const char* CsvState(const Outage& outage) {
 std::vector<CsvRow> CsvRows(const Month& month, double target) {
   std::vector<CsvRow> rows;
   const double from = month.period.from;
+  const OutageIndex index(month.outages);
   for (const ServiceMonth& service : month.services) {
-    const auto [unmonitored, budget, is_best_case, ratio] = AvailabilityOf(month, service, target);
+    const auto [unmonitored, budget, is_best_case, ratio] = AvailabilityOf(month, index, service, target);
     const std::string name = service.service + " " + service.scope;
     rows.push_back({.kind = "down",
                     .name = name,
@@ -217,7 +221,7 @@ std::vector<CsvRow> CsvRows(const Month& month, double target) {
                     .seconds = service.down_seconds,
                     .result = is_best_case ? "at least" : ""});
     rows.push_back({"planned", name, from, service.planned_seconds});
-    if (const double seconds = SecondsLeftOut(month, service); seconds > 0)
+    if (const double seconds = SecondsLeftOut(month, index, service); seconds > 0)
       rows.push_back({"not_listed", name, from, seconds});
     rows.push_back({"not_watched", name, from, unmonitored});
     rows.push_back({"budget_left", name, from, budget});

@@ -12,6 +12,7 @@
 
 #include "common/verdict/words.h"
 #include "exporters/sentinelctl/environment.h"
+#include "exporters/sentinelctl/reports/outage_index.h"
 
 namespace sentinelctl {
 namespace {
@@ -297,14 +298,17 @@ absl::StatusOr<std::vector<Outage>> OutagesAt(const Prometheus& prometheus, doub
   const auto series = prometheus.At(time, query);
   if (!series.ok()) return series.status();
   std::vector<Outage> outages = OutagesIn(*series);
-  for (const Outage& report : OutagesByExporter(*series))
-    for (Outage& outage : outages) {
-      const bool began_earlier = report.ongoing && outage.ongoing && report.start < outage.start - kNoticedSeconds;
-      if (!began_earlier || report.Name() != outage.Name()) continue;
-      const auto seen_up = prometheus.At(time, SeenUpQuery(report));
-      if (!seen_up.ok()) return seen_up.status();
-      if (seen_up->empty()) outage = report;
-    }
+  std::map<std::string, Outage*> ongoing;
+  for (Outage& outage : outages)
+    if (outage.ongoing) ongoing[outage.Name()] = &outage;
+  for (const Outage& report : OutagesByExporter(*series)) {
+    if (!report.ongoing || !ongoing.contains(report.Name())) continue;
+    Outage& outage = *ongoing.at(report.Name());
+    if (report.start >= outage.start - kNoticedSeconds) continue;
+    const auto seen_up = prometheus.At(time, SeenUpQuery(report));
+    if (!seen_up.ok()) return seen_up.status();
+    if (seen_up->empty()) outage = report;
+  }
   return outages;
 }
 
@@ -337,9 +341,11 @@ std::vector<Outage> MergeOutages(std::vector<Outage> outages) {
 std::vector<Outage> MergeWithOngoing(std::vector<Outage> reports, const std::vector<Outage>& current) {
   std::vector<Outage> ongoing;
   std::ranges::copy_if(current, std::back_inserter(ongoing), &Outage::ongoing);
+  const OutageIndex index(ongoing);
   std::erase_if(reports, [&](const Outage& report) {
-    const auto contains = [&](auto& open) { return open.Name() == report.Name() && open.start <= report.end; };
-    return report.was_down && !report.high_seconds && std::ranges::any_of(ongoing, contains);
+    const auto contains = [&](const Outage& open) { return open.start <= report.end; };
+    return report.was_down && !report.high_seconds &&
+           std::ranges::any_of(index.Of(report.service, report.scope), contains);
   });
   for (Outage& report : reports) {
     report.is_end_unknown = std::exchange(report.ongoing, false);
