@@ -32,7 +32,8 @@ std::atomic<Duration> name_lifetime{30s};  // a variable for the sake of tests
 
 namespace {
 
-constexpr std::size_t kMaxNames = 1024;
+// Each of thousands of checks may have its own name. Beyond this many hanging lookups, no other name is resolved.
+constexpr std::size_t kMaxNames = 4096;
 constexpr Duration kPatience = 1s;  // with a resolver, when there is an older answer
 constexpr Duration kControlHolds = 10s;
 constexpr Duration kOtherNameHolds = 90s;  // Three times as long as an address is kept.

@@ -210,15 +210,16 @@ ISOLATED_TEST(ResolveIsolated, WithoutTheInternetOtherNamesProveTheResolver) {
   CHECK_THAT(VisitsEndIn(absl::StatusCode::kDataLoss, "shop.example"));
 }
 
-ISOLATED_TEST(ResolveIsolated, KeepsNoMoreThan1024Names) {
+ISOLATED_TEST(ResolveIsolated, KeepsTheNamesOfThousandsOfChecksButNoMoreThan4096) {
   NameServer server;
+  net_internal::name_lifetime = 1h;
   auto resolve = [&](int i) {
     return Is(Resolve("n" + std::to_string(i) + ".example", Deadline::In(5s)), {"10.0.0.1"});
   };
-  for (int i = 0; i < 1100; ++i) CHECK_THAT(resolve(i));
-  CHECK_THAT(server.queries == 1100);
-  CHECK_THAT(resolve(1099) && server.queries == 1100);
-  CHECK_THAT(resolve(0) && server.queries == 1101);
+  for (int i = 0; i < 4100; ++i) CHECK_THAT(resolve(i));
+  CHECK_THAT(server.queries == 4100);
+  CHECK_THAT(resolve(100) && server.queries == 4100);
+  CHECK_THAT(resolve(0) && server.queries == 4101);
 }
 
 ISOLATED_TEST(ResolveIsolated, ManyThreadsShareOneLookup) {
