@@ -74,6 +74,10 @@ lab_tests(sentinelctl 1200 sentinelctl PkgConfig::SECCOMP
   USES exporters/backup-status/DRILL.md packaging/sentinel-backup-run)
 
 # A failover and a failback, beside the truth of clients.
+if(NOT SANITIZE)  # The sanitizers multiply the memory.
+  checks(site-probe_wide_outage ${lab} exporters/site-probe packaging/systemd packaging/helm packaging/compose
+    COMMAND ${tests}/exporters/site-probe/wide_outage_test ${PROJECT_BINARY_DIR} PROPERTIES PROCESSORS ${lab_slots})
+endif()
 checks(site-probe_failover ${lab} exporters/site-probe tests/scenarios/outages
   COMMAND ${tests}/scenarios/outages/run --only sites-once --exporter $<TARGET_FILE:site-probe-exporter>
   PROPERTIES TIMEOUT 400 COST 400 PROCESSORS ${lab_slots})

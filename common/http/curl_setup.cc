@@ -18,6 +18,10 @@ constexpr long kNeverMilliseconds = 24 * 3'600'000;
 // and may never finish a response that has overflowed it. A buffer as large as the threshold for mmap in app.cc costs
 // only the pages that a response fills. One that just suffices would fragment the heap.
 constexpr long kHttp2BufferBytes = 1 << 20;
+// Requests are small, but each one holds its send buffers while it waits. libcurl's has 64 KiB by default, and
+// OpenSSL's 16 KiB. A TLS record must still take a whole ClientHello, because some proxies route by the first one.
+constexpr long kSendBufferBytes = 16 << 10;
+constexpr long kSentRecordBytes = 4 << 10;
 
 // A server that writes its answer in small segments waits for the acknowledgement of each, and
 // Linux delays those by 40 ms on a kept connection. The switch lasts for a few segments only.
@@ -86,6 +90,7 @@ CURLcode OnTls(CURL*, void* tls, void* user) {
   // Many small servers close without close_notify. HTTP's own framing still reveals a body that is cut off.
   SSL_CTX_set_options(context, SSL_OP_IGNORE_UNEXPECTED_EOF);
   SSL_CTX_set_mode(context, SSL_MODE_RELEASE_BUFFERS);  // Otherwise an idle connection holds 32 KiB.
+  SSL_CTX_set_max_send_fragment(context, kSentRecordBytes);
   if (const auto keeps_session = SSL_CTX_sess_get_new_cb(context); handle.memory && keeps_session != nullptr) {
     curl_keeps_session = keeps_session;
     SSL_CTX_sess_set_new_cb(context, OnNewSession);
@@ -135,6 +140,7 @@ void SetLimits(CURL* easy, const HttpOptions& options) {
   Set(easy, CURLOPT_PROTOCOLS_STR, "http,https");
   Set(easy, CURLOPT_HTTP_VERSION, static_cast<long>(options.http2 ? CURL_HTTP_VERSION_2TLS : CURL_HTTP_VERSION_1_1));
   Set(easy, CURLOPT_PATH_AS_IS, 1L);
+  Set(easy, CURLOPT_UPLOAD_BUFFERSIZE, kSendBufferBytes);
   if (options.one_connection) Set(easy, CURLOPT_HAPPY_EYEBALLS_TIMEOUT_MS, kNeverMilliseconds);
 }
 

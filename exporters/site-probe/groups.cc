@@ -7,6 +7,7 @@
 #include "exporters/site-probe/eyes/check_eyes.h"
 #include "exporters/site-probe/eyes/host_eyes.h"
 #include "exporters/site-probe/eyes/shared_endpoint.h"
+#include "exporters/site-probe/footprint.h"
 #include "exporters/site-probe/page/page.h"
 #include "exporters/site-probe/probe/prober.h"
 #include "exporters/site-probe/verdict/verdict.h"
@@ -153,6 +154,7 @@ std::vector<std::string> SummaryOf(const SitesOptions& options) {
         {{"addresses", site.addresses}, {"machines", site.machines}, {"checks", NamesOfChecks(site.checks)}}));
   if (!options.checks.empty()) lines.push_back("checks: " + Join(NamesOfChecks(options.checks), ", "));
   if (!options.anchors.empty()) lines.push_back("anchors: " + Join(NamesOfChecks(options.anchors), ", "));
+  if (const auto footprint = FootprintInWords(options)) lines.push_back(*footprint);
   return lines;
 }
 
