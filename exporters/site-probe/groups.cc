@@ -9,6 +9,7 @@
 #include "exporters/site-probe/eyes/shared_endpoint.h"
 #include "exporters/site-probe/footprint.h"
 #include "exporters/site-probe/page/page.h"
+#include "exporters/site-probe/page/show_targets.h"
 #include "exporters/site-probe/probe/prober.h"
 #include "exporters/site-probe/verdict/verdict.h"
 
@@ -159,7 +160,12 @@ std::vector<std::string> SummaryOf(const SitesOptions& options) {
 }
 
 std::shared_ptr<SitesBoard> MakeBoard(const SitesOptions& options) {
-  return std::make_shared<SitesBoard>(Sites(options), SnapshotRenderer<Sites>(ExportMetrics, StatusReport, Events));
+  Renderer<Sites> renderer = SnapshotRenderer<Sites>(ExportMetrics, StatusReport, Events);
+  renderer.metrics = [](const Sites& sites, const Now& now, Samples& out) {
+    ExportMetrics(sites.Snapshot(now), out);
+    ExportTargets(sites.options(), out);
+  };
+  return std::make_shared<SitesBoard>(Sites(options), std::move(renderer));
 }
 
 }  // namespace

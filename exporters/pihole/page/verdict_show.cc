@@ -1,4 +1,8 @@
 // How the verdict on the Pi-holes shows itself.
+#include <set>
+
+#include "absl/strings/str_join.h"
+#include "common/endpoint/fingerprint.h"
 #include "common/metric_table.h"
 #include "common/forecast/without.h"
 #include "exporters/pihole/forecast/forecast.h"
@@ -27,6 +31,10 @@ const Metric kDegraded("pihole_degraded", Type::kGauge,
                        "slow, local_name_fails, probe_fails (another optional probe), lists_not_loaded, and from "
                        "FTL's warnings client_rate_limited, network_ignored, too_many_queries, low_space.",
                        "pihole", "reason");
+const Metric kTarget("pihole_target_info", Type::kInfo,
+                     "What a Pi-hole, a shared address or all Pi-holes together stand for. Exporters watch the same "
+                     "target only if its `fingerprint` is equal.",
+                     "scope", "pihole", "route", "fingerprint");
 const Metric kConfigured("pihole_configured", Type::kGauge, "How many Pi-holes are configured.");
 const Metric kResolving("pihole_resolving", Type::kGauge,
                         "How many Pi-holes resolve (pihole_dns_up).");
@@ -85,12 +93,27 @@ void ExportRoute(const RouteSnapshot& route, const PiholesSnapshot& snapshot, Sa
   ExportCause("dns_route", route, out);
 }
 
+void ExportTargets(const PiholesSnapshot& snapshot, Samples& out) {
+  const auto fingerprint_of = [](const PiholeSnapshot& one) {
+    return FingerprintOf(one.dns_server.host, std::to_string(one.dns_server.port));
+  };
+  std::set<std::string> all;
+  for (auto& pihole : snapshot.piholes) {
+    const std::string fingerprint = fingerprint_of(pihole);
+    out.Add(kTarget, {pihole.name, pihole.name, "", fingerprint}, 1);
+    all.insert(fingerprint);
+  }
+  for (auto& route : snapshot.routes) out.Add(kTarget, {route.name, "", route.name, fingerprint_of(route)}, 1);
+  out.Add(kTarget, {"all", "", "", FingerprintOf(absl::StrJoin(all, " "))}, 1);
+}
+
 }  // namespace
 
 void ExportMetrics(const PiholesSnapshot& snapshot, Samples& out) {
   const Now& now = snapshot.now;
   out.Add(kConfigured, static_cast<double>(snapshot.piholes.size()));
   kObjectives.Add(out, {}, snapshot.objectives);
+  ExportTargets(snapshot, out);
   snapshot.all.Show(now, {}, out);
   if (snapshot.cause != nullptr) ShowCauses("dns", "all", {{snapshot.cause}}, out);
   ShowDowntime("dns_redundancy", "all", snapshot.several_down, snapshot.several_down_causes, out);

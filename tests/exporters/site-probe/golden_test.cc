@@ -2,6 +2,7 @@
 // tests/exporters/site-probe/golden.prom; `tests/run --update-golden` writes it anew.
 #include "tests/support/golden.h"
 
+#include "exporters/site-probe/page/show_targets.h"
 #include "tests/exporters/site-probe/replay.h"
 
 namespace golden_test {
@@ -78,6 +79,7 @@ Samples Verdict() {
   for (double at = 140; at < 143; at += 1) Step(sites, Path(at, "a", "cloud", Reason::kStatus));
   Samples samples;
   ExportMetrics(sites.Snapshot(NowAt(143)), samples);
+  ExportTargets(sites.options(), samples);
   return samples;
 }
 

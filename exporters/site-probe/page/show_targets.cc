@@ -1,0 +1,64 @@
+#include "exporters/site-probe/page/show_targets.h"
+
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
+#include "common/endpoint/fingerprint.h"
+#include "common/endpoint/machines.h"
+#include "exporters/site-probe/verdict/snapshot.h"
+
+namespace {
+
+const Metric kTarget("site_target_info", Type::kInfo,
+                     "What a check, a resolver or the public name stands for. Exporters watch the same target only if "
+                     "its `fingerprint` is equal.",
+                     "service", "scope", "target_site", "check", "fingerprint");
+
+// A query may hold a token. One byte of its hash tells most queries apart, and cannot confirm a guess.
+std::string PathAndQuery(std::string_view url) {
+  url = url.substr(0, url.find('#'));
+  const std::size_t query = std::min(url.find('?'), url.size());
+  const std::size_t path = std::min(url.find('/', url.find("://") + 3), query);
+  const std::string_view named = path == query ? "/" : url.substr(path, query - path);
+  return std::string(named) + " " + FingerprintOf(url.substr(query)).substr(0, 2);
+}
+
+// What a check requests from its host, and what it requires of the response.
+struct Request {
+  std::string operator()(const HttpCheck& check) const {
+    std::string text = absl::StrCat("http ", ParseHostPort(HostPortOf(check.url)).value_or(HostPort{}).port, " ",
+                                    PathAndQuery(check.url), " ", check.host_header, " ", check.tls.server_name, "\n",
+                                    absl::StrJoin(check.statuses, ","), "\n", check.text, "\n", check.forbidden_text);
+    for (const JsonExpectation& one : check.json) absl::StrAppend(&text, "\n", one.path, "=", one.value);
+    for (const std::string& address : check.addresses) absl::StrAppend(&text, "\n", FingerprintOf(address, ""));
+    return text;
+  }
+  std::string operator()(const TcpCheck& check) const {
+    return absl::StrCat("tcp ", check.address.port, " ", static_cast<int>(check.greeting), " ", check.tls.server_name);
+  }
+  std::string operator()(const PingCheck& check) const { return absl::StrCat("ping ", check.bytes); }
+  std::string operator()(const DnsCheck& check) const {
+    return absl::StrCat("dns ", check.server.port, " ", check.query);
+  }
+};
+
+void ExportChecks(const std::string& site, const std::vector<CheckOptions>& checks, Samples& out) {
+  for (const CheckOptions& check : checks) {
+    if (site != kNoSite && IsBuiltInCheck(check.name)) continue;
+    const std::string request = absl::StrCat(check.ip_version, " ", std::visit(Request(), check.what));
+    out.Add(kTarget,
+            {kCheckService, ScopeOfCheck(site, check.name), site, check.name, FingerprintOf(HostOf(check), request)},
+            1);
+  }
+}
+
+}  // namespace
+
+void ExportTargets(const SitesOptions& options, Samples& out) {
+  if (!options.sites.empty()) out.Add(kTarget, {"site", "all", "", "", FingerprintOf(NormalHost(options.record))}, 1);
+  for (const ResolverOptions& resolver : options.resolvers) {
+    const std::string fingerprint = FingerprintOf(resolver.server.host, absl::StrCat(resolver.server.port));
+    out.Add(kTarget, {"site_path", resolver.name, "", "", fingerprint}, 1);
+  }
+  for (const SiteOptions& site : options.sites) ExportChecks(site.name, site.checks, out);
+  ExportChecks(kNoSite, options.checks, out);
+}

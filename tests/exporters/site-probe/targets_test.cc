@@ -1,0 +1,60 @@
+#include <gtest/gtest.h>
+
+#include <set>
+
+#include "common/endpoint/fingerprint.h"
+#include "common/endpoint/machines.h"
+#include "exporters/site-probe/page/show_targets.h"
+
+namespace targets_test {
+
+std::string PageOf(const std::string& check) {
+  Fields fields = Fields::FromText("c.yml", "checks: [{name: web, " + check + "}]");
+  Samples samples;
+  ExportTargets(ReadSites(fields).value(), samples);
+  return RenderPage({&samples}, Format::kText);
+}
+
+TEST(Fingerprint, DiffersForEachOtherTargetOrRequirement) {
+  std::set<std::string> pages;
+  for (const char* check :
+       {"url: 'http://a.example/'", "url: 'http://b.example/'", "url: 'https://a.example/'",
+        "url: 'http://a.example:81/'", "url: 'http://a.example/shop'", "url: 'http://a.example/?shop'",
+        "url: 'http://a.example/', headers: {Host: shop.example}", "url: 'http://a.example/', text: Shop",
+        "url: 'http://a.example/', status: [200]", "url: 'http://a.example/', ip_version: 6", "tcp: 'a.example:80'",
+        "tcp: 'a.example:81'", "tcp: 'a.example:81', greeting: tls", "ping: a.example", "ping: b.example",
+        "dns: 10.0.0.2, query: a.example", "dns: 10.0.0.2, query: b.example", "dns: 10.0.0.3, query: b.example"})
+    EXPECT_TRUE(pages.insert(PageOf(check)).second) << check;
+}
+
+TEST(Fingerprint, IgnoresSpellingAndHowTheExporterPolls) {
+  for (const char* check : {"url: 'http://A.example'", "url: 'http://a.example:80/'",
+                            "url: 'http://a.example/', interval: 1m, timeout: 3s, page: true",
+                            "url: 'http://a.example/', user: cloud, password: secret"})
+    EXPECT_EQ(PageOf(check), PageOf("url: 'http://a.example/'")) << check;
+}
+
+TEST(Fingerprint, DependsOnlyOnTheAddressUnlessThatIsLocal) {
+  const auto is_shared = [](const std::string& host) {
+    return FingerprintOf(host, "80") == FingerprintOf(NormalHost(host) + "\n80");
+  };
+  for (const char* host : {"10.0.0.2", "192.168.1.2", "172.31.0.5", "2001:db8::1", "shop.example"})
+    EXPECT_TRUE(is_shared(host)) << host;
+  for (const char* host : {"127.0.0.1", "127.0.1.1", "::1", "localhost", "0.0.0.0", "172.17.0.2", "10.88.0.4", "web",
+                           "169.254.0.1", "host.docker.internal", "web.shop.svc.cluster.local", "pi.hole"})
+    EXPECT_FALSE(is_shared(host)) << host;
+}
+
+TEST(Fingerprint, IsEqualForTheAddressesOfADeclaredMachine) {
+  const MachineList machines = {{.name = "web1", .addresses = {"10.0.0.2", "172.20.0.2", "a.example", "b.example"}}};
+  DeclareMachines(machines, "web1");
+  const std::string from_inside = FingerprintOf("127.0.0.1", "80");
+  DeclareMachines(machines, "cloud");
+  EXPECT_EQ(FingerprintOf("10.0.0.2", "80"), from_inside);
+  EXPECT_EQ(FingerprintOf("172.20.0.2", "80"), from_inside);
+  EXPECT_NE(FingerprintOf("127.0.0.1", "80"), from_inside);
+  EXPECT_NE(FingerprintOf("a.example", "80"), FingerprintOf("b.example", "80"));
+  DeclareMachines({});
+}
+
+}  // namespace targets_test
