@@ -1,7 +1,8 @@
 # Alerts on backups and drills. Load this file only if you run backup-status-exporter: without it, BackupNoExporter fires.
 # README.md explains the conventions, and runbooks/ALERT.md what to do.
 #
-# - A backup is good if one exporter finds it good, because another exporter may not see the same storage.
+# - The worst result among the exporters counts, because one name may stand for different storage. An exporter that cannot reach
+#   the storage has no result.
 #
 # sentinel-rules wrote this file. Change its settings instead of editing the file: see alerts/README.md.
 groups:
@@ -12,7 +13,7 @@ groups:
       # Those are left out.
       - record: backup:last_run_success
         expr: >-
-          max by (namespace, env, environment, team, backup) (
+          min by (namespace, env, environment, team, backup) (
             backup_last_run_success{backup!=""}
             unless on (namespace, env, environment, team, job, instance) (
               (up == 1 or push_time_seconds)
@@ -39,7 +40,13 @@ groups:
             .Labels.state }}{{ end }}{{ range printf "topk(1,
             ha_cause_level_info{scope=%q,cause_alert='BackupFailed',is!='the last run
             failed',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})" $labels.backup $labels.namespace
-            $labels.env $labels.environment $labels.team | query }}; {{ .Labels.is }}{{ end }}
+            $labels.env $labels.environment $labels.team | query }}; {{ .Labels.is }}{{ end }}{{ with printf "group by
+            (instance)
+            (ha_cause_level_info{service='backup',scope=%q,cause_level=~'danger|outage',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}
+            and on () count(backup_retention_objective_seconds{backup=%q,namespace=%q,env=%q,environment=%q,team=%q}) > 1)"
+            $labels.backup $labels.namespace $labels.env $labels.environment $labels.team $labels.backup $labels.namespace
+            $labels.env $labels.environment $labels.team | query | sortByLabel "instance" }}; seen by {{ first . | label
+            "instance" }}{{ end }}
           description: >-
             The last run ended with an error, was killed, or left a file that is broken or nearly empty. Older backups may be
             good. The exporter's status page says what to do. If a database was emptied on purpose, it has the values for
@@ -89,12 +96,15 @@ groups:
       # There is nothing to restore, so it pages beside BackupFailed. BackupNeverSucceeded takes precedence.
       - alert: BackupNoneLeft
         expr: >-
-          max by (namespace, env, environment, team, backup) (backup_restorable) == 0
+          min by (namespace, env, environment, team, backup) (backup_restorable) == 0
           unless (
-            time() - max by (namespace, env, environment, team, backup) (backup_deadline_timestamp_seconds) > 0
-            unless on (namespace, env, environment, team, backup) (
-              backup_last_success_timestamp_seconds or backup_last_run_timestamp_seconds
-            )
+            (
+              time()
+              - min by (namespace, env, environment, team, backup) (
+                backup_deadline_timestamp_seconds
+                unless (backup_last_success_timestamp_seconds or backup_last_run_timestamp_seconds)
+              )
+            ) > 0
           )
         for: 1m
         keep_firing_for: 2m
@@ -104,7 +114,13 @@ groups:
           component: backup
           site: all
         annotations:
-          summary: "{{ $labels.backup }}: no valid backup is left in any place"
+          summary: >-
+            {{ $labels.backup }}: no valid backup is left in any place{{ with printf "group by (instance)
+            (ha_cause_level_info{service='backup',scope=%q,cause_level=~'danger|outage',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}
+            and on () count(backup_retention_objective_seconds{backup=%q,namespace=%q,env=%q,environment=%q,team=%q}) > 1)"
+            $labels.backup $labels.namespace $labels.env $labels.environment $labels.team $labels.backup $labels.namespace
+            $labels.env $labels.environment $labels.team | query | sortByLabel "instance" }}; seen by {{ first . | label
+            "instance" }}{{ end }}
           description: >-
             No storage location has a backup that would restore. None was made yet, the disk is not mounted, or the backups
             or the WAL that they need were deleted. If the database is lost now, its data cannot be restored. Check the
@@ -121,12 +137,17 @@ groups:
       # once.
       - alert: BackupMissed
         expr: >-
-          time() - max by (namespace, env, environment, team, backup) (backup_deadline_timestamp_seconds) > 0
-          and on (namespace, env, environment, team, backup) (
-            backup_last_success_timestamp_seconds or backup_last_run_timestamp_seconds
+          (
+            (
+              time()
+              - min by (namespace, env, environment, team, backup) (
+                backup_deadline_timestamp_seconds
+                and (backup_last_success_timestamp_seconds or backup_last_run_timestamp_seconds)
+              )
+            ) > 0
           )
           unless backup:last_run_success == 0
-          unless max by (namespace, env, environment, team, backup) (backup_restorable) == 0
+          unless on (namespace, env, environment, team, backup) backup_restorable == 0
         for: 1m
         keep_firing_for: 2m
         labels:
@@ -135,7 +156,13 @@ groups:
           component: backup
           site: all
         annotations:
-          summary: "{{ $labels.backup }}: the backup is overdue by {{ $value | humanizeDuration }}"
+          summary: >-
+            {{ $labels.backup }}: the backup is overdue by {{ $value | humanizeDuration }}{{ with printf "group by (instance)
+            (ha_cause_level_info{service='backup',scope=%q,cause_level=~'danger|outage',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}
+            and on () count(backup_retention_objective_seconds{backup=%q,namespace=%q,env=%q,environment=%q,team=%q}) > 1)"
+            $labels.backup $labels.namespace $labels.env $labels.environment $labels.team $labels.backup $labels.namespace
+            $labels.env $labels.environment $labels.team | query | sortByLabel "instance" }}; seen by {{ first . | label
+            "instance" }}{{ end }}
           description: >-
             A backup was due, and its grace period is over. The run did not start, is still running, writes its file to
             another place, has copied old data, or dumps no database with data. Check that the database has its data. If it
@@ -152,9 +179,14 @@ groups:
       # There is nothing to restore. BackupFailed takes precedence if a run has reported its failure.
       - alert: BackupNeverSucceeded
         expr: >-
-          time() - max by (namespace, env, environment, team, backup) (backup_deadline_timestamp_seconds) > 0
-          unless on (namespace, env, environment, team, backup) (
-            backup_last_success_timestamp_seconds or backup_last_run_timestamp_seconds
+          (
+            (
+              time()
+              - min by (namespace, env, environment, team, backup) (
+                backup_deadline_timestamp_seconds
+                unless (backup_last_success_timestamp_seconds or backup_last_run_timestamp_seconds)
+              )
+            ) > 0
           )
           unless backup:last_run_success == 0
         for: 1m
@@ -165,7 +197,14 @@ groups:
           component: backup
           site: all
         annotations:
-          summary: "{{ $labels.backup }}: no valid backup yet, the first is overdue by {{ $value | humanizeDuration }}"
+          summary: >-
+            {{ $labels.backup }}: no valid backup yet, the first is overdue by {{ $value | humanizeDuration }}{{ with printf
+            "group by (instance)
+            (ha_cause_level_info{service='backup',scope=%q,cause_level=~'danger|outage',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}
+            and on () count(backup_retention_objective_seconds{backup=%q,namespace=%q,env=%q,environment=%q,team=%q}) > 1)"
+            $labels.backup $labels.namespace $labels.env $labels.environment $labels.team $labels.backup $labels.namespace
+            $labels.env $labels.environment $labels.team | query | sortByLabel "instance" }}; seen by {{ first . | label
+            "instance" }}{{ end }}
           description: >-
             The exporter has not found a single file that would restore. Often its configuration names the wrong folder or
             the wrong pattern for file names. Compare the folder with files.names.{{ with query
@@ -181,7 +220,7 @@ groups:
       - alert: BackupWalGap
         expr: >-
           max by (namespace, env, environment, team, backup) (backup_wal_missing_segments) > 0
-          unless max by (namespace, env, environment, team, backup) (backup_restorable) == 0
+          unless on (namespace, env, environment, team, backup) backup_restorable == 0
         for: 5m
         keep_firing_for: 2m
         labels:
@@ -192,7 +231,12 @@ groups:
         annotations:
           summary: >-
             {{ $labels.backup }}: {{ $value }} {{ if eq $value 1.0 }}segment is{{ else }}segments are{{ end }} missing from
-            the WAL archive
+            the WAL archive{{ with printf "group by (instance)
+            (ha_cause_level_info{service='backup',scope=%q,cause_level=~'danger|outage',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}
+            and on () count(backup_retention_objective_seconds{backup=%q,namespace=%q,env=%q,environment=%q,team=%q}) > 1)"
+            $labels.backup $labels.namespace $labels.env $labels.environment $labels.team $labels.backup $labels.namespace
+            $labels.env $labels.environment $labels.team | query | sortByLabel "instance" }}; seen by {{ first . | label
+            "instance" }}{{ end }}
           description: >-
             Point-in-time recovery ends at the first gap, without an error. A timeline that recovery would not follow counts
             as a gap. The exporter's status page shows what is missing.{{ with query "sentinel:links{runbooks!=''}" }} {{
@@ -204,27 +248,29 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # A restore would end at that segment. An idle server archives nothing, even with archive_timeout. Thresholds:
-      # backup:wal_wait_seconds = 900, backup:wal_waiting_segments = 2.
+      # A restore would end at that segment. An idle server archives nothing, even with archive_timeout. An exporter that
+      # cannot ask the server takes the word of one that sees the same newest segment. Thresholds: backup:wal_wait_seconds =
+      # 900, backup:wal_waiting_segments = 2.
       - alert: BackupWalOld
         expr: >-
-          (
+          max by (namespace, env, environment, team, backup) (
             (
-              (
-                time() - max by (namespace, env, environment, team, backup) (backup_wal_newest_timestamp_seconds)
-                > max by (namespace, env, environment, team, backup) (backup_wal_age_objective_seconds)
+              time() - backup_wal_newest_timestamp_seconds > backup_wal_age_objective_seconds
+              unless backup_wal_caught_up == 1
+              unless (
+                backup_wal_newest_timestamp_seconds
+                == on (namespace, env, environment, team, backup) group_left ()
+                  max by (namespace, env, environment, team, backup) (
+                    backup_wal_newest_timestamp_seconds and backup_wal_caught_up == 1
+                  )
               )
-              unless on (namespace, env, environment, team, backup) backup_wal_caught_up == 1
             )
-            or (
-              time() - max by (namespace, env, environment, team, backup) (backup_wal_newest_timestamp_seconds) > 900
-              and min by (namespace, env, environment, team, backup) (backup_wal_unarchived_segments) > 2
-            )
+            or (time() - backup_wal_newest_timestamp_seconds > 900 and backup_wal_unarchived_segments > 2)
           )
           unless (
             (
               abs(
-                time() - (time() - max by (namespace, env, environment, team, backup) (backup_wal_newest_timestamp_seconds))
+                time() - (time() - min by (namespace, env, environment, team, backup) (backup_wal_newest_timestamp_seconds))
                 - on (namespace, env, environment, team) group_left () max by (namespace, env, environment, team) (
                   (
                     time() - last_over_time(ha_open_outage_seconds{service=~"postgres|postgres_rw",exported_service=""}[3m])
@@ -253,7 +299,14 @@ groups:
           component: backup
           site: all
         annotations:
-          summary: "{{ $labels.backup }}: the newest archived WAL is {{ $value | humanizeDuration }} old"
+          summary: >-
+            {{ $labels.backup }}: the newest archived WAL is {{ $value | humanizeDuration }} old{{ with printf "group by
+            (instance)
+            (ha_cause_level_info{service='backup',scope=%q,cause_level=~'danger|outage',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}
+            and on () count(backup_retention_objective_seconds{backup=%q,namespace=%q,env=%q,environment=%q,team=%q}) > 1)"
+            $labels.backup $labels.namespace $labels.env $labels.environment $labels.team $labels.backup $labels.namespace
+            $labels.env $labels.environment $labels.team | query | sortByLabel "instance" }}; seen by {{ first . | label
+            "instance" }}{{ end }}
           description: >-
             Whatever was written since then would be lost with the server. The archive command fails or hangs, or
             archive_timeout is not set. Look at pg_stat_archiver and the log of the primary.{{ with query
@@ -265,79 +318,11 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # Rules that do not find the exporter's labels can miss an outage.
-      - alert: ExporterLabelsRenamed
-        expr: >-
-          group by (namespace, env, environment, team, job) (
-            ha_look_interval_seconds{exported_service=~"backup"}
-            or ha_look_interval_seconds{service=~"backup",exported_scope!="",exported_service=""}
-            or backup_place_state{exported_place!=""}
-            or backup_place_state{exported_target_site!=""}
-            or backup_place_state{exported_state!=""}
-            or ha_cause_level_info{service="backup",exported_scope!="",exported_service=""}
-            or backup_retention_objective_seconds{exported_backup!=""}
-            or backup_drill_age_objective_seconds{exported_drill!=""}
-          )
-        for: 1m
-        keep_firing_for: 2m
-        labels:
-          severity: critical
-          priority: P1
-          component: backup
-          site: all
-        annotations:
-          summary: "{{ $labels.job }}: Prometheus renames the exporter's labels to exported_*; set honor_labels: true"
-          description: >-
-            The target has a label that the exporter also uses, usually `service` or `endpoint`. Dashboards and reports are
-            incomplete, and alerts may be late or missing. Set `honor_labels: true` in the scrape configuration, or
-            `honorLabels: true` in the ServiceMonitor or PodMonitor. If the platform overrides that setting, drop the
-            target's labels instead: `relabelings: [{action: labeldrop, regex: service|endpoint}]`. Add each other label that
-            has become `exported_*` to that regex.{{ with query "sentinel:links{runbooks!=''}" }} {{ first . | label
-            "runbooks" }}runbooks/ExporterLabelsRenamed.md{{ end }}
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/ExporterLabelsRenamed.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-ha-overview{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
-      # Exporters of one backup location find the same size at some time of a day, even if one of them sees a delayed copy.
-      - alert: ServiceNameConflict
-        expr: >-
-          group by (namespace, env, environment, team, backup) (
-            max by (namespace, env, environment, team, backup, place, target_site) (
-              min_over_time(backup_place_bytes[1d]) and (backup_place_bytes and backup_place_bytes offset 1d)
-            )
-            > min by (namespace, env, environment, team, backup, place, target_site) (
-              max_over_time(backup_place_bytes[1d]) and (backup_place_bytes and backup_place_bytes offset 1d)
-            )
-          )
-        for: 5m
-        keep_firing_for: 2m
-        labels:
-          severity: critical
-          priority: P1
-          component: backup
-          site: all
-        annotations:
-          summary: "{{ $labels.backup }}: exporters use this name for different servers"
-          description: >-
-            The rules treat exporters with the same name as observers of one service, so a healthy service hides an outage of
-            the other one. Give the targets different values of a kept label, such as `env`, or give the services different
-            names.{{ with query "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks"
-            }}runbooks/ServiceNameConflict.md{{ end }}
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/ServiceNameConflict.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-ha-overview{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
   - name: backup-status-tickets
     interval: 30s
     rules:
       - alert: BackupDrillFailed
-        expr: max by (namespace, env, environment, team, drill) (backup_drill_success{drill!=""}) == 0
+        expr: min by (namespace, env, environment, team, drill) (backup_drill_success{drill!=""}) == 0
         for: 1m
         keep_firing_for: 2m
         labels:
@@ -363,13 +348,9 @@ groups:
 
       - alert: BackupDrillObjective
         expr: >-
-          (
-            max by (namespace, env, environment, team, drill) (backup_drill_restore_seconds)
-            > max by (namespace, env, environment, team, drill) (backup_drill_restore_objective_seconds)
-          )
-          or (
-            max by (namespace, env, environment, team, drill) (backup_drill_lost_seconds)
-            > max by (namespace, env, environment, team, drill) (backup_drill_lost_objective_seconds)
+          max by (namespace, env, environment, team, drill) (
+            backup_drill_restore_seconds > backup_drill_restore_objective_seconds
+            or backup_drill_lost_seconds > backup_drill_lost_objective_seconds
           )
         for: 1m
         keep_firing_for: 2m
@@ -517,7 +498,7 @@ groups:
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
       - alert: BackupUnreadable
-        expr: min by (namespace, env, environment, team, backup) (backup_newest_file_state{state="unreadable"}) == 1
+        expr: max by (namespace, env, environment, team, backup) (backup_newest_file_state{state="unreadable"}) == 1
         for: 15m
         keep_firing_for: 2m
         labels:
@@ -537,7 +518,7 @@ groups:
 
       - alert: BackupUnchecked
         expr: >-
-          min by (namespace, env, environment, team, backup) (
+          max by (namespace, env, environment, team, backup) (
             sum without (state) (backup_newest_file_state{state=~"unchecked|writing"})
           ) == 1
         for: 1d
@@ -561,8 +542,7 @@ groups:
 
       - alert: BackupRetention
         expr: >-
-          max by (namespace, env, environment, team, backup) (backup_retained_seconds)
-          < max by (namespace, env, environment, team, backup) (backup_retention_objective_seconds)
+          min by (namespace, env, environment, team, backup) (backup_retained_seconds < backup_retention_objective_seconds)
         for: 1h
         keep_firing_for: 2m
         labels:
@@ -585,7 +565,7 @@ groups:
       # The WAL archive, with the labels of a place.
       - record: backup:wal_archive_state
         expr: >-
-          max by (namespace, env, environment, team, backup, place, target_site, state) (
+          min by (namespace, env, environment, team, backup, place, target_site, state) (
             label_replace(
               label_replace(backup_wal_state{state=~"ok|not_found"}, "place", "the WAL archive", "", ""),
               "target_site", "all", "", ""
@@ -596,7 +576,7 @@ groups:
       - alert: BackupPlaceUnreadable
         expr: >-
           (
-            max by (namespace, env, environment, team, backup, place, target_site) (
+            min by (namespace, env, environment, team, backup, place, target_site) (
               backup_place_state{state="ok"}
               or label_replace(
                 label_replace(
@@ -635,9 +615,9 @@ groups:
             "backup:wal_archive_state{backup=%q,place=%q,state='not_found',namespace=%q,env=%q,environment=%q,team=%q} == 1"
             $labels.backup $labels.place $labels.namespace $labels.env $labels.environment $labels.team | query }}the WAL
             archive is empty or does not exist{{ else }}cannot read {{$labels.place}}{{ range printf "max by (state)
-            (backup_place_state{backup=%q,place=%q,namespace=%q,env=%q,environment=%q,team=%q}) == 1" $labels.backup
-            $labels.place $labels.namespace $labels.env $labels.environment $labels.team | query }}, {{ .Labels.state }}{{
-            end }}{{ end }}
+            (backup_place_state{state!='ok',backup=%q,place=%q,namespace=%q,env=%q,environment=%q,team=%q}) == 1"
+            $labels.backup $labels.place $labels.namespace $labels.env $labels.environment $labels.team | query }}, {{
+            .Labels.state }}{{ end }}{{ end }}
           description: >-
             {{ if printf
             "backup:wal_archive_state{backup=%q,place=%q,state='not_found',namespace=%q,env=%q,environment=%q,team=%q} == 1"
@@ -676,13 +656,9 @@ groups:
 
       - alert: BackupDrillOverdue
         expr: >-
-          (
-            time() - max by (namespace, env, environment, team, drill) (backup_drill_last_success_timestamp_seconds)
-            > max by (namespace, env, environment, team, drill) (backup_drill_age_objective_seconds)
-          )
-          or (
-            max by (namespace, env, environment, team, drill) (backup_drill_age_objective_seconds)
-            unless on (namespace, env, environment, team, drill) backup_drill_last_success_timestamp_seconds
+          max by (namespace, env, environment, team, drill) (
+            time() - backup_drill_last_success_timestamp_seconds > backup_drill_age_objective_seconds
+            or (backup_drill_age_objective_seconds unless backup_drill_last_success_timestamp_seconds)
           )
         for: 1h
         keep_firing_for: 2m
@@ -991,6 +967,74 @@ groups:
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/ServerCertificateExpiring.md{{ end }}
           dashboard_url: >-
             {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      # Rules that do not find the exporter's labels can miss an outage.
+      - alert: ExporterLabelsRenamed
+        expr: >-
+          group by (namespace, env, environment, team, job) (
+            ha_look_interval_seconds{exported_service=~"backup"}
+            or ha_look_interval_seconds{service=~"backup",exported_scope!="",exported_service=""}
+            or backup_place_state{exported_place!=""}
+            or backup_place_state{exported_target_site!=""}
+            or backup_place_state{exported_state!=""}
+            or ha_cause_level_info{service="backup",exported_scope!="",exported_service=""}
+            or backup_retention_objective_seconds{exported_backup!=""}
+            or backup_drill_age_objective_seconds{exported_drill!=""}
+          )
+        for: 1m
+        keep_firing_for: 2m
+        labels:
+          severity: critical
+          priority: P1
+          component: backup
+          site: all
+        annotations:
+          summary: "{{ $labels.job }}: Prometheus renames the exporter's labels to exported_*; set honor_labels: true"
+          description: >-
+            The target has a label that the exporter also uses, usually `service` or `endpoint`. Dashboards and reports are
+            incomplete, and alerts may be late or missing. Set `honor_labels: true` in the scrape configuration, or
+            `honorLabels: true` in the ServiceMonitor or PodMonitor. If the platform overrides that setting, drop the
+            target's labels instead: `relabelings: [{action: labeldrop, regex: service|endpoint}]`. Add each other label that
+            has become `exported_*` to that regex.{{ with query "sentinel:links{runbooks!=''}" }} {{ first . | label
+            "runbooks" }}runbooks/ExporterLabelsRenamed.md{{ end }}
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/ExporterLabelsRenamed.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-ha-overview{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      # Exporters of one backup location find the same size at some time of a day, even if one of them sees a delayed copy.
+      - alert: ServiceNameConflict
+        expr: >-
+          group by (namespace, env, environment, team, backup) (
+            max by (namespace, env, environment, team, backup, place, target_site) (
+              min_over_time(backup_place_bytes[1d]) and (backup_place_bytes and backup_place_bytes offset 1d)
+            )
+            > min by (namespace, env, environment, team, backup, place, target_site) (
+              max_over_time(backup_place_bytes[1d]) and (backup_place_bytes and backup_place_bytes offset 1d)
+            )
+          )
+        for: 5m
+        keep_firing_for: 2m
+        labels:
+          severity: critical
+          priority: P1
+          component: backup
+          site: all
+        annotations:
+          summary: "{{ $labels.backup }}: exporters use this name for different servers"
+          description: >-
+            The rules treat exporters with the same name as observers of one service, so a healthy service hides an outage of
+            the other one. Give the targets different values of a kept label, such as `env`, or give the services different
+            names.{{ with query "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks"
+            }}runbooks/ServiceNameConflict.md{{ end }}
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/ServiceNameConflict.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-ha-overview{{ end }}
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 

@@ -3,6 +3,7 @@
 #
 # - `scope` of the shared series is the Pi-hole's name, or "all" for all of them together.
 # - The service `dns_redundancy` has only a share of downtime: the times in which two or more Pi-holes were down at once.
+# - Exporters overrule each other only about a Pi-hole with the same `fingerprint` in pihole_target_info.
 # - `site` is always `all`, because clients may query any Pi-hole.
 #
 # sentinel-rules wrote this file. Change its settings instead of editing the file: see alerts/README.md.
@@ -18,22 +19,90 @@ groups:
 
       # Pi-holes whose clients get no response, or only cached names. A state counts if every exporter that sees the Pi-hole
       # reports it.
-      - record: pihole:not_resolving
+      - record: pihole:failed
         expr: >-
-          group by (namespace, env, environment, team, pihole) (
-            max by (namespace, env, environment, team, pihole) (pihole_dns_up and present_over_time(pihole_dns_up[89s])) == 0
+          group by (namespace, env, environment, team, pihole, fingerprint) (
+            (
+              max by (namespace, env, environment, team, pihole, fingerprint) (
+                (
+                  (
+                    pihole_dns_up
+                    * on (namespace, env, environment, team, job, instance, pihole) group_left (fingerprint)
+                      topk by (namespace, env, environment, team, job, instance, pihole) (1, pihole_target_info)
+                  )
+                  or on (namespace, env, environment, team, job, instance, pihole) pihole_dns_up
+                )
+                and ignoring (fingerprint) present_over_time(pihole_dns_up[89s])
+              ) == 0
+            )
             or (
-              min by (namespace, env, environment, team, pihole, state) (
-                pihole_state{state="upstream_dead"} and present_over_time(pihole_state[89s])
+              min by (namespace, env, environment, team, pihole, fingerprint, state) (
+                (
+                  (
+                    pihole_state{state="upstream_dead"}
+                    * on (namespace, env, environment, team, job, instance, pihole) group_left (fingerprint)
+                      topk by (namespace, env, environment, team, job, instance, pihole) (1, pihole_target_info)
+                  )
+                  or on (namespace, env, environment, team, job, instance, pihole) pihole_state{state="upstream_dead"}
+                )
+                and ignoring (fingerprint) present_over_time(pihole_state[89s])
               ) == 1
             )
           )
 
+      # Their names.
+      - record: pihole:not_resolving
+        expr: group by (namespace, env, environment, team, pihole) (pihole:failed and present_over_time(pihole:failed[89s]))
+
       - record: pihole:route_down
         expr: >-
-          max by (namespace, env, environment, team, route) (
-            pihole_route_dns_up and present_over_time(pihole_route_dns_up[89s])
+          min by (namespace, env, environment, team, route) (
+            max by (namespace, env, environment, team, route, fingerprint) (
+              (
+                (
+                  pihole_route_dns_up
+                  * on (namespace, env, environment, team, job, instance, route) group_left (fingerprint)
+                    topk by (namespace, env, environment, team, job, instance, route) (1, pihole_target_info)
+                )
+                or on (namespace, env, environment, team, job, instance, route) pihole_route_dns_up
+              )
+              and ignoring (fingerprint) present_over_time(pihole_route_dns_up[89s])
+            )
           ) == 0
+
+      # Two Pi-holes have failed, or the only one, or a shared address. An exporter's only Pi-hole counts whatever other
+      # exporters watch, unless a shared address still serves its clients.
+      - record: pihole:outage
+        expr: >-
+          count by (namespace, env, environment, team) (pihole:failed and present_over_time(pihole:failed[89s])) > 1
+          or (
+            (
+              count by (namespace, env, environment, team) (pihole:failed and present_over_time(pihole:failed[89s]))
+              == count by (namespace, env, environment, team) (
+                max by (namespace, env, environment, team, pihole, fingerprint) (
+                  (
+                    (
+                      pihole_dns_up
+                      * on (namespace, env, environment, team, job, instance, pihole) group_left (fingerprint)
+                        topk by (namespace, env, environment, team, job, instance, pihole) (1, pihole_target_info)
+                    )
+                    or on (namespace, env, environment, team, job, instance, pihole) pihole_dns_up
+                  )
+                  and ignoring (fingerprint) present_over_time(pihole_dns_up[89s])
+                )
+              )
+            )
+            unless max by (namespace, env, environment, team) (pihole_configured) > 1
+          )
+          or count by (namespace, env, environment, team) (
+            pihole_target_info
+            and on (namespace, env, environment, team, pihole, fingerprint) (
+              pihole:failed and present_over_time(pihole:failed[89s])
+            )
+            and on (namespace, env, environment, team, job, instance) pihole_configured == 1
+            unless on (namespace, env, environment, team, job, instance) pihole_route_dns_up == 1
+          )
+          or count by (namespace, env, environment, team) (pihole:route_down and present_over_time(pihole:route_down[89s]))
 
       # When the fault began, also if its alert is held back. While the alert already fires, the last Pi-hole or a shared
       # address has failed, too. The label `further` makes that a page of its own.
@@ -46,26 +115,25 @@ groups:
                 (
                   0
                   * (
-                    count by (namespace, env, environment, team) (pihole:not_resolving) > 1
-                    or (
-                      (
-                        count by (namespace, env, environment, team) (pihole:not_resolving)
-                        == count by (namespace, env, environment, team) (
-                          max by (namespace, env, environment, team, pihole) (
-                            pihole_dns_up and present_over_time(pihole_dns_up[89s])
-                          )
-                        )
-                      )
-                      unless max by (namespace, env, environment, team) (pihole_configured) > 1
-                    )
-                    or count by (namespace, env, environment, team) (pihole:route_down)
+                    pihole:outage
                     or (
                       (
                         label_replace(
-                          count by (namespace, env, environment, team) (pihole:not_resolving)
+                          count by (namespace, env, environment, team) (pihole:failed)
                           == count by (namespace, env, environment, team) (
-                            max by (namespace, env, environment, team, pihole) (
-                              pihole_dns_up and present_over_time(pihole_dns_up[89s])
+                            max by (namespace, env, environment, team, pihole, fingerprint) (
+                              (
+                                (
+                                  pihole_dns_up
+                                  * on (namespace, env, environment, team, job, instance, pihole) group_left (fingerprint)
+                                    topk by (namespace, env, environment, team, job, instance, pihole) (
+                                      1,
+                                      pihole_target_info
+                                    )
+                                )
+                                or on (namespace, env, environment, team, job, instance, pihole) pihole_dns_up
+                              )
+                              and ignoring (fingerprint) present_over_time(pihole_dns_up[89s])
                             )
                           ),
                           "further", "all", "", ""
@@ -102,40 +170,28 @@ groups:
           )
 
       # Clients often know only two Pi-holes, so two that are down can leave them without DNS. A single one is only a ticket,
-      # because clients use another. If one is down and the state of the others is unknown, PiholeNobodyLooking pages
+      # if its exporter lists another that clients can use. If the state of the others is unknown, PiholeNobodyLooking pages
       # instead. While the alert already fires, the last Pi-hole or a shared address has failed, too. The label `further`
       # makes that a page of its own.
       - alert: PiholesDown
         expr: >-
           (
-            (
-              count by (namespace, env, environment, team) (
-                pihole:not_resolving and present_over_time(pihole:not_resolving[89s])
-              ) > 1
-            )
-            or (
-              (
-                count by (namespace, env, environment, team) (
-                  pihole:not_resolving and present_over_time(pihole:not_resolving[89s])
-                )
-                == count by (namespace, env, environment, team) (
-                  max by (namespace, env, environment, team, pihole) (
-                    pihole_dns_up and present_over_time(pihole_dns_up[89s])
-                  )
-                )
-              )
-              unless max by (namespace, env, environment, team) (pihole_configured) > 1
-            )
-            or count by (namespace, env, environment, team) (pihole:route_down and present_over_time(pihole:route_down[89s]))
+            (pihole:outage and present_over_time(pihole:outage[89s]))
             or (
               (
                 label_replace(
-                  count by (namespace, env, environment, team) (
-                    pihole:not_resolving and present_over_time(pihole:not_resolving[89s])
-                  )
+                  count by (namespace, env, environment, team) (pihole:failed and present_over_time(pihole:failed[89s]))
                   == count by (namespace, env, environment, team) (
-                    max by (namespace, env, environment, team, pihole) (
-                      pihole_dns_up and present_over_time(pihole_dns_up[89s])
+                    max by (namespace, env, environment, team, pihole, fingerprint) (
+                      (
+                        (
+                          pihole_dns_up
+                          * on (namespace, env, environment, team, job, instance, pihole) group_left (fingerprint)
+                            topk by (namespace, env, environment, team, job, instance, pihole) (1, pihole_target_info)
+                        )
+                        or on (namespace, env, environment, team, job, instance, pihole) pihole_dns_up
+                      )
+                      and ignoring (fingerprint) present_over_time(pihole_dns_up[89s])
                     )
                   ),
                   "further", "all", "", ""
@@ -190,7 +246,11 @@ groups:
             $labels.environment $labels.team | query }}no name resolves at {{ first . | label "route" }}, which clients use{{
             else }}no name resolves at{{ range printf "pihole:not_resolving{namespace=%q,env=%q,environment=%q,team=%q}"
             $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "pihole" }} {{
-            .Labels.pihole }}{{ end }}{{ end }}
+            .Labels.pihole }}{{ end }}{{ end }}{{ with printf "group by (instance)
+            (pihole_resolving{namespace=%q,env=%q,environment=%q,team=%q} == 0 and on ()
+            pihole_resolving{namespace=%q,env=%q,environment=%q,team=%q} > 0)" $labels.namespace $labels.env
+            $labels.environment $labels.team $labels.namespace $labels.env $labels.environment $labels.team | query |
+            sortByLabel "instance" }}; seen by {{ first . | label "instance" }}{{ end }}
           description: >-
             {{ if printf "pihole:route_down{namespace=%q,env=%q,environment=%q,team=%q}" $labels.namespace $labels.env
             $labels.environment $labels.team | query }}Its clients have no DNS, whatever the other Pi-holes do.{{ else }}Each
@@ -212,12 +272,24 @@ groups:
       # network. Thresholds: pihole:recent_failure_seconds = 75.
       - record: pihole:failing_again
         expr: >-
-          min by (namespace, env, environment, team, service, scope) (
-            (
-              ha_downtime_ratio{service=~"dns|dns_route|dns_redundancy",exported_service=""}
-              and present_over_time(ha_downtime_ratio[89s])
+          max by (namespace, env, environment, team, service, scope) (
+            min by (namespace, env, environment, team, service, scope, fingerprint) (
+              (
+                (
+                  (
+                    ha_downtime_ratio{service=~"dns|dns_route|dns_redundancy",exported_service=""}
+                    * on (namespace, env, environment, team, job, instance, scope) group_left (fingerprint)
+                      topk by (namespace, env, environment, team, job, instance, scope) (1, pihole_target_info)
+                  )
+                  or on (namespace, env, environment, team, job, instance, scope)
+                    ha_downtime_ratio{service=~"dns|dns_route|dns_redundancy",exported_service=""}
+                )
+                and ignoring (fingerprint) present_over_time(ha_downtime_ratio[89s])
+              )
+              * ignoring (fingerprint) group_left () (
+                ha_since_last_failure_seconds{exported_service=""} < bool 75 or 0 * ha_downtime_ratio{exported_service=""}
+              )
             )
-            * (ha_since_last_failure_seconds{exported_service=""} < bool 75 or 0 * ha_downtime_ratio{exported_service=""})
           )
 
       # Each outage may be too short for its own alert, but together they do as much harm as a long one. Thresholds:
@@ -394,8 +466,7 @@ groups:
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
       # The longest duration that an exporter reports, because a restart without state resets it. An exporter that sees a
-      # blocked name does not overrule it, because the Pi-hole's upstream may block that name. Only an exporter with access
-      # to the API knows that blocking was switched off.
+      # blocked name does not overrule it, because the Pi-hole's upstream may block that name.
       - alert: PiholeBlockingOff
         expr: >-
           (
@@ -418,10 +489,8 @@ groups:
             > on (namespace, env, environment, team) group_left ()
               max by (namespace, env, environment, team) (pihole_blocking_off_objective_seconds)
           )
-          and (
-            max by (namespace, env, environment, team, pihole) (
-              pihole_state{state="blocking_off"} and present_over_time(pihole_state[89s])
-            ) == 1
+          and on (namespace, env, environment, team, pihole) (
+            (pihole_state{state="blocking_off"} and present_over_time(pihole_state[89s])) == 1
           )
         keep_firing_for: 2m
         labels:
@@ -500,37 +569,71 @@ groups:
       # The Pi-holes and shared addresses of which it is unknown whether they resolve names.
       - record: pihole:without_verdict
         expr: >-
-          (
-            max by (namespace, env, environment, team, service, scope) (
-              ha_look_interval_seconds{service="dns",exported_service=""}
+          max by (namespace, env, environment, team, service, scope) (
+            (
+              (
+                ha_look_interval_seconds{service=~"dns|dns_route",exported_service=""}
+                * on (namespace, env, environment, team, job, instance, scope) group_left (fingerprint)
+                  topk by (namespace, env, environment, team, job, instance, scope) (1, pihole_target_info)
+              )
+              or on (namespace, env, environment, team, job, instance, scope)
+                ha_look_interval_seconds{service=~"dns|dns_route",exported_service=""}
             )
-            unless max by (namespace, env, environment, team, service, scope) (
-              ha_service_up{service="dns",exported_service=""} and present_over_time(ha_service_up[89s])
-            )
-            unless on (namespace, env, environment, team, scope) (
-              label_replace(
-                max by (namespace, env, environment, team, pihole) (pihole_dns_up and present_over_time(pihole_dns_up[89s])),
+            unless on (namespace, env, environment, team, scope, fingerprint) (
+              (
+                (
+                  (
+                    ha_service_up{service=~"dns|dns_route",exported_service=""}
+                    * on (namespace, env, environment, team, job, instance, scope) group_left (fingerprint)
+                      topk by (namespace, env, environment, team, job, instance, scope) (1, pihole_target_info)
+                  )
+                  or on (namespace, env, environment, team, job, instance, scope)
+                    ha_service_up{service=~"dns|dns_route",exported_service=""}
+                )
+                and ignoring (fingerprint) present_over_time(ha_service_up[89s])
+              )
+              or label_replace(
+                max by (namespace, env, environment, team, pihole, fingerprint) (
+                  (
+                    (
+                      pihole_dns_up
+                      * on (namespace, env, environment, team, job, instance, pihole) group_left (fingerprint)
+                        topk by (namespace, env, environment, team, job, instance, pihole) (1, pihole_target_info)
+                    )
+                    or on (namespace, env, environment, team, job, instance, pihole) pihole_dns_up
+                  )
+                  and ignoring (fingerprint) present_over_time(pihole_dns_up[89s])
+                ),
                 "scope", "$1", "pihole", "(.+)"
               )
               or label_replace(
-                max by (namespace, env, environment, team) (pihole_dns_up and present_over_time(pihole_dns_up[89s])),
-                "scope", "all", "", ""
+                max by (namespace, env, environment, team, route, fingerprint) (
+                  (
+                    (
+                      pihole_route_dns_up
+                      * on (namespace, env, environment, team, job, instance, route) group_left (fingerprint)
+                        topk by (namespace, env, environment, team, job, instance, route) (1, pihole_target_info)
+                    )
+                    or on (namespace, env, environment, team, job, instance, route) pihole_route_dns_up
+                  )
+                  and ignoring (fingerprint) present_over_time(pihole_route_dns_up[89s])
+                ),
+                "scope", "$1", "route", "(.+)"
               )
-              or (pihole:only_defective and present_over_time(pihole:only_defective[89s]))
             )
           )
-          or (
+          unless on (namespace, env, environment, team, scope) (
+            (pihole:only_defective and present_over_time(pihole:only_defective[89s]))
+            or label_replace(
+              max by (namespace, env, environment, team) (pihole_dns_up and present_over_time(pihole_dns_up[89s])),
+              "scope", "all", "", ""
+            )
+          )
+          unless (
             max by (namespace, env, environment, team, service, scope) (
               ha_look_interval_seconds{service="dns_route",exported_service=""}
             )
-            unless on (namespace, env, environment, team, scope) label_replace(
-              pihole_route_dns_up and present_over_time(pihole_route_dns_up[89s]),
-              "scope", "$1", "route", "(.+)"
-            )
-            unless on (namespace, env, environment, team, service, scope) (
-              ha_service_up{service="dns_route",exported_service=""} and present_over_time(ha_service_up[89s])
-            )
-            and on (namespace, env, environment, team) (pihole_dns_up and present_over_time(pihole_dns_up[89s]))
+            unless on (namespace, env, environment, team) (pihole_dns_up and present_over_time(pihole_dns_up[89s]))
           )
 
       # When the fault began, also if its alert is held back.
@@ -667,45 +770,6 @@ groups:
             "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks" }}runbooks/PiholeNoExporter.md{{ end }}
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PiholeNoExporter.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-ha-overview{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
-      # Rules that do not find the exporter's labels can miss an outage.
-      - alert: ExporterLabelsRenamed
-        expr: >-
-          group by (namespace, env, environment, team, job) (
-            ha_look_interval_seconds{exported_service=~"dns|dns_route|dns_redundancy"}
-            or ha_look_interval_seconds{service=~"dns|dns_route|dns_redundancy",exported_scope!="",exported_service=""}
-            or pihole_config_drift_items{exported_component!=""}
-            or pihole_config_drift_items{exported_reference!=""}
-            or pihole_lists{exported_enabled!=""}
-            or pihole_lists{exported_status!=""}
-            or pihole_api_endpoint_up{exported_path!=""}
-            or pihole_dns_up{exported_pihole!=""}
-            or pihole_state{exported_state!=""}
-            or pihole_degraded{exported_reason!=""}
-            or pihole_route_dns_up{exported_route!=""}
-          )
-        for: 1m
-        keep_firing_for: 2m
-        labels:
-          severity: critical
-          priority: P1
-          component: dns
-          site: all
-        annotations:
-          summary: "{{ $labels.job }}: Prometheus renames the exporter's labels to exported_*; set honor_labels: true"
-          description: >-
-            The target has a label that the exporter also uses, usually `service` or `endpoint`. Dashboards and reports are
-            incomplete, and alerts may be late or missing. Set `honor_labels: true` in the scrape configuration, or
-            `honorLabels: true` in the ServiceMonitor or PodMonitor. If the platform overrides that setting, drop the
-            target's labels instead: `relabelings: [{action: labeldrop, regex: service|endpoint}]`. Add each other label that
-            has become `exported_*` to that regex.{{ with query "sentinel:links{runbooks!=''}" }} {{ first . | label
-            "runbooks" }}runbooks/ExporterLabelsRenamed.md{{ end }}
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/ExporterLabelsRenamed.md{{ end }}
           dashboard_url: >-
             {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-ha-overview{{ end }}
           status_url: >-
@@ -925,11 +989,33 @@ groups:
       # A state counts if every exporter that sees the Pi-hole reports it.
       - alert: PiholeDown
         expr: >-
-          max by (namespace, env, environment, team, pihole) (pihole_dns_up and present_over_time(pihole_dns_up[89s])) == 0
-          unless on (namespace, env, environment, team, pihole) (
-            min by (namespace, env, environment, team, pihole, state) (
-              pihole_state{state="upstream_dead"} and present_over_time(pihole_state[89s])
-            ) == 1
+          max by (namespace, env, environment, team, pihole) (
+            (
+              max by (namespace, env, environment, team, pihole, fingerprint) (
+                (
+                  (
+                    pihole_dns_up
+                    * on (namespace, env, environment, team, job, instance, pihole) group_left (fingerprint)
+                      topk by (namespace, env, environment, team, job, instance, pihole) (1, pihole_target_info)
+                  )
+                  or on (namespace, env, environment, team, job, instance, pihole) pihole_dns_up
+                )
+                and ignoring (fingerprint) present_over_time(pihole_dns_up[89s])
+              ) == 0
+            )
+            unless on (namespace, env, environment, team, pihole, fingerprint) (
+              min by (namespace, env, environment, team, pihole, fingerprint, state) (
+                (
+                  (
+                    pihole_state{state="upstream_dead"}
+                    * on (namespace, env, environment, team, job, instance, pihole) group_left (fingerprint)
+                      topk by (namespace, env, environment, team, job, instance, pihole) (1, pihole_target_info)
+                  )
+                  or on (namespace, env, environment, team, job, instance, pihole) pihole_state{state="upstream_dead"}
+                )
+                and ignoring (fingerprint) present_over_time(pihole_state[89s])
+              ) == 1
+            )
           )
         for: 90s
         keep_firing_for: 1m
@@ -940,14 +1026,23 @@ groups:
           site: all
         annotations:
           summary: >-
-            {{ $labels.pihole }}: does not resolve names{{ range printf "min by (pihole, state)
-            (pihole_state{pihole=%q,namespace=%q,env=%q,environment=%q,team=%q} and
+            {{ $labels.pihole }}: does not resolve names{{ range printf "min by (pihole, fingerprint, state)
+            ((pihole_state{pihole=%q,state!='ok',namespace=%q,env=%q,environment=%q,team=%q} * on (job, instance, pihole)
+            group_left (fingerprint) topk by (job, instance, pihole) (1,
+            pihole_target_info{pihole=%q,namespace=%q,env=%q,environment=%q,team=%q}) or on (job, instance, pihole)
+            pihole_state{pihole=%q,state!='ok',namespace=%q,env=%q,environment=%q,team=%q}) and ignoring (fingerprint)
             present_over_time(pihole_state{namespace=%q,env=%q,environment=%q,team=%q}[89s])) == 1" $labels.pihole
-            $labels.namespace $labels.env $labels.environment $labels.team $labels.namespace $labels.env $labels.environment
-            $labels.team | query }}, {{ .Labels.state }}{{ end }}{{ with printf "group by (cause, who, is)
+            $labels.namespace $labels.env $labels.environment $labels.team $labels.pihole $labels.namespace $labels.env
+            $labels.environment $labels.team $labels.pihole $labels.namespace $labels.env $labels.environment $labels.team
+            $labels.namespace $labels.env $labels.environment $labels.team | query }}, {{ .Labels.state }}{{ end }}{{ with
+            printf "group by (cause, who, is)
             (ha_cause_level_info{service=~'dns|dns_route',scope=%q,cause_alert=~'PiholeDown',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
             $labels.pihole $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" |
             sortByLabel "cause" }}{{ with first . }}: {{ .Labels.is }}{{ with .Labels.who }} ({{ . }}){{ end }}{{ end }}{{
+            end }}{{ with printf "group by (instance) (pihole_dns_up{pihole=%q,namespace=%q,env=%q,environment=%q,team=%q} ==
+            0 and on () pihole_dns_up{pihole=%q,namespace=%q,env=%q,environment=%q,team=%q} == 1)" $labels.pihole
+            $labels.namespace $labels.env $labels.environment $labels.team $labels.pihole $labels.namespace $labels.env
+            $labels.environment $labels.team | query | sortByLabel "instance" }}; seen by {{ first . | label "instance" }}{{
             end }}
           description: >-
             The mandatory DNS probes fail. Clients that query this Pi-hole wait for a timeout. The status page says what to
@@ -970,8 +1065,19 @@ groups:
                 (
                   0
                   * (
-                    min by (namespace, env, environment, team, pihole, state) (
-                      pihole_state{state="upstream_dead"} and present_over_time(pihole_state[89s])
+                    max by (namespace, env, environment, team, pihole, state) (
+                      min by (namespace, env, environment, team, pihole, fingerprint, state) (
+                        (
+                          (
+                            pihole_state{state="upstream_dead"}
+                            * on (namespace, env, environment, team, job, instance, pihole) group_left (fingerprint)
+                              topk by (namespace, env, environment, team, job, instance, pihole) (1, pihole_target_info)
+                          )
+                          or on (namespace, env, environment, team, job, instance, pihole)
+                            pihole_state{state="upstream_dead"}
+                        )
+                        and ignoring (fingerprint) present_over_time(pihole_state[89s])
+                      )
                     ) == 1
                   )
                 ) + 1e9,
@@ -985,8 +1091,18 @@ groups:
       - alert: PiholeUpstreamDead
         expr: >-
           (
-            min by (namespace, env, environment, team, pihole, state) (
-              pihole_state{state="upstream_dead"} and present_over_time(pihole_state[89s])
+            max by (namespace, env, environment, team, pihole, state) (
+              min by (namespace, env, environment, team, pihole, fingerprint, state) (
+                (
+                  (
+                    pihole_state{state="upstream_dead"}
+                    * on (namespace, env, environment, team, job, instance, pihole) group_left (fingerprint)
+                      topk by (namespace, env, environment, team, job, instance, pihole) (1, pihole_target_info)
+                  )
+                  or on (namespace, env, environment, team, job, instance, pihole) pihole_state{state="upstream_dead"}
+                )
+                and ignoring (fingerprint) present_over_time(pihole_state[89s])
+              )
             ) == 1
           )
           unless (
@@ -1028,12 +1144,23 @@ groups:
       # A rate limit is meant to refuse a noisy client.
       - alert: PiholeDegraded
         expr: >-
-          (
-            min by (namespace, env, environment, team, pihole, reason) (
-              pihole_degraded{reason!="client_rate_limited"} and present_over_time(pihole_degraded[89s])
-            ) == 1
+          max by (namespace, env, environment, team, pihole, reason) (
+            (
+              min by (namespace, env, environment, team, pihole, fingerprint, reason) (
+                (
+                  (
+                    pihole_degraded{reason!="client_rate_limited"}
+                    * on (namespace, env, environment, team, job, instance, pihole) group_left (fingerprint)
+                      topk by (namespace, env, environment, team, job, instance, pihole) (1, pihole_target_info)
+                  )
+                  or on (namespace, env, environment, team, job, instance, pihole)
+                    pihole_degraded{reason!="client_rate_limited"}
+                )
+                and ignoring (fingerprint) present_over_time(pihole_degraded[89s])
+              ) == 1
+            )
+            unless on (namespace, env, environment, team, pihole, fingerprint) pihole:failed
           )
-          unless on (namespace, env, environment, team, pihole) pihole:not_resolving
         for: 3m
         keep_firing_for: 1m
         labels:
@@ -1136,41 +1263,94 @@ groups:
       - alert: PiholeFilteringBroken
         expr: >-
           (
-            (
+            max by (namespace, env, environment, team, pihole) (
               (
-                max by (namespace, env, environment, team, pihole) (pihole_dns_up and present_over_time(pihole_dns_up[89s]))
-                == 1
+                max by (namespace, env, environment, team, pihole, fingerprint) (
+                  (
+                    (
+                      pihole_dns_up
+                      * on (namespace, env, environment, team, job, instance, pihole) group_left (fingerprint)
+                        topk by (namespace, env, environment, team, job, instance, pihole) (1, pihole_target_info)
+                    )
+                    or on (namespace, env, environment, team, job, instance, pihole) pihole_dns_up
+                  )
+                  and ignoring (fingerprint) present_over_time(pihole_dns_up[89s])
+                ) == 1
               )
-              and on (namespace, env, environment, team, pihole) label_replace(
-                max by (namespace, env, environment, team, service, scope) (
-                  ha_service_up{service="dns",exported_service=""} and present_over_time(ha_service_up[89s])
+              and on (namespace, env, environment, team, pihole, fingerprint) label_replace(
+                max by (namespace, env, environment, team, scope, fingerprint) (
+                  (
+                    (
+                      ha_service_up{service=~"dns|dns_route",exported_service=""}
+                      * on (namespace, env, environment, team, job, instance, scope) group_left (fingerprint)
+                        topk by (namespace, env, environment, team, job, instance, scope) (1, pihole_target_info)
+                    )
+                    or on (namespace, env, environment, team, job, instance, scope)
+                      ha_service_up{service=~"dns|dns_route",exported_service=""}
+                  )
+                  and ignoring (fingerprint) present_over_time(ha_service_up[89s])
                 ) == 0,
                 "pihole", "$1", "scope", "(.+)"
               )
-              unless on (namespace, env, environment, team, pihole) (
+              unless on (namespace, env, environment, team, pihole, fingerprint) (
                 (
-                  max by (namespace, env, environment, team, pihole) (
-                    pihole_state{state="blocking_off"} and present_over_time(pihole_state[89s])
+                  max by (namespace, env, environment, team, pihole, fingerprint) (
+                    (
+                      (
+                        pihole_state{state="blocking_off"}
+                        * on (namespace, env, environment, team, job, instance, pihole) group_left (fingerprint)
+                          topk by (namespace, env, environment, team, job, instance, pihole) (1, pihole_target_info)
+                      )
+                      or on (namespace, env, environment, team, job, instance, pihole) pihole_state{state="blocking_off"}
+                    )
+                    and ignoring (fingerprint) present_over_time(pihole_state[89s])
                   ) == 1
                 )
                 or (
-                  min by (namespace, env, environment, team, pihole, state) (
-                    pihole_state{state="upstream_dead"} and present_over_time(pihole_state[89s])
+                  min by (namespace, env, environment, team, pihole, fingerprint, state) (
+                    (
+                      (
+                        pihole_state{state="upstream_dead"}
+                        * on (namespace, env, environment, team, job, instance, pihole) group_left (fingerprint)
+                          topk by (namespace, env, environment, team, job, instance, pihole) (1, pihole_target_info)
+                      )
+                      or on (namespace, env, environment, team, job, instance, pihole) pihole_state{state="upstream_dead"}
+                    )
+                    and ignoring (fingerprint) present_over_time(pihole_state[89s])
                   ) == 1
                 )
               )
             )
             or label_replace(
-              (
-                max by (namespace, env, environment, team, route) (
-                  pihole_route_dns_up and present_over_time(pihole_route_dns_up[89s])
-                ) == 1
-              )
-              and on (namespace, env, environment, team, route) label_replace(
-                max by (namespace, env, environment, team, scope) (
-                  ha_service_up{service="dns_route",exported_service=""} and present_over_time(ha_service_up[89s])
-                ) == 0,
-                "route", "$1", "scope", "(.+)"
+              max by (namespace, env, environment, team, route) (
+                (
+                  max by (namespace, env, environment, team, route, fingerprint) (
+                    (
+                      (
+                        pihole_route_dns_up
+                        * on (namespace, env, environment, team, job, instance, route) group_left (fingerprint)
+                          topk by (namespace, env, environment, team, job, instance, route) (1, pihole_target_info)
+                      )
+                      or on (namespace, env, environment, team, job, instance, route) pihole_route_dns_up
+                    )
+                    and ignoring (fingerprint) present_over_time(pihole_route_dns_up[89s])
+                  ) == 1
+                )
+                and on (namespace, env, environment, team, route, fingerprint) label_replace(
+                  max by (namespace, env, environment, team, scope, fingerprint) (
+                    (
+                      (
+                        ha_service_up{service=~"dns|dns_route",exported_service=""}
+                        * on (namespace, env, environment, team, job, instance, scope) group_left (fingerprint)
+                          topk by (namespace, env, environment, team, job, instance, scope) (1, pihole_target_info)
+                      )
+                      or on (namespace, env, environment, team, job, instance, scope)
+                        ha_service_up{service=~"dns|dns_route",exported_service=""}
+                    )
+                    and ignoring (fingerprint) present_over_time(ha_service_up[89s])
+                  ) == 0,
+                  "route", "$1", "scope", "(.+)"
+                )
               )
               unless on (namespace, env, environment, team) (
                 max by (namespace, env, environment, team, service, scope) (
@@ -1181,8 +1361,16 @@ groups:
             )
             or (
               max by (namespace, env, environment, team, pihole) (
-                min by (namespace, env, environment, team, pihole, state) (
-                  pihole_state{state="filtering_broken"} and present_over_time(pihole_state[89s])
+                min by (namespace, env, environment, team, pihole, fingerprint, state) (
+                  (
+                    (
+                      pihole_state{state="filtering_broken"}
+                      * on (namespace, env, environment, team, job, instance, pihole) group_left (fingerprint)
+                        topk by (namespace, env, environment, team, job, instance, pihole) (1, pihole_target_info)
+                    )
+                    or on (namespace, env, environment, team, job, instance, pihole) pihole_state{state="filtering_broken"}
+                  )
+                  and ignoring (fingerprint) present_over_time(pihole_state[89s])
                 )
               ) == 1
             )
@@ -1221,19 +1409,43 @@ groups:
       - alert: PiholeApiDead
         expr: >-
           (
-            min by (namespace, env, environment, team, pihole, state) (
-              pihole_state{state="api_dead_dns_alive"} and present_over_time(pihole_state[89s])
+            max by (namespace, env, environment, team, pihole, state) (
+              min by (namespace, env, environment, team, pihole, fingerprint, state) (
+                (
+                  (
+                    pihole_state{state="api_dead_dns_alive"}
+                    * on (namespace, env, environment, team, job, instance, pihole) group_left (fingerprint)
+                      topk by (namespace, env, environment, team, job, instance, pihole) (1, pihole_target_info)
+                  )
+                  or on (namespace, env, environment, team, job, instance, pihole) pihole_state{state="api_dead_dns_alive"}
+                )
+                and ignoring (fingerprint) present_over_time(pihole_state[89s])
+              )
             ) == 1
           )
-          or (
+          or max by (namespace, env, environment, team, pihole, path) (
             (
-              max by (namespace, env, environment, team, pihole, path) (
-                max_over_time(pihole_api_endpoint_up{path=~"/api/(info/messages|config)"}[15m])
+              max by (namespace, env, environment, team, pihole, fingerprint, path) (
+                (
+                  max_over_time(pihole_api_endpoint_up{path=~"/api/(info/messages|config)"}[15m])
+                  * on (namespace, env, environment, team, job, instance, pihole) group_left (fingerprint)
+                    topk by (namespace, env, environment, team, job, instance, pihole) (1, pihole_target_info)
+                )
+                or on (namespace, env, environment, team, job, instance, pihole)
+                  max_over_time(pihole_api_endpoint_up{path=~"/api/(info/messages|config)"}[15m])
               ) == 0
             )
-            and on (namespace, env, environment, team, pihole) (
-              min by (namespace, env, environment, team, pihole, state) (
-                pihole_state{state="ok"} and present_over_time(pihole_state[89s])
+            and on (namespace, env, environment, team, pihole, fingerprint) (
+              min by (namespace, env, environment, team, pihole, fingerprint, state) (
+                (
+                  (
+                    pihole_state{state="ok"}
+                    * on (namespace, env, environment, team, job, instance, pihole) group_left (fingerprint)
+                      topk by (namespace, env, environment, team, job, instance, pihole) (1, pihole_target_info)
+                  )
+                  or on (namespace, env, environment, team, job, instance, pihole) pihole_state{state="ok"}
+                )
+                and ignoring (fingerprint) present_over_time(pihole_state[89s])
               ) == 1
             )
           )
@@ -1266,8 +1478,18 @@ groups:
       # A state counts if every exporter that sees the Pi-hole reports it.
       - alert: PiholeApiDenied
         expr: >-
-          min by (namespace, env, environment, team, pihole, state) (
-            pihole_state{state="api_denied"} and present_over_time(pihole_state[89s])
+          max by (namespace, env, environment, team, pihole, state) (
+            min by (namespace, env, environment, team, pihole, fingerprint, state) (
+              (
+                (
+                  pihole_state{state="api_denied"}
+                  * on (namespace, env, environment, team, job, instance, pihole) group_left (fingerprint)
+                    topk by (namespace, env, environment, team, job, instance, pihole) (1, pihole_target_info)
+                )
+                or on (namespace, env, environment, team, job, instance, pihole) pihole_state{state="api_denied"}
+              )
+              and ignoring (fingerprint) present_over_time(pihole_state[89s])
+            )
           ) == 1
         for: 15m
         keep_firing_for: 2m
@@ -1332,7 +1554,17 @@ groups:
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
       - alert: PiholeGravityUnreadable
-        expr: max by (namespace, env, environment, team, pihole) (pihole_gravity_up) == 0
+        expr: >-
+          min by (namespace, env, environment, team, pihole) (
+            max by (namespace, env, environment, team, pihole, fingerprint) (
+              (
+                pihole_gravity_up
+                * on (namespace, env, environment, team, job, instance, pihole) group_left (fingerprint)
+                  topk by (namespace, env, environment, team, job, instance, pihole) (1, pihole_target_info)
+              )
+              or on (namespace, env, environment, team, job, instance, pihole) pihole_gravity_up
+            )
+          ) == 0
         for: 5m
         keep_firing_for: 2m
         labels:
@@ -1356,7 +1588,17 @@ groups:
         expr: >-
           (
             time()
-            - max by (namespace, env, environment, team, pihole) (pihole_gravity_last_update_timestamp_seconds{pihole!=""})
+            - min by (namespace, env, environment, team, pihole) (
+              max by (namespace, env, environment, team, pihole, fingerprint) (
+                (
+                  pihole_gravity_last_update_timestamp_seconds{pihole!=""}
+                  * on (namespace, env, environment, team, job, instance, pihole) group_left (fingerprint)
+                    topk by (namespace, env, environment, team, job, instance, pihole) (1, pihole_target_info)
+                )
+                or on (namespace, env, environment, team, job, instance, pihole)
+                  pihole_gravity_last_update_timestamp_seconds{pihole!=""}
+              )
+            )
           )
           > on (namespace, env, environment, team) group_left ()
             max by (namespace, env, environment, team) (pihole_gravity_age_objective_seconds)
@@ -1430,12 +1672,35 @@ groups:
 
       - alert: PiholeBlockingUnknown
         expr: >-
-          max by (namespace, env, environment, team, pihole) (pihole_dns_up and present_over_time(pihole_dns_up[89s])) == 1
-          unless on (namespace, env, environment, team, pihole) label_replace(
-            max by (namespace, env, environment, team, service, scope) (
-              ha_service_up{service="dns",exported_service=""} and present_over_time(ha_service_up[89s])
-            ),
-            "pihole", "$1", "scope", "(.+)"
+          max by (namespace, env, environment, team, pihole) (
+            (
+              max by (namespace, env, environment, team, pihole, fingerprint) (
+                (
+                  (
+                    pihole_dns_up
+                    * on (namespace, env, environment, team, job, instance, pihole) group_left (fingerprint)
+                      topk by (namespace, env, environment, team, job, instance, pihole) (1, pihole_target_info)
+                  )
+                  or on (namespace, env, environment, team, job, instance, pihole) pihole_dns_up
+                )
+                and ignoring (fingerprint) present_over_time(pihole_dns_up[89s])
+              ) == 1
+            )
+            unless on (namespace, env, environment, team, pihole, fingerprint) label_replace(
+              max by (namespace, env, environment, team, scope, fingerprint) (
+                (
+                  (
+                    ha_service_up{service=~"dns|dns_route",exported_service=""}
+                    * on (namespace, env, environment, team, job, instance, scope) group_left (fingerprint)
+                      topk by (namespace, env, environment, team, job, instance, scope) (1, pihole_target_info)
+                  )
+                  or on (namespace, env, environment, team, job, instance, scope)
+                    ha_service_up{service=~"dns|dns_route",exported_service=""}
+                )
+                and ignoring (fingerprint) present_over_time(ha_service_up[89s])
+              ),
+              "pihole", "$1", "scope", "(.+)"
+            )
           )
         for: 1h
         keep_firing_for: 2m
@@ -1689,6 +1954,45 @@ groups:
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/ServerCertificateExpiring.md{{ end }}
           dashboard_url: >-
             {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      # Rules that do not find the exporter's labels can miss an outage.
+      - alert: ExporterLabelsRenamed
+        expr: >-
+          group by (namespace, env, environment, team, job) (
+            ha_look_interval_seconds{exported_service=~"dns|dns_route|dns_redundancy"}
+            or ha_look_interval_seconds{service=~"dns|dns_route|dns_redundancy",exported_scope!="",exported_service=""}
+            or pihole_config_drift_items{exported_component!=""}
+            or pihole_config_drift_items{exported_reference!=""}
+            or pihole_lists{exported_enabled!=""}
+            or pihole_lists{exported_status!=""}
+            or pihole_api_endpoint_up{exported_path!=""}
+            or pihole_dns_up{exported_pihole!=""}
+            or pihole_state{exported_state!=""}
+            or pihole_degraded{exported_reason!=""}
+            or pihole_route_dns_up{exported_route!=""}
+          )
+        for: 1m
+        keep_firing_for: 2m
+        labels:
+          severity: critical
+          priority: P1
+          component: dns
+          site: all
+        annotations:
+          summary: "{{ $labels.job }}: Prometheus renames the exporter's labels to exported_*; set honor_labels: true"
+          description: >-
+            The target has a label that the exporter also uses, usually `service` or `endpoint`. Dashboards and reports are
+            incomplete, and alerts may be late or missing. Set `honor_labels: true` in the scrape configuration, or
+            `honorLabels: true` in the ServiceMonitor or PodMonitor. If the platform overrides that setting, drop the
+            target's labels instead: `relabelings: [{action: labeldrop, regex: service|endpoint}]`. Add each other label that
+            has become `exported_*` to that regex.{{ with query "sentinel:links{runbooks!=''}" }} {{ first . | label
+            "runbooks" }}runbooks/ExporterLabelsRenamed.md{{ end }}
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/ExporterLabelsRenamed.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-ha-overview{{ end }}
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 

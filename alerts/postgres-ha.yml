@@ -2657,90 +2657,6 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # Rules that do not find the exporter's labels can miss an outage.
-      - alert: ExporterLabelsRenamed
-        expr: >-
-          group by (namespace, env, environment, team, job) (
-            ha_look_interval_seconds{exported_service=~"postgres.*"}
-            or ha_look_interval_seconds{service=~"postgres.*",exported_scope!="",exported_service=""}
-            or postgres_ha_member_up{exported_pg_cluster!=""}
-            or postgres_ha_member_up{exported_target_site!=""}
-            or postgres_ha_member_up{exported_member!=""}
-            or postgres_ha_haproxy_routing_mismatch{exported_haproxy!=""}
-            or postgres_ha_haproxy_routing_mismatch{exported_proxy!=""}
-            or postgres_ha_haproxy_routing_mismatch{exported_server!=""}
-            or postgres_ha_route_state_seconds_total{exported_route!=""}
-            or postgres_ha_route_state_seconds_total{exported_session!=""}
-            or sentinel_exporter_collector_doubted{collector=~"patroni|haproxy|etcd_watch",exported_target!=""}
-            or postgres_ha_member_state{exported_state!=""}
-            or postgres_ha_etcd_up{exported_endpoint!=""}
-            or postgres_ha_patroni_role{exported_role!=""}
-            or postgres_ha_application_connections{exported_application!=""}
-            or postgres_ha_slot_retained_bytes{exported_slot!=""}
-            or postgres_ha_incidents_total{exported_kind!=""}
-            or postgres_ha_pgbouncer_up{exported_pgbouncer!=""}
-            or postgres_ha_sequence_used_ratio{exported_sequence!=""}
-            or ha_failed_machine_info{exported_failed_machine!="",exported_service=""}
-          )
-        for: 1m
-        keep_firing_for: 2m
-        labels:
-          severity: critical
-          priority: P1
-          component: postgres
-          site: all
-        annotations:
-          summary: "{{ $labels.job }}: Prometheus renames the exporter's labels to exported_*; set honor_labels: true"
-          description: >-
-            The target has a label that the exporter also uses, usually `service` or `endpoint`. Dashboards and reports are
-            incomplete, and alerts may be late or missing. Set `honor_labels: true` in the scrape configuration, or
-            `honorLabels: true` in the ServiceMonitor or PodMonitor. If the platform overrides that setting, drop the
-            target's labels instead: `relabelings: [{action: labeldrop, regex: service|endpoint}]`. Add each other label that
-            has become `exported_*` to that regex.{{ with query "sentinel:links{runbooks!=''}" }} {{ first . | label
-            "runbooks" }}runbooks/ExporterLabelsRenamed.md{{ end }}
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/ExporterLabelsRenamed.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-ha-overview{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
-      # The members of one cluster have the same system identifier.
-      - alert: ServiceNameConflict
-        expr: >-
-          count by (namespace, env, environment, team, pg_cluster) (
-            group without (system_identifier, target_site, member, server_version, host, port, exported_host, exported_port) (
-              postgres_ha_member_info
-            )
-          )
-          > max by (namespace, env, environment, team, pg_cluster) (
-            count by (namespace, env, environment, team, pg_cluster, system_identifier) (
-              group without (target_site, member, server_version, host, port, exported_host, exported_port) (
-                postgres_ha_member_info
-              )
-            )
-          )
-        for: 5m
-        keep_firing_for: 2m
-        labels:
-          severity: critical
-          priority: P1
-          component: postgres
-          site: all
-        annotations:
-          summary: "{{ $labels.pg_cluster }}: exporters use this name for different servers"
-          description: >-
-            The rules treat exporters with the same name as observers of one service, so a healthy service hides an outage of
-            the other one. Give the targets different values of a kept label, such as `env`, or give the services different
-            names.{{ with query "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks"
-            }}runbooks/ServiceNameConflict.md{{ end }}
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/ServiceNameConflict.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-ha-overview?var-scope={{ $labels.pg_cluster }}{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
       # The newest change of leader that any exporter reports, with its names. An exporter that missed the change dates it
       # later, so one that observed it takes precedence, and has a minute in which to be scraped.
       - record: postgres:last_failover_timestamp_seconds
@@ -4415,6 +4331,110 @@ groups:
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/ServerCertificateExpiring.md{{ end }}
           dashboard_url: >-
             {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      # Rules that do not find the exporter's labels can miss an outage.
+      - alert: ExporterLabelsRenamed
+        expr: >-
+          group by (namespace, env, environment, team, job) (
+            ha_look_interval_seconds{exported_service=~"postgres.*"}
+            or ha_look_interval_seconds{service=~"postgres.*",exported_scope!="",exported_service=""}
+            or postgres_ha_member_up{exported_pg_cluster!=""}
+            or postgres_ha_member_up{exported_target_site!=""}
+            or postgres_ha_member_up{exported_member!=""}
+            or postgres_ha_haproxy_routing_mismatch{exported_haproxy!=""}
+            or postgres_ha_haproxy_routing_mismatch{exported_proxy!=""}
+            or postgres_ha_haproxy_routing_mismatch{exported_server!=""}
+            or postgres_ha_route_state_seconds_total{exported_route!=""}
+            or postgres_ha_route_state_seconds_total{exported_session!=""}
+            or sentinel_exporter_collector_doubted{collector=~"patroni|haproxy|etcd_watch",exported_target!=""}
+            or postgres_ha_member_state{exported_state!=""}
+            or postgres_ha_etcd_up{exported_endpoint!=""}
+            or postgres_ha_patroni_role{exported_role!=""}
+            or postgres_ha_application_connections{exported_application!=""}
+            or postgres_ha_slot_retained_bytes{exported_slot!=""}
+            or postgres_ha_incidents_total{exported_kind!=""}
+            or postgres_ha_pgbouncer_up{exported_pgbouncer!=""}
+            or postgres_ha_sequence_used_ratio{exported_sequence!=""}
+            or ha_failed_machine_info{exported_failed_machine!="",exported_service=""}
+          )
+        for: 1m
+        keep_firing_for: 2m
+        labels:
+          severity: critical
+          priority: P1
+          component: postgres
+          site: all
+        annotations:
+          summary: "{{ $labels.job }}: Prometheus renames the exporter's labels to exported_*; set honor_labels: true"
+          description: >-
+            The target has a label that the exporter also uses, usually `service` or `endpoint`. Dashboards and reports are
+            incomplete, and alerts may be late or missing. Set `honor_labels: true` in the scrape configuration, or
+            `honorLabels: true` in the ServiceMonitor or PodMonitor. If the platform overrides that setting, drop the
+            target's labels instead: `relabelings: [{action: labeldrop, regex: service|endpoint}]`. Add each other label that
+            has become `exported_*` to that regex.{{ with query "sentinel:links{runbooks!=''}" }} {{ first . | label
+            "runbooks" }}runbooks/ExporterLabelsRenamed.md{{ end }}
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/ExporterLabelsRenamed.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-ha-overview{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      # The members of one cluster have the same system identifier. So has a physical copy, but its leader has started at
+      # another time. An exporter that sees both leaders reports a split brain instead.
+      - alert: ServiceNameConflict
+        expr: >-
+          (
+            count by (namespace, env, environment, team, pg_cluster) (
+              group without (system_identifier, target_site, member, server_version, host, port, exported_host, exported_port) (
+                postgres_ha_member_info
+              )
+            )
+            > max by (namespace, env, environment, team, pg_cluster) (
+              count by (namespace, env, environment, team, pg_cluster, system_identifier) (
+                group without (target_site, member, server_version, host, port, exported_host, exported_port) (
+                  postgres_ha_member_info
+                )
+              )
+            )
+          )
+          or (
+            (
+              max by (namespace, env, environment, team, pg_cluster) (
+                postgres_ha_member_start_timestamp_seconds
+                and ignoring (state) (
+                  (postgres_ha_member_state{state="primary"} and present_over_time(postgres_ha_member_state[89s])) == 1
+                )
+              )
+              > min by (namespace, env, environment, team, pg_cluster) (
+                postgres_ha_member_start_timestamp_seconds
+                and ignoring (state) (
+                  (postgres_ha_member_state{state="primary"} and present_over_time(postgres_ha_member_state[89s])) == 1
+                )
+              )
+            )
+            unless on (namespace, env, environment, team, pg_cluster) postgres_ha_writable_members > 1
+          )
+        for: 5m
+        keep_firing_for: 2m
+        labels:
+          severity: critical
+          priority: P1
+          component: postgres
+          site: all
+        annotations:
+          summary: "{{ $labels.pg_cluster }}: exporters use this name for different servers"
+          description: >-
+            The rules treat exporters with the same name as observers of one service, so a healthy service hides an outage of
+            the other one. Give the targets different values of a kept label, such as `env`, or give the services different
+            names.{{ with query "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks"
+            }}runbooks/ServiceNameConflict.md{{ end }}
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/ServiceNameConflict.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-ha-overview?var-scope={{ $labels.pg_cluster }}{{ end }}
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 

@@ -2222,116 +2222,6 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # Rules that do not find the exporter's labels can miss an outage.
-      - alert: ExporterLabelsRenamed
-        expr: >-
-          group by (namespace, env, environment, team, job) (
-            ha_look_interval_seconds{exported_service=~"redis|redis_rw"}
-            or ha_look_interval_seconds{service=~"redis|redis_rw",exported_scope!="",exported_service=""}
-            or redis_sentinel_node_up{exported_master_name!=""}
-            or redis_sentinel_node_up{exported_node!=""}
-            or redis_sentinel_answering_sentinels{exported_deployment!=""}
-            or redis_sentinel_sentinel_up{exported_sentinel!=""}
-            or redis_sentinel_config_mismatch{exported_key!=""}
-            or redis_sentinel_events_total{exported_event!=""}
-            or redis_sentinel_incidents_total{exported_kind!=""}
-            or redis_sentinel_failover_blocked{exported_reason!=""}
-            or redis_sentinel_node_errors_total{exported_error!=""}
-            or redis_sentinel_node_site_info{exported_target_site!=""}
-            or ha_failed_machine_info{exported_failed_machine!="",exported_service=""}
-          )
-        for: 1m
-        keep_firing_for: 2m
-        labels:
-          severity: critical
-          priority: P1
-          component: redis
-          site: all
-        annotations:
-          summary: "{{ $labels.job }}: Prometheus renames the exporter's labels to exported_*; set honor_labels: true"
-          description: >-
-            The target has a label that the exporter also uses, usually `service` or `endpoint`. Dashboards and reports are
-            incomplete, and alerts may be late or missing. Set `honor_labels: true` in the scrape configuration, or
-            `honorLabels: true` in the ServiceMonitor or PodMonitor. If the platform overrides that setting, drop the
-            target's labels instead: `relabelings: [{action: labeldrop, regex: service|endpoint}]`. Add each other label that
-            has become `exported_*` to that regex.{{ with query "sentinel:links{runbooks!=''}" }} {{ first . | label
-            "runbooks" }}runbooks/ExporterLabelsRenamed.md{{ end }}
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/ExporterLabelsRenamed.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-ha-overview{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
-      # Which process each exporter finds at each address.
-      - record: redis:node_run_ids
-        expr: >-
-          group by (namespace, env, environment, team, master_name, node, run_id, job, instance) (
-            (redis_sentinel_node_info{exported_node=""} and present_over_time(redis_sentinel_node_info[89s]))
-            * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
-              topk by (namespace, env, environment, team, job, instance, node) (
-                1,
-                redis_sentinel_node_up{exported_node=""} == 1
-              )
-          )
-
-      # The exporters know no node in common, or find different servers at the same address. During a network partition they
-      # reach different nodes, but still know the same addresses.
-      - alert: ServiceNameConflict
-        expr: >-
-          (
-            max by (namespace, env, environment, team, master_name) (
-              label_replace(
-                count by (namespace, env, environment, team, scope) (
-                  group without (holder) (ha_active{service="redis",exported_service=""})
-                )
-                > max by (namespace, env, environment, team, scope) (
-                  count by (namespace, env, environment, team, scope, holder) (
-                    group without () (ha_active{service="redis",exported_service=""})
-                  )
-                ),
-                "master_name", "$1", "scope", "(.+)"
-              )
-            )
-            unless on (namespace, env, environment, team, master_name) (
-              count by (namespace, env, environment, team, master_name, run_id) (redis:node_run_ids) > 1
-            )
-          )
-          or (
-            max by (namespace, env, environment, team, master_name) (
-              count by (namespace, env, environment, team, master_name, node) (
-                group by (namespace, env, environment, team, master_name, node, run_id) (redis:node_run_ids)
-              )
-            ) > 1
-          )
-        for: 5m
-        keep_firing_for: 2m
-        labels:
-          severity: critical
-          priority: P1
-          component: redis
-          site: all
-        annotations:
-          summary: >-
-            {{ $labels.master_name }}: exporters use this name for different servers{{ range printf "group by (deployment)
-            (redis_sentinel_deployment_info{master_name=%q,deployment!=%q,namespace=%q,env=%q,environment=%q,team=%q})"
-            $labels.master_name $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query }}
-            (deployment {{ .Labels.deployment }}){{ end }}
-          description: >-
-            The rules treat exporters with the same name as observers of one service, so a healthy service hides an outage of
-            the other one. Give the targets different values of a kept label, such as `env`, or give the services different
-            names.{{ with query "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks"
-            }}runbooks/ServiceNameConflict.md{{ end }}
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/ServiceNameConflict.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-ha-overview?var-scope={{ $labels.master_name }}{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
-  - name: redis-sentinel-normal-4
-    interval: 15s
-    rules:
       # The last change of master that each exporter reports, with its names. The next rule remembers them for an hour,
       # because the next change replaces them.
       - record: redis:change_timestamp_seconds
@@ -3893,6 +3783,116 @@ groups:
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/ServerCertificateExpiring.md{{ end }}
           dashboard_url: >-
             {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+  - name: redis-sentinel-slow-2
+    interval: 1m
+    rules:
+      # Rules that do not find the exporter's labels can miss an outage.
+      - alert: ExporterLabelsRenamed
+        expr: >-
+          group by (namespace, env, environment, team, job) (
+            ha_look_interval_seconds{exported_service=~"redis|redis_rw"}
+            or ha_look_interval_seconds{service=~"redis|redis_rw",exported_scope!="",exported_service=""}
+            or redis_sentinel_node_up{exported_master_name!=""}
+            or redis_sentinel_node_up{exported_node!=""}
+            or redis_sentinel_answering_sentinels{exported_deployment!=""}
+            or redis_sentinel_sentinel_up{exported_sentinel!=""}
+            or redis_sentinel_config_mismatch{exported_key!=""}
+            or redis_sentinel_events_total{exported_event!=""}
+            or redis_sentinel_incidents_total{exported_kind!=""}
+            or redis_sentinel_failover_blocked{exported_reason!=""}
+            or redis_sentinel_node_errors_total{exported_error!=""}
+            or redis_sentinel_node_site_info{exported_target_site!=""}
+            or ha_failed_machine_info{exported_failed_machine!="",exported_service=""}
+          )
+        for: 1m
+        keep_firing_for: 2m
+        labels:
+          severity: critical
+          priority: P1
+          component: redis
+          site: all
+        annotations:
+          summary: "{{ $labels.job }}: Prometheus renames the exporter's labels to exported_*; set honor_labels: true"
+          description: >-
+            The target has a label that the exporter also uses, usually `service` or `endpoint`. Dashboards and reports are
+            incomplete, and alerts may be late or missing. Set `honor_labels: true` in the scrape configuration, or
+            `honorLabels: true` in the ServiceMonitor or PodMonitor. If the platform overrides that setting, drop the
+            target's labels instead: `relabelings: [{action: labeldrop, regex: service|endpoint}]`. Add each other label that
+            has become `exported_*` to that regex.{{ with query "sentinel:links{runbooks!=''}" }} {{ first . | label
+            "runbooks" }}runbooks/ExporterLabelsRenamed.md{{ end }}
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/ExporterLabelsRenamed.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-ha-overview{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      # Which process each exporter finds at each address.
+      - record: redis:node_run_ids
+        expr: >-
+          group by (namespace, env, environment, team, master_name, node, run_id, job, instance) (
+            (redis_sentinel_node_info{exported_node=""} and present_over_time(redis_sentinel_node_info[89s]))
+            * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
+              topk by (namespace, env, environment, team, job, instance, node) (
+                1,
+                redis_sentinel_node_up{exported_node=""} == 1
+              )
+          )
+
+      # The exporters know no node in common, or find different servers at the same address. During a network partition they
+      # reach different nodes, but still know the same addresses.
+      - alert: ServiceNameConflict
+        expr: >-
+          (
+            max by (namespace, env, environment, team, master_name) (
+              label_replace(
+                count by (namespace, env, environment, team, scope) (
+                  group without (holder) (ha_active{service="redis",exported_service=""})
+                )
+                > max by (namespace, env, environment, team, scope) (
+                  count by (namespace, env, environment, team, scope, holder) (
+                    group without () (ha_active{service="redis",exported_service=""})
+                  )
+                ),
+                "master_name", "$1", "scope", "(.+)"
+              )
+            )
+            unless on (namespace, env, environment, team, master_name) (
+              count by (namespace, env, environment, team, master_name, run_id) (redis:node_run_ids) > 1
+            )
+          )
+          or (
+            max by (namespace, env, environment, team, master_name) (
+              count by (namespace, env, environment, team, master_name, node) (
+                group by (namespace, env, environment, team, master_name, node, run_id) (redis:node_run_ids)
+              )
+            ) > 1
+          )
+        for: 5m
+        keep_firing_for: 2m
+        labels:
+          severity: critical
+          priority: P1
+          component: redis
+          site: all
+        annotations:
+          summary: >-
+            {{ $labels.master_name }}: exporters use this name for different servers{{ range printf "group by (deployment)
+            (redis_sentinel_deployment_info{master_name=%q,deployment!=%q,namespace=%q,env=%q,environment=%q,team=%q})"
+            $labels.master_name $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query }}
+            (deployment {{ .Labels.deployment }}){{ end }}
+          description: >-
+            The rules treat exporters with the same name as observers of one service, so a healthy service hides an outage of
+            the other one. Give the targets different values of a kept label, such as `env`, or give the services different
+            names.{{ with query "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks"
+            }}runbooks/ServiceNameConflict.md{{ end }}
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/ServiceNameConflict.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-ha-overview?var-scope={{ $labels.master_name }}{{ end }}
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 

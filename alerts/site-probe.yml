@@ -2,6 +2,7 @@
 # fires. README.md explains the conventions, and runbooks/ALERT.md what to do.
 #
 # - `scope` of service "site" is a site, or "all" for all clients. `scope` of service "site_path" is a resolver.
+# - Exporters overrule each other only about a check or resolver with the same `fingerprint` in site_target_info.
 # - The active site is the one to which most resolvers send clients.
 # - No Redis holds back a page on a site, because each site may have one of its own, and no user needs that of the standby.
 #
@@ -1104,20 +1105,34 @@ groups:
               max by (namespace, env, environment, team) (ha_rto_objective_seconds{service="site",exported_service=""})
           )
 
+      # Their clients are not served, for every exporter that queries the same server.
+      - record: site:failing_resolvers
+        expr: >-
+          min by (namespace, env, environment, team, scope) (
+            max by (namespace, env, environment, team, scope, fingerprint) (
+              (
+                (
+                  ha_service_up{service="site_path",exported_service=""}
+                  * on (namespace, env, environment, team, job, instance, scope) group_left (fingerprint)
+                    topk by (namespace, env, environment, team, job, instance, scope) (1, site_target_info)
+                )
+                or on (namespace, env, environment, team, job, instance, scope)
+                  ha_service_up{service="site_path",exported_service=""}
+              )
+              and ignoring (fingerprint) present_over_time(ha_service_up[89s])
+            )
+          ) == 0
+
       # These users have an outage while all others are served. A resolver that fails for every name has another alert, and
-      # so has an outage of all clients, unless it is short. Each resolver has a series that shows whether its clients are
-      # served. Resolvers that time out or respond with an error. Their clients fall back to another one. A site that fails
-      # half of its requests is down and up by chance. While it still serves some, and the share is proven, SiteRequestsFail
-      # reports it. Thresholds: site:failure_ratio = 0.05, site:short_outage_seconds = 45.
+      # so has an outage of all clients, unless it is short. Resolvers that time out or respond with an error. Their clients
+      # fall back to another one. A site that fails half of its requests is down and up by chance. While it still serves
+      # some, and the share is proven, SiteRequestsFail reports it. Each resolver has a series that shows whether its clients
+      # are served. Thresholds: site:failure_ratio = 0.05, site:short_outage_seconds = 45.
       - alert: SiteClientsNotServed
         expr: >-
           (
             (
-              (
-                max by (namespace, env, environment, team, scope) (
-                  ha_service_up{service="site_path",exported_service=""} and present_over_time(ha_service_up[89s])
-                ) == 0
-              )
+              site:failing_resolvers and present_over_time(site:failing_resolvers[89s])
               unless max by (namespace, env, environment, team, scope) (
                 label_join(
                   ha_cause_info{service="site",scope="all",cause=~"resolver_silent|name_error",exported_service=""}
@@ -1314,22 +1329,42 @@ groups:
       # site:repeated_outage_ratio = 0, site:repeated_outages = 0.
       - record: site:lowest_downtime
         expr: >-
-          min by (namespace, env, environment, team, service, scope) (
-            (
-              ha_downtime_ratio{service=~"site.*",exported_service=""} and present_over_time(ha_downtime_ratio[89s])
-              unless on (namespace, env, environment, team, job, instance, scope) (
-                label_replace(site_observer_info, "scope", "$1", "target_site", "(.+)")
-                or label_replace(site_observer_info, "scope", "$1/public", "target_site", "(.+)")
-                or label_replace(
-                  site_observer_info
-                  and on (namespace, env, environment, team, job, instance, target_site)
-                    label_join(ha_active{service="site",scope="all",exported_service=""} == 1, "target_site", "", "holder"),
-                  "scope", "all", "", ""
+          max by (namespace, env, environment, team, service, scope) (
+            min by (namespace, env, environment, team, service, scope, fingerprint) (
+              (
+                (
+                  (
+                    ha_downtime_ratio{service=~"site.*",exported_service=""}
+                    * on (namespace, env, environment, team, job, instance, service, scope) group_left (fingerprint)
+                      topk by (namespace, env, environment, team, job, instance, service, scope) (1, site_target_info)
+                  )
+                  or on (namespace, env, environment, team, job, instance, service, scope)
+                    ha_downtime_ratio{service=~"site.*",exported_service=""}
+                )
+                and ignoring (fingerprint) present_over_time(ha_downtime_ratio[89s])
+                unless on (namespace, env, environment, team, job, instance, scope) (
+                  label_replace(site_observer_info, "scope", "$1", "target_site", "(.+)")
+                  or label_replace(site_observer_info, "scope", "$1/public", "target_site", "(.+)")
+                  or label_replace(
+                    site_observer_info
+                    and on (namespace, env, environment, team, job, instance, target_site)
+                      label_join(ha_active{service="site",scope="all",exported_service=""} == 1, "target_site", "", "holder"),
+                    "scope", "all", "", ""
+                  )
                 )
               )
-            )
-            or on (namespace, env, environment, team, service, scope) (
-              ha_downtime_ratio{service=~"site.*",exported_service=""} and present_over_time(ha_downtime_ratio[89s])
+              or on (namespace, env, environment, team, service, scope, fingerprint) (
+                (
+                  (
+                    ha_downtime_ratio{service=~"site.*",exported_service=""}
+                    * on (namespace, env, environment, team, job, instance, service, scope) group_left (fingerprint)
+                      topk by (namespace, env, environment, team, job, instance, service, scope) (1, site_target_info)
+                  )
+                  or on (namespace, env, environment, team, job, instance, service, scope)
+                    ha_downtime_ratio{service=~"site.*",exported_service=""}
+                )
+                and ignoring (fingerprint) present_over_time(ha_downtime_ratio[89s])
+              )
             )
           )
           and (
@@ -1419,28 +1454,51 @@ groups:
       # network. Thresholds: site:recent_failure_seconds = 75.
       - record: site:failing_again
         expr: >-
-          min by (namespace, env, environment, team, service, scope) (
-            (
+          max by (namespace, env, environment, team, service, scope) (
+            min by (namespace, env, environment, team, service, scope, fingerprint) (
               (
-                ha_downtime_ratio{service=~"site|site_path|site_check",exported_service=""}
-                and present_over_time(ha_downtime_ratio[89s])
-                unless on (namespace, env, environment, team, job, instance, scope) (
-                  label_replace(site_observer_info, "scope", "$1", "target_site", "(.+)")
-                  or label_replace(site_observer_info, "scope", "$1/public", "target_site", "(.+)")
-                  or label_replace(
-                    site_observer_info
-                    and on (namespace, env, environment, team, job, instance, target_site)
-                      label_join(ha_active{service="site",scope="all",exported_service=""} == 1, "target_site", "", "holder"),
-                    "scope", "all", "", ""
+                (
+                  (
+                    (
+                      ha_downtime_ratio{service=~"site|site_path|site_check",exported_service=""}
+                      * on (namespace, env, environment, team, job, instance, service, scope) group_left (fingerprint)
+                        topk by (namespace, env, environment, team, job, instance, service, scope) (1, site_target_info)
+                    )
+                    or on (namespace, env, environment, team, job, instance, service, scope)
+                      ha_downtime_ratio{service=~"site|site_path|site_check",exported_service=""}
+                  )
+                  and ignoring (fingerprint) present_over_time(ha_downtime_ratio[89s])
+                  unless on (namespace, env, environment, team, job, instance, scope) (
+                    label_replace(site_observer_info, "scope", "$1", "target_site", "(.+)")
+                    or label_replace(site_observer_info, "scope", "$1/public", "target_site", "(.+)")
+                    or label_replace(
+                      site_observer_info
+                      and on (namespace, env, environment, team, job, instance, target_site)
+                        label_join(
+                          ha_active{service="site",scope="all",exported_service=""} == 1,
+                          "target_site", "", "holder"
+                        ),
+                      "scope", "all", "", ""
+                    )
                   )
                 )
+                or on (namespace, env, environment, team, service, scope, fingerprint) (
+                  (
+                    (
+                      ha_downtime_ratio{service=~"site|site_path|site_check",exported_service=""}
+                      * on (namespace, env, environment, team, job, instance, service, scope) group_left (fingerprint)
+                        topk by (namespace, env, environment, team, job, instance, service, scope) (1, site_target_info)
+                    )
+                    or on (namespace, env, environment, team, job, instance, service, scope)
+                      ha_downtime_ratio{service=~"site|site_path|site_check",exported_service=""}
+                  )
+                  and ignoring (fingerprint) present_over_time(ha_downtime_ratio[89s])
+                )
               )
-              or on (namespace, env, environment, team, service, scope) (
-                ha_downtime_ratio{service=~"site|site_path|site_check",exported_service=""}
-                and present_over_time(ha_downtime_ratio[89s])
+              * ignoring (fingerprint) group_left () (
+                ha_since_last_failure_seconds{exported_service=""} < bool 75 or 0 * ha_downtime_ratio{exported_service=""}
               )
             )
-            * (ha_since_last_failure_seconds{exported_service=""} < bool 75 or 0 * ha_downtime_ratio{exported_service=""})
           )
 
       # Single failures between successes point to one broken server of several. The lower bound of their share begins the
@@ -1744,6 +1802,52 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
+      # An overloaded server may reject the exporter between its errors, which is no success.
+      - record: site:paging_check_down
+        expr: >-
+          max by (namespace, env, environment, team, target_site, check) (
+            (
+              max by (namespace, env, environment, team, target_site, check, fingerprint) (
+                (
+                  (
+                    (
+                      site_check_up
+                      * on (namespace, env, environment, team, job, instance, target_site, check) group_left (fingerprint)
+                        topk by (namespace, env, environment, team, job, instance, target_site, check) (1, site_target_info)
+                    )
+                    or on (namespace, env, environment, team, job, instance, target_site, check) site_check_up
+                  )
+                  and ignoring (fingerprint) present_over_time(site_check_up[89s])
+                )
+                or (
+                  (
+                    (
+                      (
+                        last_over_time(site_check_up[90s])
+                        * on (namespace, env, environment, team, job, instance, target_site, check) group_left (fingerprint)
+                          topk by (namespace, env, environment, team, job, instance, target_site, check) (
+                            1,
+                            site_target_info
+                          )
+                      )
+                      or on (namespace, env, environment, team, job, instance, target_site, check)
+                        last_over_time(site_check_up[90s])
+                    ) == 0
+                  )
+                  and ignoring (fingerprint) site_http_status_code
+                )
+              ) == 0
+            )
+            and on (namespace, env, environment, team, target_site, check, fingerprint) (
+              (
+                site_check_pages
+                * on (namespace, env, environment, team, job, instance, target_site, check) group_left (fingerprint)
+                  topk by (namespace, env, environment, team, job, instance, target_site, check) (1, site_target_info)
+              )
+              or on (namespace, env, environment, team, job, instance, target_site, check) site_check_pages
+            )
+          )
+
       # The share of downtime of a paging check that keeps failing. Thresholds: site:often_down_ratio = 0.12.
       - record: site:check_often_down:ratio
         expr: >-
@@ -1787,44 +1891,18 @@ groups:
           time() + 1e9
           - (
             sum without (is_mark) (
-              label_replace(
-                (
-                  0
-                  * (
-                    site:check_often_down:ratio
-                    or (
-                      (
-                        max by (namespace, env, environment, team, target_site, check) (
-                          (site_check_up and present_over_time(site_check_up[89s]))
-                          or (last_over_time(site_check_up[90s]) == 0 and site_http_status_code)
-                        ) == 0
-                      )
-                      and on (namespace, env, environment, team, target_site, check) site_check_pages
-                    )
-                  )
-                ) + 1e9,
-                "is_mark", "yes", "", ""
-              )
+              label_replace(0 * (site:check_often_down:ratio or site:paging_check_down) + 1e9, "is_mark", "yes", "", "")
               or time() - last_over_time(site:since_timestamp_seconds:site_check_down[2m])
             ) >= 1e9
           )
 
       # The configuration asks for this page. The first failure takes about 15 s to reach Prometheus. A check that fails with
-      # its whole site is a detail of that outage. An overloaded server may reject the exporter between its errors, which is
-      # no success.
+      # its whole site is a detail of that outage.
       - alert: SiteCheckDown
         expr: >-
           (
             (site:check_often_down:ratio and present_over_time(site:check_often_down:ratio[89s]))
-            or (
-              (
-                max by (namespace, env, environment, team, target_site, check) (
-                  (site_check_up and present_over_time(site_check_up[89s]))
-                  or (last_over_time(site_check_up[90s]) == 0 and site_http_status_code)
-                ) == 0
-              )
-              and on (namespace, env, environment, team, target_site, check) site_check_pages
-            )
+            or (site:paging_check_down and present_over_time(site:paging_check_down[89s]))
           )
           unless on (namespace, env, environment, team, target_site) (
             (ALERTS{alertname=~"SiteLost|SiteLinkDown",alertstate="firing"} or site:not_serving)
@@ -1861,7 +1939,12 @@ groups:
             $value 0.0 }} {{ $value | humanizePercentage }} of the time{{ end }}{{ with printf
             "site_check_cause_info{target_site=%q,check=%q,namespace=%q,env=%q,environment=%q,team=%q}" $labels.target_site
             $labels.check $labels.namespace $labels.env $labels.environment $labels.team | query }}: {{ first . | label "is"
-            }}{{ with first . | label "address" }} ({{ . }}){{ end }}{{ end }}
+            }}{{ with first . | label "address" }} ({{ . }}){{ end }}{{ end }}{{ with printf "group by (instance)
+            (site_check_up{target_site=%q,check=%q,namespace=%q,env=%q,environment=%q,team=%q} == 0 and on ()
+            site_check_up{target_site=%q,check=%q,namespace=%q,env=%q,environment=%q,team=%q} == 1)" $labels.target_site
+            $labels.check $labels.namespace $labels.env $labels.environment $labels.team $labels.target_site $labels.check
+            $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "instance" }}; seen by {{
+            first . | label "instance" }}{{ end }}
           description: >-
             A check that is marked to page fails for every exporter that can judge it. Try the target from another network,
             and look at its last change.{{ with query "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks"
@@ -1922,17 +2005,49 @@ groups:
                           )
                       )
                       or (
-                        max by (namespace, env, environment, team, target_site, check, dependency) (
-                          site_dependency_up and present_over_time(site_dependency_up[89s])
+                        min by (namespace, env, environment, team, target_site, check, dependency) (
+                          max by (namespace, env, environment, team, target_site, check, fingerprint, dependency) (
+                            (
+                              (
+                                site_dependency_up
+                                * on (namespace, env, environment, team, job, instance, target_site, check) group_left (fingerprint)
+                                  topk by (namespace, env, environment, team, job, instance, target_site, check) (
+                                    1,
+                                    site_target_info
+                                  )
+                              )
+                              or on (namespace, env, environment, team, job, instance, target_site, check) site_dependency_up
+                            )
+                            and ignoring (fingerprint) present_over_time(site_dependency_up[89s])
+                          )
                         ) == 0
                       )
                       or (
-                        (
-                          max by (namespace, env, environment, team, target_site, check) (
-                            site_check_up{check!~"public|provider"}
-                          ) == 0
-                        )
-                        unless on (namespace, env, environment, team, target_site, check) site_check_pages
+                        min by (namespace, env, environment, team, target_site, check) (
+                          max by (namespace, env, environment, team, target_site, check, fingerprint) (
+                            (
+                              site_check_up{check!~"public|provider"}
+                              * on (namespace, env, environment, team, job, instance, target_site, check) group_left (fingerprint)
+                                topk by (namespace, env, environment, team, job, instance, target_site, check) (
+                                  1,
+                                  site_target_info
+                                )
+                            )
+                            or on (namespace, env, environment, team, job, instance, target_site, check)
+                              site_check_up{check!~"public|provider"}
+                          )
+                          unless on (namespace, env, environment, team, target_site, check, fingerprint) (
+                            (
+                              site_check_pages
+                              * on (namespace, env, environment, team, job, instance, target_site, check) group_left (fingerprint)
+                                topk by (namespace, env, environment, team, job, instance, target_site, check) (
+                                  1,
+                                  site_target_info
+                                )
+                            )
+                            or on (namespace, env, environment, team, job, instance, target_site, check) site_check_pages
+                          )
+                        ) == 0
                       )
                       or (
                         0
@@ -2137,9 +2252,25 @@ groups:
         expr: >-
           group by (namespace, env, environment, team, target_site, check, is) (
             site_check_cause_info and present_over_time(site_check_cause_info[89s])
-            and on (namespace, env, environment, team, target_site, check) site_check_pages
+            and on (namespace, env, environment, team, job, instance, target_site, check) (
+              (
+                (
+                  site_check_pages
+                  * on (namespace, env, environment, team, job, instance, target_site, check) group_left (fingerprint)
+                    topk by (namespace, env, environment, team, job, instance, target_site, check) (1, site_target_info)
+                )
+                or on (namespace, env, environment, team, job, instance, target_site, check) site_check_pages
+              )
+              unless on (namespace, env, environment, team, target_site, check, fingerprint) (
+                (
+                  site_check_up
+                  * on (namespace, env, environment, team, job, instance, target_site, check) group_left (fingerprint)
+                    topk by (namespace, env, environment, team, job, instance, target_site, check) (1, site_target_info)
+                )
+                or on (namespace, env, environment, team, job, instance, target_site, check) site_check_up
+              )
+            )
           )
-          unless on (namespace, env, environment, team, target_site, check) site_check_up
           unless on (namespace, env, environment, team, target_site) (site:state and present_over_time(site:state[89s])) == 0
 
       # When the fault began, also if its alert is held back.
@@ -2311,74 +2442,6 @@ groups:
             "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks" }}runbooks/SiteNoExporter.md{{ end }}
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/SiteNoExporter.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-ha-overview{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
-      # Rules that do not find the exporter's labels can miss an outage.
-      - alert: ExporterLabelsRenamed
-        expr: >-
-          group by (namespace, env, environment, team, job) (
-            ha_look_interval_seconds{exported_service=~"site|site_path"}
-            or ha_look_interval_seconds{service=~"site|site_path",exported_scope!="",exported_service=""}
-            or site_info{exported_target_site!=""}
-            or site_info{exported_role!=""}
-            or site_dns_active{exported_record!=""}
-            or site_dns_active{exported_resolver!=""}
-            or site_check_up{exported_check!=""}
-            or site_check_failure_info{exported_reason!=""}
-            or site_dependency_up{exported_dependency!=""}
-            or site_address_up{exported_address!=""}
-            or site_anchor_up{exported_anchor!=""}
-            or site_wireguard_up{exported_peer!=""}
-          )
-        for: 1m
-        keep_firing_for: 2m
-        labels:
-          severity: critical
-          priority: P1
-          component: site
-          site: all
-        annotations:
-          summary: "{{ $labels.job }}: Prometheus renames the exporter's labels to exported_*; set honor_labels: true"
-          description: >-
-            The target has a label that the exporter also uses, usually `service` or `endpoint`. Dashboards and reports are
-            incomplete, and alerts may be late or missing. Set `honor_labels: true` in the scrape configuration, or
-            `honorLabels: true` in the ServiceMonitor or PodMonitor. If the platform overrides that setting, drop the
-            target's labels instead: `relabelings: [{action: labeldrop, regex: service|endpoint}]`. Add each other label that
-            has become `exported_*` to that regex.{{ with query "sentinel:links{runbooks!=''}" }} {{ first . | label
-            "runbooks" }}runbooks/ExporterLabelsRenamed.md{{ end }}
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/ExporterLabelsRenamed.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-ha-overview{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
-      # An environment has one public name. Exporters that query different names watch different services.
-      - alert: ServiceNameConflict
-        expr: >-
-          count by (namespace, env, environment, team) (group without (record, resolver, target_site) (site_dns_active))
-          > max by (namespace, env, environment, team) (
-            count by (namespace, env, environment, team, record) (group without (resolver, target_site) (site_dns_active))
-          )
-        for: 5m
-        keep_firing_for: 2m
-        labels:
-          severity: critical
-          priority: P1
-          component: site
-          site: all
-        annotations:
-          summary: "public service: exporters use this name for different servers"
-          description: >-
-            The rules treat exporters with the same name as observers of one service, so a healthy service hides an outage of
-            the other one. Give the targets different values of a kept label, such as `env`, or give the services different
-            names.{{ with query "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks"
-            }}runbooks/ServiceNameConflict.md{{ end }}
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/ServiceNameConflict.md{{ end }}
           dashboard_url: >-
             {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-ha-overview{{ end }}
           status_url: >-
@@ -2624,13 +2687,40 @@ groups:
                 )
             )
             or (
-              max by (namespace, env, environment, team, target_site, check, dependency) (
-                site_dependency_up and present_over_time(site_dependency_up[89s])
+              min by (namespace, env, environment, team, target_site, check, dependency) (
+                max by (namespace, env, environment, team, target_site, check, fingerprint, dependency) (
+                  (
+                    (
+                      site_dependency_up
+                      * on (namespace, env, environment, team, job, instance, target_site, check) group_left (fingerprint)
+                        topk by (namespace, env, environment, team, job, instance, target_site, check) (1, site_target_info)
+                    )
+                    or on (namespace, env, environment, team, job, instance, target_site, check) site_dependency_up
+                  )
+                  and ignoring (fingerprint) present_over_time(site_dependency_up[89s])
+                )
               ) == 0
             )
             or (
-              max by (namespace, env, environment, team, target_site, check) (site_check_up{check!~"public|provider"}) == 0
-              unless on (namespace, env, environment, team, target_site, check) site_check_pages
+              min by (namespace, env, environment, team, target_site, check) (
+                max by (namespace, env, environment, team, target_site, check, fingerprint) (
+                  (
+                    site_check_up{check!~"public|provider"}
+                    * on (namespace, env, environment, team, job, instance, target_site, check) group_left (fingerprint)
+                      topk by (namespace, env, environment, team, job, instance, target_site, check) (1, site_target_info)
+                  )
+                  or on (namespace, env, environment, team, job, instance, target_site, check)
+                    site_check_up{check!~"public|provider"}
+                )
+                unless on (namespace, env, environment, team, target_site, check, fingerprint) (
+                  (
+                    site_check_pages
+                    * on (namespace, env, environment, team, job, instance, target_site, check) group_left (fingerprint)
+                      topk by (namespace, env, environment, team, job, instance, target_site, check) (1, site_target_info)
+                  )
+                  or on (namespace, env, environment, team, job, instance, target_site, check) site_check_pages
+                )
+              ) == 0
             )
             or (
               0
@@ -2683,7 +2773,12 @@ groups:
             $labels.dependency }} is down{{ else }}{{ with printf
             "site_check_cause_info{target_site=%q,check=%q,namespace=%q,env=%q,environment=%q,team=%q}" $labels.target_site
             $labels.check $labels.namespace $labels.env $labels.environment $labels.team | query }}: {{ first . | label "is"
-            }}{{ with first . | label "address" }} ({{ . }}){{ end }}{{ end }}{{ end }}
+            }}{{ with first . | label "address" }} ({{ . }}){{ end }}{{ end }}{{ end }}{{ with printf "group by (instance)
+            (site_check_up{target_site=%q,check=%q,namespace=%q,env=%q,environment=%q,team=%q} == 0 and on ()
+            site_check_up{target_site=%q,check=%q,namespace=%q,env=%q,environment=%q,team=%q} == 1)" $labels.target_site
+            $labels.check $labels.namespace $labels.env $labels.environment $labels.team $labels.target_site $labels.check
+            $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "instance" }}; seen by {{
+            first . | label "instance" }}{{ end }}
           description: A check, or a dependency that it reports, fails. site_check_failure_info shows the reason.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/SiteDependencyDown.md{{ end }}
@@ -2716,7 +2811,26 @@ groups:
                             (site:lowest_downtime and present_over_time(site:lowest_downtime[89s])) > 0.05
                             or label_replace(
                               min by (namespace, env, environment, team, scope) (
-                                label_join(site_check_failure_low_ratio, "scope", "/", "target_site", "check")
+                                label_join(
+                                  max by (namespace, env, environment, team, target_site, check) (
+                                    min by (namespace, env, environment, team, target_site, check, fingerprint) (
+                                      (
+                                        (
+                                          site_check_failure_low_ratio
+                                          * on (namespace, env, environment, team, job, instance, target_site, check) group_left (fingerprint)
+                                            topk by (namespace, env, environment, team, job, instance, target_site, check) (
+                                              1,
+                                              site_target_info
+                                            )
+                                        )
+                                        or on (namespace, env, environment, team, job, instance, target_site, check)
+                                          site_check_failure_low_ratio
+                                      )
+                                      and ignoring (fingerprint) present_over_time(site_check_failure_low_ratio[89s])
+                                    )
+                                  ),
+                                  "scope", "/", "target_site", "check"
+                                )
                               ) > 0.05,
                               "service", "site_check", "", ""
                             )
@@ -2735,7 +2849,26 @@ groups:
                             (site:lowest_downtime and present_over_time(site:lowest_downtime[89s])) > 0.05
                             or label_replace(
                               min by (namespace, env, environment, team, scope) (
-                                label_join(site_check_failure_low_ratio, "scope", "/", "target_site", "check")
+                                label_join(
+                                  max by (namespace, env, environment, team, target_site, check) (
+                                    min by (namespace, env, environment, team, target_site, check, fingerprint) (
+                                      (
+                                        (
+                                          site_check_failure_low_ratio
+                                          * on (namespace, env, environment, team, job, instance, target_site, check) group_left (fingerprint)
+                                            topk by (namespace, env, environment, team, job, instance, target_site, check) (
+                                              1,
+                                              site_target_info
+                                            )
+                                        )
+                                        or on (namespace, env, environment, team, job, instance, target_site, check)
+                                          site_check_failure_low_ratio
+                                      )
+                                      and ignoring (fingerprint) present_over_time(site_check_failure_low_ratio[89s])
+                                    )
+                                  ),
+                                  "scope", "/", "target_site", "check"
+                                )
                               ) > 0.05,
                               "service", "site_check", "", ""
                             )
@@ -2752,12 +2885,25 @@ groups:
             )
             or (
               (
-                min by (namespace, env, environment, team, target_site, check) (
-                  site_check_failure_low_ratio{check!~"public|provider"}
-                  and present_over_time(site_check_failure_low_ratio[89s])
+                max by (namespace, env, environment, team, target_site, check) (
+                  min by (namespace, env, environment, team, target_site, check, fingerprint) (
+                    (
+                      (
+                        site_check_failure_low_ratio{check!~"public|provider"}
+                        * on (namespace, env, environment, team, job, instance, target_site, check) group_left (fingerprint)
+                          topk by (namespace, env, environment, team, job, instance, target_site, check) (
+                            1,
+                            site_target_info{check!~"public|provider"}
+                          )
+                      )
+                      or on (namespace, env, environment, team, job, instance, target_site, check)
+                        site_check_failure_low_ratio{check!~"public|provider"}
+                    )
+                    and ignoring (fingerprint) present_over_time(site_check_failure_low_ratio[89s])
+                  )
                 ) > 0.05
+                <= 1 / 20
               )
-              and 20 * min by (namespace, env, environment, team, target_site, check) (site_check_failure_low_ratio) <= 1
               unless on (namespace, env, environment, team, target_site) site:not_serving
             )
           )
@@ -2795,8 +2941,8 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # An idle tunnel is known to be down only after minutes, so its fault dates from the last handshake. Thresholds:
-      # site:fails_often_ratio = 0.025, site:failure_ratio = 0.05.
+      # Each exporter watches the tunnels of its own host. An idle one is known to be down only after minutes, so its fault
+      # dates from the last handshake. Thresholds: site:fails_often_ratio = 0.025, site:failure_ratio = 0.05.
       - alert: SiteVpnDown
         expr: >-
           (
@@ -2832,7 +2978,7 @@ groups:
                 "peer", "$1", "scope", "tunnel to (.+)"
               )
             )
-            or max by (namespace, env, environment, team, peer) (site_wireguard_up) == 0
+            or min by (namespace, env, environment, team, peer) (site_wireguard_up) == 0
           )
           unless (
             (
@@ -2840,7 +2986,7 @@ groups:
                 time()
                 - (
                   time()
-                  - max by (namespace, env, environment, team, peer) (
+                  - min by (namespace, env, environment, team, peer) (
                     (
                       site_wireguard_handshake_timestamp_seconds
                       - on (namespace, env, environment, team, job, instance) group_left ()
@@ -3030,16 +3176,35 @@ groups:
               )
             )
             or (
-              (
-                0
-                * group by (namespace, env, environment, team, target_site, check) (
-                  site_check_cause_info{cause="slow"} and present_over_time(site_check_cause_info[89s])
+              0
+              * group by (namespace, env, environment, team, target_site, check) (
+                (
+                  (
+                    site_check_cause_info{cause="slow"}
+                    * on (namespace, env, environment, team, job, instance, target_site, check) group_left (fingerprint)
+                      topk by (namespace, env, environment, team, job, instance, target_site, check) (1, site_target_info)
+                  )
+                  or on (namespace, env, environment, team, job, instance, target_site, check)
+                    site_check_cause_info{cause="slow"}
                 )
-              )
-              unless on (namespace, env, environment, team, target_site, check) (
-                site_check_up == 1
-                unless on (namespace, env, environment, team, job, instance, target_site, check)
-                  site_check_cause_info{cause="slow"}
+                and ignoring (fingerprint) present_over_time(site_check_cause_info[89s])
+                unless on (namespace, env, environment, team, target_site, check, fingerprint) (
+                  (
+                    (
+                      (
+                        site_check_up
+                        * on (namespace, env, environment, team, job, instance, target_site, check) group_left (fingerprint)
+                          topk by (namespace, env, environment, team, job, instance, target_site, check) (
+                            1,
+                            site_target_info
+                          )
+                      )
+                      or on (namespace, env, environment, team, job, instance, target_site, check) site_check_up
+                    ) == 1
+                  )
+                  unless on (namespace, env, environment, team, job, instance, target_site, check)
+                    site_check_cause_info{cause="slow"}
+                )
               )
             )
           )
@@ -3155,7 +3320,7 @@ groups:
                 (
                   0
                   * (
-                    max by (namespace, env, environment, team, anchor) (
+                    min by (namespace, env, environment, team, anchor) (
                       site_anchor_up and present_over_time(site_anchor_up[89s])
                     ) == 0
                   )
@@ -3166,9 +3331,10 @@ groups:
             ) >= 1e9
           )
 
+      # Each exporter needs its own anchors, so no other one overrules it.
       - alert: SiteAnchorDown
         expr: >-
-          max by (namespace, env, environment, team, anchor) (site_anchor_up and present_over_time(site_anchor_up[89s])) == 0
+          min by (namespace, env, environment, team, anchor) (site_anchor_up and present_over_time(site_anchor_up[89s])) == 0
           unless (
             (
               abs(
@@ -3206,14 +3372,27 @@ groups:
       - alert: SiteCheckUnknown
         expr: >-
           max by (namespace, env, environment, team, target_site, check, reason) (
-            site_check_failure_info{check!="public"} and present_over_time(site_check_failure_info[89s])
+            (
+              (
+                site_check_failure_info{check!="public"}
+                * on (namespace, env, environment, team, job, instance, target_site, check) group_left (fingerprint)
+                  topk by (namespace, env, environment, team, job, instance, target_site, check) (1, site_target_info)
+              )
+              or on (namespace, env, environment, team, job, instance, target_site, check)
+                site_check_failure_info{check!="public"}
+            )
+            and ignoring (fingerprint) present_over_time(site_check_failure_info[89s])
+            unless on (namespace, env, environment, team, target_site, check, fingerprint) (
+              (
+                site_check_up
+                * on (namespace, env, environment, team, job, instance, target_site, check) group_left (fingerprint)
+                  topk by (namespace, env, environment, team, job, instance, target_site, check) (1, site_target_info)
+              )
+              or on (namespace, env, environment, team, job, instance, target_site, check) site_check_up
+            )
           )
           unless on (namespace, env, environment, team, target_site, check) (
-            site_check_up
-            or (
-              site_check_failure_info{check="provider"}
-              unless on (namespace, env, environment, team) site_info{role="standby"}
-            )
+            site_check_failure_info{check="provider"} unless on (namespace, env, environment, team) site_info{role="standby"}
           )
         for: 1h
         keep_firing_for: 1m
@@ -3500,6 +3679,81 @@ groups:
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/ServerCertificateExpiring.md{{ end }}
           dashboard_url: >-
             {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      # Rules that do not find the exporter's labels can miss an outage.
+      - alert: ExporterLabelsRenamed
+        expr: >-
+          group by (namespace, env, environment, team, job) (
+            ha_look_interval_seconds{exported_service=~"site|site_path"}
+            or ha_look_interval_seconds{service=~"site|site_path",exported_scope!="",exported_service=""}
+            or site_info{exported_target_site!=""}
+            or site_info{exported_role!=""}
+            or site_dns_active{exported_record!=""}
+            or site_dns_active{exported_resolver!=""}
+            or site_check_up{exported_check!=""}
+            or site_check_failure_info{exported_reason!=""}
+            or site_dependency_up{exported_dependency!=""}
+            or site_address_up{exported_address!=""}
+            or site_anchor_up{exported_anchor!=""}
+            or site_wireguard_up{exported_peer!=""}
+          )
+        for: 1m
+        keep_firing_for: 2m
+        labels:
+          severity: critical
+          priority: P1
+          component: site
+          site: all
+        annotations:
+          summary: "{{ $labels.job }}: Prometheus renames the exporter's labels to exported_*; set honor_labels: true"
+          description: >-
+            The target has a label that the exporter also uses, usually `service` or `endpoint`. Dashboards and reports are
+            incomplete, and alerts may be late or missing. Set `honor_labels: true` in the scrape configuration, or
+            `honorLabels: true` in the ServiceMonitor or PodMonitor. If the platform overrides that setting, drop the
+            target's labels instead: `relabelings: [{action: labeldrop, regex: service|endpoint}]`. Add each other label that
+            has become `exported_*` to that regex.{{ with query "sentinel:links{runbooks!=''}" }} {{ first . | label
+            "runbooks" }}runbooks/ExporterLabelsRenamed.md{{ end }}
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/ExporterLabelsRenamed.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-ha-overview{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      # An environment has one public name. Exporters that query different names watch different services.
+      - alert: ServiceNameConflict
+        expr: >-
+          (
+            count by (namespace, env, environment, team) (group without (record, resolver, target_site) (site_dns_active))
+            > max by (namespace, env, environment, team) (
+              count by (namespace, env, environment, team, record) (group without (resolver, target_site) (site_dns_active))
+            )
+          )
+          or (
+            count by (namespace, env, environment, team) (
+              group by (namespace, env, environment, team, fingerprint) (site_target_info{scope="all"})
+            ) > 1
+          )
+        for: 5m
+        keep_firing_for: 2m
+        labels:
+          severity: critical
+          priority: P1
+          component: site
+          site: all
+        annotations:
+          summary: "public service: exporters use this name for different servers"
+          description: >-
+            The rules treat exporters with the same name as observers of one service, so a healthy service hides an outage of
+            the other one. Give the targets different values of a kept label, such as `env`, or give the services different
+            names.{{ with query "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks"
+            }}runbooks/ServiceNameConflict.md{{ end }}
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/ServiceNameConflict.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-ha-overview{{ end }}
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 

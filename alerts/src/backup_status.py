@@ -3,6 +3,7 @@ from between_sites import SILENT_SITES
 from between_sites import cut_off
 from common import (IS, causes, certificate_expiring, declared, exporter_faults, freshness, labels_renamed,
                     name_conflict, no_exporter, one_cause, same_event)
+from namesakes import seen_by
 from rule import HEALTH, OVERVIEW, P1, P2, TARGET_SITE, Rule, RuleFile, Together, alert, define, record, threshold
 from undiagnosed import needs_attention
 
@@ -12,12 +13,15 @@ FILE = RuleFile(
 Alerts on backups and drills. Load this file only if you run backup-status-exporter: without it, BackupNoExporter fires.
 README.md explains the conventions, and runbooks/ALERT.md what to do.
 
-- A backup is good if one exporter finds it good, because another exporter may not see the same storage.
+- The worst result among the exporters counts, because one name may stand for different storage. An exporter that cannot reach
+  the storage has no result.
 """)
 # This exporter always has one of these series, and no other exporter has them.
 MARKER = "backup_retention_objective_seconds or backup_drill_age_objective_seconds"
 # A place is listed and filled again only some minutes after its site has returned.
 OUT_OF_REACH = {"SiteLost|SiteLinkDown": "target_site"}
+SEEN_BY = seen_by("ha_cause_level_info{service='backup',scope=%q,cause_level=~'danger|outage'}",
+                  "count(backup_retention_objective_seconds{backup=%q}) > 1", "$labels.backup")
 IF_ARCHIVE_IS_EMPTY = """{{ if printf "backup:wal_archive_state{backup='%s',place='%s',state='not_found'} == 1"
     $labels.backup $labels.place | query }}"""
 
@@ -40,7 +44,7 @@ RULES: list[Rule] = [
             Whether the last run succeeded. Backup scripts often write a series of this name for node_exporter or a Pushgateway.
             Those are left out.""",
         expr="""
-            max by (backup) (
+            min by (backup) (
               backup_last_run_success{backup!=""}
               unless on (job, instance) (
                 (up == 1 or push_time_seconds)
@@ -56,7 +60,7 @@ RULES: list[Rule] = [
             {{ $labels.backup }}: the last backup failed{{ range printf "max by (state)
             (backup_newest_file_state{backup='%s',state!='valid'}) == 1" $labels.backup | query
             }}, the newest file is {{ .Labels.state }}{{ end }}""" + failure_of(
-                "backup", "cause_alert='BackupFailed',is!='the last run failed'"),
+                "backup", "cause_alert='BackupFailed',is!='the last run failed'") + SEEN_BY,
         description="""
             The last run ended with an error, was killed, or left a file that is broken or nearly empty. Older backups may
             be good. The exporter's status page says what to do. If a database was emptied on purpose, it has
@@ -75,14 +79,14 @@ RULES: list[Rule] = [
         dashboard=OVERVIEW),
 
     define("backup:first_overdue_seconds", """
-        time() - max by (backup) (backup_deadline_timestamp_seconds) > 0
-        unless on (backup) (backup_last_success_timestamp_seconds or backup_last_run_timestamp_seconds)"""),
+        time() - min by (backup) (
+          backup_deadline_timestamp_seconds unless (backup_last_success_timestamp_seconds or backup_last_run_timestamp_seconds)) > 0"""),
     alert(
         "BackupNoneLeft", P1, for_="1m",
         when="no restorable backup is left",
         why="There is nothing to restore, so it pages beside BackupFailed. BackupNeverSucceeded takes precedence.",
-        expr="max by (backup) (backup_restorable) == 0 unless on (backup) backup:first_overdue_seconds",
-        summary="{{ $labels.backup }}: no valid backup is left in any place",
+        expr="min by (backup) (backup_restorable) == 0 unless on (backup) backup:first_overdue_seconds",
+        summary="{{ $labels.backup }}: no valid backup is left in any place" + SEEN_BY,
         description="""
             No storage location has a backup that would restore. None was made yet, the disk is not mounted, or the backups
             or the WAL that they need were deleted. If the database is lost now, its data cannot be restored.
@@ -95,11 +99,11 @@ RULES: list[Rule] = [
         why="""
             A restore would lose more than planned. BackupFailed and BackupNoneLeft take precedence, so that one backup pages once.""",
         expr="""
-            time() - max by (backup) (backup_deadline_timestamp_seconds) > 0
-            and on (backup) (backup_last_success_timestamp_seconds or backup_last_run_timestamp_seconds)
+            time() - min by (backup) (
+              backup_deadline_timestamp_seconds and (backup_last_success_timestamp_seconds or backup_last_run_timestamp_seconds)) > 0
             unless on (backup) backup:last_run_success == 0
-            unless on (backup) max by (backup) (backup_restorable) == 0""",
-        summary="{{ $labels.backup }}: the backup is overdue by {{ $value | humanizeDuration }}",
+            unless on (backup) backup_restorable == 0""",
+        summary="{{ $labels.backup }}: the backup is overdue by {{ $value | humanizeDuration }}" + SEEN_BY,
         description="""
             A backup was due, and its grace period is over. The run did not start, is still running, writes its file to another
             place, has copied old data, or dumps no database with data. Check that the database has its data. If it does not, stop
@@ -111,7 +115,7 @@ RULES: list[Rule] = [
         when="the first backup is overdue",
         why="There is nothing to restore. BackupFailed takes precedence if a run has reported its failure.",
         expr="backup:first_overdue_seconds unless on (backup) backup:last_run_success == 0",
-        summary="{{ $labels.backup }}: no valid backup yet, the first is overdue by {{ $value | humanizeDuration }}",
+        summary="{{ $labels.backup }}: no valid backup yet, the first is overdue by {{ $value | humanizeDuration }}" + SEEN_BY,
         description="""
             The exporter has not found a single file that would restore. Often its configuration names the wrong
             folder or the wrong pattern for file names. Compare the folder with files.names.""",
@@ -123,10 +127,10 @@ RULES: list[Rule] = [
         why="A restore cannot get past the gap. BackupNoneLeft takes precedence if no backup has the WAL that it needs.",
         expr="""
             max by (backup) (backup_wal_missing_segments) > 0
-            unless on (backup) max by (backup) (backup_restorable) == 0""",
+            unless on (backup) backup_restorable == 0""",
         summary="""
             {{ $labels.backup }}: {{ $value }} {{ if eq $value 1.0 }}segment is{{ else }}segments are{{ end }}
-            missing from the WAL archive""",
+            missing from the WAL archive""" + SEEN_BY,
         description="""
             Point-in-time recovery ends at the first gap, without an error. A timeline that recovery would not
             follow counts as a gap. The exporter's status page shows what is missing.""",
@@ -135,20 +139,24 @@ RULES: list[Rule] = [
     alert(
         "BackupWalOld", P1, for_="2m", keep="1m",
         when="the newest archived WAL is too old",
-        why="A restore would end at that segment. An idle server archives nothing, even with archive_timeout.",
+        why="""
+            A restore would end at that segment. An idle server archives nothing, even with archive_timeout. An exporter that cannot ask
+            the server takes the word of one that sees the same newest segment.""",
         expr="""
-            time() - max by (backup) (backup_wal_newest_timestamp_seconds)
-            > on (backup) max by (backup) (backup_wal_age_objective_seconds)
-            unless on (backup) backup_wal_caught_up == 1
-            or time() - max by (backup) (backup_wal_newest_timestamp_seconds) > scalar(backup:wal_wait_seconds)
-            and on (backup) min by (backup) (backup_wal_unarchived_segments) > scalar(backup:wal_waiting_segments)""",
-        summary="{{ $labels.backup }}: the newest archived WAL is {{ $value | humanizeDuration }} old",
+            max by (backup) (
+              time() - backup_wal_newest_timestamp_seconds > backup_wal_age_objective_seconds
+              unless backup_wal_caught_up == 1
+              unless backup_wal_newest_timestamp_seconds
+                == on (backup) group_left () max by (backup) (backup_wal_newest_timestamp_seconds and backup_wal_caught_up == 1)
+              or time() - backup_wal_newest_timestamp_seconds > scalar(backup:wal_wait_seconds)
+                and backup_wal_unarchived_segments > scalar(backup:wal_waiting_segments))""",
+        summary="{{ $labels.backup }}: the newest archived WAL is {{ $value | humanizeDuration }} old" + SEEN_BY,
         description="""
             Whatever was written since then would be lost with the server. The archive command fails or hangs, or
             archive_timeout is not set. Look at pg_stat_archiver and the log of the primary.""",
         dashboard=OVERVIEW,
         covered_by={"PostgresNoLeader|PostgresPromoteByHand|PostgresArchiverFailing|backup:cut_off":
-                    Together(age="time() - max by (backup) (backup_wal_newest_timestamp_seconds)", age_by="backup")}),
+                    Together(age="time() - min by (backup) (backup_wal_newest_timestamp_seconds)", age_by="backup")}),
 
     record("backup:silent_sites", f"group by (target_site) {SILENT_SITES}"),
     alert(
@@ -167,7 +175,7 @@ RULES: list[Rule] = [
     alert(
         "BackupUnreadable", P2, for_="15m",
         expr="""
-            min by (backup) (backup_newest_file_state{state="unreadable"}) == 1""",
+            max by (backup) (backup_newest_file_state{state="unreadable"}) == 1""",
         summary="{{ $labels.backup }}: the exporter cannot read the newest backup",
         description="The file exists but has not been verified. The exporter's status page shows the cause.",
         dashboard=HEALTH),
@@ -175,7 +183,7 @@ RULES: list[Rule] = [
     alert(
         "BackupUnchecked", P2, for_="1d",
         expr="""
-            min by (backup) (sum without (state) (backup_newest_file_state{state=~"unchecked|writing"})) == 1""",
+            max by (backup) (sum without (state) (backup_newest_file_state{state=~"unchecked|writing"})) == 1""",
         summary="{{ $labels.backup }}: no backup has been verified for a day",
         description="""
             The newest file is still being written, or is waiting to be read. Possible causes are a read that hangs, a
@@ -184,9 +192,7 @@ RULES: list[Rule] = [
 
     alert(
         "BackupRetention", P2, for_="1h",
-        expr="""
-            max by (backup) (backup_retained_seconds)
-            < on (backup) max by (backup) (backup_retention_objective_seconds)""",
+        expr="min by (backup) (backup_retained_seconds < backup_retention_objective_seconds)",
         summary="{{ $labels.backup }}: the backups reach back only {{ $value | humanizeDuration }}",
         description="""
             They should reach back as far as `retention` specifies. A clean-up deletes them too early, or older backups
@@ -197,13 +203,13 @@ RULES: list[Rule] = [
         "backup:wal_archive_state",
         why="The WAL archive, with the labels of a place.",
         expr="""
-            max by (backup, place, target_site, state) (label_replace(label_replace(
+            min by (backup, place, target_site, state) (label_replace(label_replace(
               backup_wal_state{state=~"ok|not_found"}, "place", "the WAL archive", "", ""), "target_site", "all", "", ""))"""),
     alert(
         "BackupPlaceUnreadable", P2, for_="15m", site=TARGET_SITE,
         why="BackupCopiesLate reports an empty repository of pgBackRest beside others.",
         expr="""
-            max by (backup, place, target_site) (backup_place_state{state="ok"}
+            min by (backup, place, target_site) (backup_place_state{state="ok"}
             or label_replace(label_replace(backup_pgbackrest_state{state="ok"}
               unless on (backup) (backup_pgbackrest_state{state="not_found"} == 1
                 and on (backup) backup_copies{place=~"pgBackRest repo.+",state="late"} > 0),
@@ -213,7 +219,7 @@ RULES: list[Rule] = [
         summary="""
             {{ $labels.backup }}: """ + IF_ARCHIVE_IS_EMPTY + """the WAL archive is empty or does not exist{{ else
             }}cannot read {{$labels.place}}{{ range printf "max
-            by(state)(backup_place_state{backup='%s',place='%s'})==1" $labels.backup $labels.place | query }}, {{
+            by(state)(backup_place_state{state!='ok',backup='%s',place='%s'})==1" $labels.backup $labels.place | query }}, {{
             .Labels.state }}{{ end }}{{ end }}""",
         description=IF_ARCHIVE_IS_EMPTY + """No recovery can go beyond a base backup. The primary does not archive, or
             writes to another place than the exporter reads. Check pg_stat_archiver.{{ else
@@ -233,7 +239,7 @@ RULES: list[Rule] = [
 
     alert(
         "BackupDrillFailed", P2, for_="1m",
-        expr='max by (drill) (backup_drill_success{drill!=""}) == 0',
+        expr='min by (drill) (backup_drill_success{drill!=""}) == 0',
         summary="{{ $labels.drill }}: the last drill failed" + failure_of("drill", "cause='drill_failed'"),
         description="""
             The restore or failover that it tests would not have worked in an emergency, either. The exporter's
@@ -243,10 +249,9 @@ RULES: list[Rule] = [
     alert(
         "BackupDrillObjective", P2, for_="1m",
         expr="""
-            max by (drill) (backup_drill_restore_seconds)
-            > on (drill) max by (drill) (backup_drill_restore_objective_seconds)
-            or max by (drill) (backup_drill_lost_seconds)
-            > on (drill) max by (drill) (backup_drill_lost_objective_seconds)""",
+            max by (drill) (
+              backup_drill_restore_seconds > backup_drill_restore_objective_seconds
+              or backup_drill_lost_seconds > backup_drill_lost_objective_seconds)""",
         summary="{{ $labels.drill }}: the last drill exceeded its RTO or RPO, with {{ $value | humanizeDuration }}",
         description="""
             The drill succeeded, but in an emergency the data might be restored too late, or be too old. See `rto`
@@ -256,10 +261,9 @@ RULES: list[Rule] = [
     alert(
         "BackupDrillOverdue", P2, for_="1h",
         expr="""
-            time() - max by (drill) (backup_drill_last_success_timestamp_seconds)
-            > on (drill) max by (drill) (backup_drill_age_objective_seconds)
-            or max by (drill) (backup_drill_age_objective_seconds)
-            unless on (drill) backup_drill_last_success_timestamp_seconds""",
+            max by (drill) (
+              time() - backup_drill_last_success_timestamp_seconds > backup_drill_age_objective_seconds
+              or backup_drill_age_objective_seconds unless backup_drill_last_success_timestamp_seconds)""",
         summary="{{ $labels.drill }}: no successful drill for {{ $value | humanizeDuration }}",
         description="The last successful drill is older than the objective allows. Run the drill.",
         dashboard=HEALTH),

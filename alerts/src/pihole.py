@@ -2,6 +2,7 @@
 from between_sites import cut_off
 from common import (cause_query, certificate_expiring, declared, event_window, exporter_down, exporter_faults,
                     freshness, labels_renamed, last_outage, no_exporter, one_cause, rto_missed, same_event)
+from namesakes import seen_by
 from rule import FAILOVER, HEALTH, OVERVIEW, P1, P2, Rule, RuleFile, Together, alert, define, record, threshold
 from undiagnosed import failing_again, fails_often, needs_attention, often_down, with_latest_outage
 
@@ -12,6 +13,7 @@ README.md explains the conventions, and runbooks/ALERT.md what to do.
 
 - `scope` of the shared series is the Pi-hole's name, or "all" for all of them together.
 - The service `dns_redundancy` has only a share of downtime: the times in which two or more Pi-holes were down at once.
+- Exporters overrule each other only about a Pi-hole with the same `fingerprint` in pihole_target_info.
 - `site` is always `all`, because clients may query any Pi-hole.
 """)
 # A series that this exporter always has, and no other.
@@ -39,23 +41,39 @@ RULES: list[Rule] = [
     # Faults that were measured.
 
     define("pihole:service_up:fresh", 'max by (service, scope) (fresh(ha_service_up{service="dns"}))', recorded=True),
-    define("pihole:dns_up:fresh", "max by (pihole) (fresh(pihole_dns_up))"),
+    define("pihole:verdict:fresh", 'max by (scope, fingerprint) (apart(fresh(ha_service_up{service=~"dns|dns_route"}), "scope"))'),
+    define("pihole:dns_up:fresh", 'max by (pihole, fingerprint) (apart(fresh(pihole_dns_up), "pihole"))'),
+    define("pihole:route_up:fresh", 'max by (route, fingerprint) (apart(fresh(pihole_route_dns_up), "route"))'),
     define(
         "pihole:state:fresh",
         why="A state counts if every exporter that sees the Pi-hole reports it.",
-        expr="min by (pihole, state) (fresh(pihole_state))"),
+        expr='min by (pihole, fingerprint, state) (apart(fresh(pihole_state), "pihole"))'),
     define(
         "pihole:blocking_off:fresh",
         why="Only an exporter with access to the API knows that blocking was switched off.",
-        expr='max by (pihole) (fresh(pihole_state{state="blocking_off"}))'),
+        expr='max by (pihole, fingerprint) (apart(fresh(pihole_state{state="blocking_off"}), "pihole"))'),
     record(
-        "pihole:not_resolving",
+        "pihole:failed",
         why="Pi-holes whose clients get no response, or only cached names.",
         expr="""
-            group by (pihole) (
+            group by (pihole, fingerprint) (
               pihole:dns_up:fresh == 0 or pihole:state:fresh{state="upstream_dead"} == 1
             )"""),
-    record("pihole:route_down", "max by (route) (fresh(pihole_route_dns_up)) == 0"),
+    record("pihole:not_resolving", "group by (pihole) (pihole:failed)", why="Their names."),
+    record("pihole:route_down", "min by (route) (pihole:route_up:fresh) == 0"),
+    record(
+        "pihole:outage",
+        why="""
+            Two Pi-holes have failed, or the only one, or a shared address. An exporter's only Pi-hole counts whatever other exporters
+            watch, unless a shared address still serves its clients.""",
+        expr="""
+            count(pihole:failed) > 1
+            or count(pihole:failed) == count(pihole:dns_up:fresh) unless max(pihole_configured) > 1
+            or count(
+              pihole_target_info and on (pihole, fingerprint) pihole:failed
+              and on (job, instance) pihole_configured == 1
+              unless on (job, instance) pihole_route_dns_up == 1)
+            or count(pihole:route_down)"""),
     define(
         "pihole:further_outage",
         why="""
@@ -63,7 +81,7 @@ RULES: list[Rule] = [
             page of its own.""",
         expr="""
             (
-              label_replace(count(pihole:not_resolving) == count(pihole:dns_up:fresh), "further", "all", "", "")
+              label_replace(count(pihole:failed) == count(pihole:dns_up:fresh), "further", "all", "", "")
               or label_replace(count(pihole:route_down), "further", "route", "", "")
             )
             and on (further) (
@@ -74,19 +92,15 @@ RULES: list[Rule] = [
               ) and on () ALERTS{alertname="PiholesDown",alertstate="firing"} offset 1m)"""),
     alert(
         "PiholesDown", P1, for_="90s",
-        when="two Pi-holes, all of them, or their shared address have not resolved names for 90 s",
+        when="two Pi-holes, all of an exporter, or their shared address have not resolved names for 90 s",
         why="""
             Clients often know only two Pi-holes, so two that are down can leave them without DNS. A single one is only a ticket,
-            because clients use another. If one is down and the state of the others is unknown, PiholeNobodyLooking pages instead.""",
-        expr="""
-            count(pihole:not_resolving) > 1
-            or count(pihole:not_resolving) == count(pihole:dns_up:fresh) unless max(pihole_configured) > 1
-            or count(pihole:route_down)
-            or pihole:further_outage""",
+            if its exporter lists another that clients can use. If the state of the others is unknown, PiholeNobodyLooking pages instead.""",
+        expr="pihole:outage or pihole:further_outage",
         summary="""
             DNS: {{ with query "pihole:route_down" }}no name resolves at {{ first . | label "route" }}, which clients use{{ else
             }}no name resolves at{{ range query "pihole:not_resolving" | sortByLabel "pihole"
-            }} {{ .Labels.pihole }}{{ end }}{{ end }}""",
+            }} {{ .Labels.pihole }}{{ end }}{{ end }}""" + seen_by("pihole_resolving == 0", "pihole_resolving > 0"),
         description="""
             {{ if query "pihole:route_down" }}Its clients have no DNS, whatever the other Pi-holes do.{{ else
             }}Each Pi-hole that is named here does not respond or cannot reach its upstream. Clients wait seconds for every
@@ -98,17 +112,19 @@ RULES: list[Rule] = [
     alert(
         "PiholeDown", P2, for_="90s",
         expr="""
-            pihole:dns_up:fresh == 0
-            unless on (pihole) pihole:state:fresh{state="upstream_dead"} == 1""",
+            max by (pihole) (
+              pihole:dns_up:fresh == 0
+              unless on (pihole, fingerprint) pihole:state:fresh{state="upstream_dead"} == 1)""",
         summary="""
-            {{ $labels.pihole }}: does not resolve names{{ range printf "pihole:state:fresh{pihole='%s'} == 1"
-            $labels.pihole | query }}, {{ .Labels.state }}{{ end }}""" + cause("PiholeDown"),
+            {{ $labels.pihole }}: does not resolve names{{ range printf "pihole:state:fresh{state!='ok',pihole='%s'} == 1"
+            $labels.pihole | query }}, {{ .Labels.state }}{{ end }}""" + cause("PiholeDown")
+        + seen_by("pihole_dns_up{pihole=%q} == 0", "pihole_dns_up{pihole=%q} == 1", "$labels.pihole"),
         description="""
             The mandatory DNS probes fail. Clients that query this Pi-hole wait for a timeout.
             The status page says what to do.""",
         dashboard=HEALTH),
 
-    *failing_again(FILE),
+    *failing_again(FILE, apart_by="scope"),
     often_down(FILE, "PiholesOftenDown", P1, {"PiholesDown": with_latest_outage(FILE.services)},
                outages_of="all Pi-holes, or of their shared address,",
                subject="""
@@ -119,7 +135,7 @@ RULES: list[Rule] = [
 
     alert(
         "PiholeUpstreamDead", P2, for_="2m",
-        expr='pihole:state:fresh{state="upstream_dead"} == 1',
+        expr='max by (pihole, state) (pihole:state:fresh{state="upstream_dead"}) == 1',
         summary="{{ $labels.pihole }}: new names do not resolve" + cause("PiholeUpstreamDead"),
         description="""
             Local and cached names still resolve, for an hour at most. Other names do not. The API may still report
@@ -130,8 +146,9 @@ RULES: list[Rule] = [
         "PiholeDegraded", P2, for_="3m",
         why="A rate limit is meant to refuse a noisy client.",
         expr="""
-            min by (pihole, reason) (fresh(pihole_degraded{reason!="client_rate_limited"})) == 1
-            unless on (pihole) pihole:not_resolving""",
+            max by (pihole, reason) (
+              min by (pihole, fingerprint, reason) (apart(fresh(pihole_degraded{reason!="client_rate_limited"}), "pihole")) == 1
+              unless on (pihole, fingerprint) pihole:failed)""",
         summary="{{ $labels.pihole }}: resolves and blocks, but is degraded ({{ $labels.reason }})" + cause("PiholeDegraded", of_reason=True),
         description="""
             The Pi-hole is up, but has a fault that its clients may notice. The status page says what to do.""",
@@ -141,15 +158,16 @@ RULES: list[Rule] = [
         "PiholeFilteringBroken", P2, for_="15m",
         why="An optional probe that is not blocked changes only the state.",
         expr="""
-            pihole:dns_up:fresh == 1
-            and on (pihole) label_replace(
-              pihole:service_up:fresh == 0, "pihole", "$1", "scope", "(.+)")
-            unless on (pihole) (
-              pihole:blocking_off:fresh == 1 or pihole:state:fresh{state="upstream_dead"} == 1
-            )
+            max by (pihole) (
+              pihole:dns_up:fresh == 1
+              and on (pihole, fingerprint) label_replace(pihole:verdict:fresh == 0, "pihole", "$1", "scope", "(.+)")
+              unless on (pihole, fingerprint) (
+                pihole:blocking_off:fresh == 1 or pihole:state:fresh{state="upstream_dead"} == 1
+              ))
             or label_replace(
-              max by (route) (fresh(pihole_route_dns_up)) == 1
-              and on (route) label_replace(max by (scope) (fresh(ha_service_up{service="dns_route"})) == 0, "route", "$1", "scope", "(.+)")
+              max by (route) (
+                pihole:route_up:fresh == 1
+                and on (route, fingerprint) label_replace(pihole:verdict:fresh == 0, "route", "$1", "scope", "(.+)"))
               unless on () pihole:service_up:fresh{scope!="all"} == 0,
               "pihole", "$1", "route", "(.+)")
             or max by (pihole) (pihole:state:fresh{state="filtering_broken"}) == 1""",
@@ -171,7 +189,7 @@ RULES: list[Rule] = [
               and on (pihole, job, instance) pihole_state{state="blocking_off"} == 1
             )
             > on () group_left () max(pihole_blocking_off_objective_seconds)
-            and on (pihole) pihole:blocking_off:fresh == 1""",
+            and on (pihole) fresh(pihole_state{state="blocking_off"}) == 1""",
         summary="{{ $labels.pihole }}: blocking has been off for {{ $value | humanizeDuration }}",
         description="""
             Blocking was switched off, with or without a timer, and has stayed off for longer than the objective allows.""",
@@ -181,9 +199,11 @@ RULES: list[Rule] = [
         "PiholeApiDead", P2, for_="5m",
         why="Without these two paths, a refused router and differing settings would go unnoticed.",
         expr="""
-            pihole:state:fresh{state="api_dead_dns_alive"} == 1
-            or max by (pihole, path) (max_over_time(pihole_api_endpoint_up{path=~"/api/(info/messages|config)"}[15m])) == 0
-              and on (pihole) pihole:state:fresh{state="ok"} == 1""",
+            max by (pihole, state) (pihole:state:fresh{state="api_dead_dns_alive"}) == 1
+            or max by (pihole, path) (
+              max by (pihole, fingerprint, path) (
+                apart(max_over_time(pihole_api_endpoint_up{path=~"/api/(info/messages|config)"}[15m]), "pihole")) == 0
+              and on (pihole, fingerprint) pihole:state:fresh{state="ok"} == 1)""",
         summary="""
             {{ $labels.pihole }}: DNS is up, but its API fails{{ with $labels.path }} for {{ . }}{{ end }}""" + cause("PiholeApiDead"),
         description="""
@@ -195,7 +215,7 @@ RULES: list[Rule] = [
 
     alert(
         "PiholeApiDenied", P2, for_="15m",
-        expr='pihole:state:fresh{state="api_denied"} == 1',
+        expr='max by (pihole, state) (pihole:state:fresh{state="api_denied"}) == 1',
         summary="""
             {{ $labels.pihole }}: its API refuses the login{{ range printf "max by (state)
             (pihole_api_state{pihole='%s'}) == 1" $labels.pihole | query }}, {{ .Labels.state }}{{ end }}""" + cause("PiholeApiDenied"),
@@ -218,7 +238,7 @@ RULES: list[Rule] = [
 
     alert(
         "PiholeGravityUnreadable", P2, for_="5m",
-        expr="max by (pihole) (pihole_gravity_up) == 0",
+        expr='min by (pihole) (max by (pihole, fingerprint) (apart(pihole_gravity_up, "pihole"))) == 0',
         summary="{{ $labels.pihole }}: its list database cannot be read",
         description="""
             FTL reports a negative number of blocked domains: gravity.db is damaged, missing or locked. New domains
@@ -228,7 +248,8 @@ RULES: list[Rule] = [
     alert(
         "PiholeGravityStale", P2, for_="1h",
         expr="""
-            time() - max by (pihole) (pihole_gravity_last_update_timestamp_seconds{pihole!=""})
+            time() - min by (pihole) (
+              max by (pihole, fingerprint) (apart(pihole_gravity_last_update_timestamp_seconds{pihole!=""}, "pihole")))
             > on () group_left () max(pihole_gravity_age_objective_seconds)""",
         summary="{{ $labels.pihole }}: its lists were last updated {{ $value | humanizeDuration }} ago",
         description="The weekly update of the lists did not run, or failed as a whole.",
@@ -284,8 +305,9 @@ RULES: list[Rule] = [
     alert(
         "PiholeBlockingUnknown", P2, for_="1h",
         expr="""
-            pihole:dns_up:fresh == 1
-            unless on (pihole) label_replace(pihole:service_up:fresh, "pihole", "$1", "scope", "(.+)")""",
+            max by (pihole) (
+              pihole:dns_up:fresh == 1
+              unless on (pihole, fingerprint) label_replace(pihole:verdict:fresh, "pihole", "$1", "scope", "(.+)"))""",
         summary="{{ $labels.pihole }}: resolves names, but it is unknown whether it blocks" + cause("PiholeBlockingUnknown"),
         description="""
             The well-known advertising domains may be on none of its lists, or its responses for them are inconclusive.
@@ -301,17 +323,14 @@ RULES: list[Rule] = [
     record(
         "pihole:without_verdict", why="The Pi-holes and shared addresses of which it is unknown whether they resolve names.",
         expr="""
-            max by (service, scope) (ha_look_interval_seconds{service="dns"})
-            unless on (service, scope) pihole:service_up:fresh
-            unless on (scope) (
-              label_replace(pihole:dns_up:fresh, "scope", "$1", "pihole", "(.+)")
-              or label_replace(max(pihole:dns_up:fresh), "scope", "all", "", "")
-            )
-            unless on (scope) pihole:only_defective
-            or max by (service, scope) (ha_look_interval_seconds{service="dns_route"})
-            unless on (scope) label_replace(fresh(pihole_route_dns_up), "scope", "$1", "route", "(.+)")
-            unless on (service, scope) fresh(ha_service_up{service="dns_route"})
-            and on () pihole:dns_up:fresh"""),
+            max by (service, scope) (
+              apart(ha_look_interval_seconds{service=~"dns|dns_route"}, "scope")
+              unless on (scope, fingerprint) (
+                pihole:verdict:fresh
+                or label_replace(pihole:dns_up:fresh, "scope", "$1", "pihole", "(.+)")
+                or label_replace(pihole:route_up:fresh, "scope", "$1", "route", "(.+)")))
+            unless on (scope) (pihole:only_defective or label_replace(max(fresh(pihole_dns_up)), "scope", "all", "", ""))
+            unless (max by (service, scope) (ha_look_interval_seconds{service="dns_route"}) unless on () fresh(pihole_dns_up))"""),
     alert(
         "PiholeNobodyLooking", P1, for_="90s", keep="1m",
         when="the state of DNS has been unknown for 90 s",

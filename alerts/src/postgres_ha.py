@@ -1234,11 +1234,16 @@ RULES: list[Rule] = [
         "kind": "postgres_ha_incidents_total", "pgbouncer": "postgres_ha_pgbouncer_up",
         "sequence": "postgres_ha_sequence_used_ratio", "failed_machine": "ha_failed_machine_info"}),
 
+    define("postgres:leader_start_seconds", """
+        postgres_ha_member_start_timestamp_seconds and ignoring (state) fresh(postgres_ha_member_state{state="primary"}) == 1"""),
     name_conflict(
         nothing_shared("postgres_ha_member_info", "pg_cluster", "system_identifier",
-                       ("target_site", "member", "server_version", "host", "port", "exported_host", "exported_port")),
-        "{{ $labels.pg_cluster }}",
-        why="The members of one cluster have the same system identifier.", of="pg_cluster"),
+                       ("target_site", "member", "server_version", "host", "port", "exported_host", "exported_port")) + """
+        or max by (pg_cluster) (postgres:leader_start_seconds) > min by (pg_cluster) (postgres:leader_start_seconds)
+          unless on (pg_cluster) postgres_ha_writable_members > 1""",
+        "{{ $labels.pg_cluster }}", of="pg_cluster", why="""
+            The members of one cluster have the same system identifier. So has a physical copy, but its leader has started at
+            another time. An exporter that sees both leaders reports a split brain instead."""),
 
     alert(
         "PostgresDetailsHidden", P2, for_="5m", site=TARGET_SITE,

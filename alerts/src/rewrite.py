@@ -12,6 +12,8 @@ Expressions may use the following beyond PromQL:
 
     fresh(SERIES)               the series without samples that are too old to be evidence
     true_time(SERIES)           a timestamp that an exporter took, corrected for the error of its clock
+    apart(SERIES, "LABELS")     the series, or fresh(SERIES), with the label `fingerprint` of what LABELS name in its exporter.
+                                Aggregate and join by that, too, so that a target is not overruled by another of the same name.
     began(ALERTS{...}[10m])     when each of these alerts began. A restart of Prometheus dates it anew, so the earliest beginning
                                 within the range counts. That is not enough after a long pause: see dates.py.
     together(A, B, "LABELS")    those times of A that are within a few minutes of the latest time of B with the same labels
@@ -41,6 +43,8 @@ SAME_EVERYWHERE = {"sentinel:links", "month:number", "month:rest_seconds", "mont
 KEYED = {"global:active_sample_timestamp_seconds", "global:newest_sample_timestamp_seconds"}
 TRUE_TIME = """({series}) - on (job, instance) group_left ()
     (sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)) or {series}"""
+APART = """{series} * on (job, instance, {name}) group_left (fingerprint) {prefix}_target_info
+    or on (job, instance, {name}) {series}"""
 TOGETHER = "abs(({own}) - on ({same}) group_left () ({others})) < scalar({prefix}:same_event_seconds)"
 WAS_RENAMED = Matcher("exported_service", "!=", '""')
 LONGEST_FRESHNESS_SECONDS = 86400  # A threshold may be any number, but a range may not.
@@ -163,6 +167,8 @@ class Rewriter:
             return self._fresh(node.arguments[0])
         if isinstance(node, Call) and node.function == "true_time":
             return self.expand(parse(TRUE_TIME.format(series=one_line(node.arguments[0]))))
+        if isinstance(node, Call) and node.function == "apart":
+            return self._apart(node.arguments[0], one_line(node.arguments[1])[1:-1])
         if isinstance(node, Call) and node.function == "began":
             return _began(node.arguments[0])
         if isinstance(node, Call) and node.function == "together":
@@ -180,7 +186,14 @@ class Rewriter:
         is_constant = isinstance(node, Call) and node.function == "scalar" and isinstance(node.arguments[0], Literal)
         return node.arguments[0] if is_constant and isinstance(node, Call) else node
 
-    def _fresh(self, series: Node) -> Node:
+    def _apart(self, series: Node, name: str) -> Node:
+        """A series without a fingerprint stays as it is. One check of its age serves both cases."""
+        if isinstance(series, Call) and series.function == "fresh":
+            fresh = self._fresh(series.arguments[0])
+            return replace(fresh, left=self._apart(fresh.left, name), matching="ignoring", labels=("fingerprint",))
+        return self.expand(parse(APART.format(series=one_line(series), name=name, prefix=self.prefix)))
+
+    def _fresh(self, series: Node) -> Binary:
         """A sample that is never marked stale, as behind a broken link between sites, stays visible for five minutes.
 
         A range costs Prometheus less than arithmetic on timestamps. Prometheus 2 includes its beginning, so it is a second shorter

@@ -19,6 +19,8 @@ MOST_RULES = 20  # In one group. This is Mimir's default limit.
 NORMAL_INTERVAL = "15s"  # Of P1 alerts, and of tickets on events, which a single scrape may show.
 TICKET_INTERVAL = "30s"  # Of tickets that wait a minute or more. A longer interval would stretch a wait of 90 s to three minutes.
 SLOW_INTERVAL = "1m"  # Of tickets that wait five minutes or more.
+# These pages report a lasting mistake in the installation and no outage, so they are evaluated as seldom as the slow tickets.
+ON_INSTALLATION = ("ExporterLabelsRenamed", "ServiceNameConflict")
 
 
 class Part(NamedTuple):
@@ -58,6 +60,8 @@ def _behind(alert: Compiled, records: dict[str, Compiled]) -> list[Compiled]:
 
 
 def _longest_interval(alert: Compiled, shortest: str) -> str:
+    if alert.name in ON_INSTALLATION and _waits(alert):
+        return SLOW_INTERVAL
     if not _is_ticket(alert):
         return NORMAL_INTERVAL if alert.labels["priority"] == P1 and not alert.is_urgent else shortest
     if _waits(alert) >= seconds("5m"):

@@ -7,10 +7,11 @@ from common import (about_to_fire, cause_query, certificate_expiring, declared, 
                     reportable_outage, reported_outage, same_event)
 from dates import beginning, firing
 from inhibitions import DATABASE_FAILS, POSTGRES_DOWN, SERVICE_DOWN
+from namesakes import seen_by
 from rule import (FAILOVER, FOR_ALERTMANAGER, HEALTH, OVERVIEW, P0, P1, P2, TARGET_SITE,
                   Rule, RuleFile, Together, alert, define, record, threshold)
-from undiagnosed import (counted_downtime, failing_again, fails_often, needs_attention, often_down, repeated_outages, share_after_failure,
-                         with_latest_outage)
+from undiagnosed import (counted_downtime, failing_again, fails_often, lowest, needs_attention, often_down, repeated_outages,
+                         share_after_failure, with_latest_outage)
 
 FILE = RuleFile(
     "site-probe.yml", group="site-probe", interval="5s", prefix="site", component="site", services="site|site_path",
@@ -19,6 +20,7 @@ Alerts on the sites behind one public name. Load this file only if you run site-
 fires. README.md explains the conventions, and runbooks/ALERT.md what to do.
 
 - `scope` of service "site" is a site, or "all" for all clients. `scope` of service "site_path" is a resolver.
+- Exporters overrule each other only about a check or resolver with the same `fingerprint` in site_target_info.
 - The active site is the one to which most resolvers send clients.
 - No Redis holds back a page on a site, because each site may have one of its own, and no user needs that of the standby.
 """)
@@ -37,6 +39,8 @@ AT_SITE = '{{ if ne $labels.target_site "none" }}{{ $labels.target_site }}: {{ e
 # The cause that the status page shows for a check, for the end of a summary.
 CHECK_CAUSE = '''{{ with printf "site_check_cause_info{target_site=%q,check=%q}" $labels.target_site $labels.check | query
     }}: {{ first . | label "is" }}{{ with first . | label "address" }} ({{ . }}){{ end }}{{ end }}'''
+CHECK_SEEN_BY = seen_by("site_check_up{target_site=%q,check=%q} == 0", "site_check_up{target_site=%q,check=%q} == 1",
+                        "$labels.target_site $labels.check")
 
 
 def why_down(site: str) -> str:
@@ -156,7 +160,7 @@ RULES: list[Rule] = [
     record(
         "site:lowest_downtime", stays_true=True,
         why="The lowest share counts, because an exporter may have network problems of its own.",
-        expr=f"min by (service, scope) ({counted_downtime('site.*', INSIDE)}) and {BEYOND_THRESHOLDS}"),
+        expr=f"{lowest(counted_downtime('site.*', INSIDE, 'service, scope'), is_apart=True)} and {BEYOND_THRESHOLDS}"),
 
     # Faults that were measured.
 
@@ -567,6 +571,11 @@ RULES: list[Rule] = [
               (site_dns_active == 1) * on (target_site) group_left () (time() - site:outage_seconds), "scope", "", "resolver"))
             unless site:name_servers_astray
             unless on (scope) ha_open_outage_seconds{service="site_path"} > on () group_left () max(ha_rto_objective_seconds{service="site"})"""),
+    record(
+        "site:failing_resolvers",
+        why="Their clients are not served, for every exporter that queries the same server.",
+        expr="""
+            min by (scope) (max by (scope, fingerprint) (apart(fresh(ha_service_up{service="site_path"}), "scope"))) == 0"""),
     alert(
         "SiteClientsNotServed", P1, for_="2m", keep="1m", is_urgent=True,
         when="the clients of one resolver have not been served for 2 minutes",
@@ -574,7 +583,7 @@ RULES: list[Rule] = [
             These users have an outage while all others are served. A resolver that fails for every name has another alert, and so has
             an outage of all clients, unless it is short.""",
         expr=f"""
-            site:clients_up:fresh == 0
+            site:failing_resolvers
             unless on (scope) site:resolvers_without_address
             unless on (scope) site:clients_partly_served
             unless on () (max(site:clients_up:fresh) == 0 unless min({PATH_OUTAGE_SECONDS}) < scalar(site:short_outage_seconds))
@@ -601,7 +610,7 @@ RULES: list[Rule] = [
             DNS sends users to all addresses of a site in turn. Users who get this address see an error. Remove it from
             DNS, or repair the server behind it.""",
         dashboard=FAILOVER, covered_by={"site:not_serving": "target_site"}),
-    *failing_again(FILE, "site_check", INSIDE),
+    *failing_again(FILE, "site_check", INSIDE, apart_by="service, scope"),
     threshold("site:repair_seconds", 420, """
         How long no request to a site must fail until SiteRequestsFail ends. A small share leaves pauses of minutes by chance."""),
     define("site:failed_share", f"min by (target_site) ({of_public_check('fresh(ha_downtime_ratio%s)')})"),
@@ -653,6 +662,7 @@ RULES: list[Rule] = [
                 subject='{{ if eq $labels.scope "all" }}The public name{{ else }}{{ $labels.scope }}{{ end }}',
                 # An open outage may be about to raise its own alert.
                 begins=f"{FOR_TICKET} unless on (service, scope) ha_open_outage_seconds"),
+    define("site:check_results", 'apart(site_check_up, "target_site, check")'),
     alert(
         "SiteSlow", P2, for_="5m", site=TARGET_SITE,
         why="""
@@ -663,9 +673,10 @@ RULES: list[Rule] = [
               min by (target_site) (fresh(site_check_duration_seconds{check="public"}))
               > on () group_left () max(site_slow_objective_seconds)
                 and on (target_site) label_replace(ha_cause_info{service="site",cause="slow"}, "target_site", "$1", "scope", "(.+)")
-              or 0 * group by (target_site, check) (fresh(site_check_cause_info{cause="slow"}))
-                unless on (target_site, check) (
-                  site_check_up == 1 unless on (job, instance, target_site, check) site_check_cause_info{cause="slow"})
+              or 0 * group by (target_site, check) (
+                apart(fresh(site_check_cause_info{cause="slow"}), "target_site, check")
+                unless on (target_site, check, fingerprint) (
+                  site:check_results == 1 unless on (job, instance, target_site, check) site_check_cause_info{cause="slow"}))
             )
             unless on (target_site) site:not_serving""",
         summary=AT_SITE + "{{ if $labels.check }}{{ $labels.check }} is slow" + CHECK_CAUSE
@@ -755,6 +766,17 @@ RULES: list[Rule] = [
             responses for longer than their TTL, or has its own entry for the name.""",
         dashboard=FAILOVER),
 
+    define("site:paging_checks", 'apart(site_check_pages, "target_site, check")'),
+    record(
+        "site:paging_check_down",
+        why="An overloaded server may reject the exporter between its errors, which is no success.",
+        expr="""
+            max by (target_site, check) (
+              max by (target_site, check, fingerprint) (
+                apart(fresh(site_check_up), "target_site, check")
+                or apart(last_over_time(site_check_up[90s]), "target_site, check") == 0 and ignoring (fingerprint) site_http_status_code
+              ) == 0
+              and on (target_site, check, fingerprint) site:paging_checks)"""),
     record("site:check_often_down:ratio", share_of_check("SiteCheckDown", begins=FOR_PAGE),
            why="The share of downtime of a paging check that keeps failing."),
     define(
@@ -772,12 +794,9 @@ RULES: list[Rule] = [
         when="a check with `page: true` has failed for about 2 minutes, or for about a quarter of the time",
         why="""
             The configuration asks for this page. The first failure takes about 15 s to reach Prometheus. A check that fails with its
-            whole site is a detail of that outage. An overloaded server may reject the exporter between its errors, which is no success.""",
-        expr="""
-            site:check_often_down:ratio
-            or max by (target_site, check) (fresh(site_check_up) or last_over_time(site_check_up[90s]) == 0 and site_http_status_code) == 0
-              and on (target_site, check) site_check_pages""",
-        summary=AT_SITE + "{{ $labels.check }} fails" + SHARE + CHECK_CAUSE,
+            whole site is a detail of that outage.""",
+        expr="site:check_often_down:ratio or site:paging_check_down",
+        summary=AT_SITE + "{{ $labels.check }} fails" + SHARE + CHECK_CAUSE + CHECK_SEEN_BY,
         description="""
             A check that is marked to page fails for every exporter that can judge it.
             Try the target from another network, and look at its last change.""",
@@ -794,18 +813,23 @@ RULES: list[Rule] = [
               {share_of_check("SiteCheckFailsOften", alert_name="SiteDependencyDown")}
                 * on (target_site, check) group_right ()
                 group by (target_site, check, dependency) (ALERTS{{alertname="SiteDependencyDown",alertstate="firing"}})
-              or max by (target_site, check, dependency) (fresh(site_dependency_up)) == 0
-              or max by (target_site, check) (site_check_up{{check!~"public|provider"}}) == 0
-                unless on (target_site, check) site_check_pages
+              or min by (target_site, check, dependency) (
+                max by (target_site, check, fingerprint, dependency) (apart(fresh(site_dependency_up), "target_site, check"))) == 0
+              or min by (target_site, check) (
+                max by (target_site, check, fingerprint) (apart(site_check_up{{check!~"public|provider"}}, "target_site, check"))
+                unless on (target_site, check, fingerprint) site:paging_checks) == 0
               or 0 * max by (target_site, check) (fresh(site_check_cause_info{{cause="address_fails"}}))
             )
             unless on (target_site, check) site_check_cause_info{{cause=~"tunnel_down|tunnel_mtu"}}
             unless on (target_site) site:not_serving""",
         summary=AT_SITE + "{{ $labels.check }} fails" + SHARE + """{{ if $labels.dependency }}, {{ $labels.dependency }} is down{{ else
-            }}""" + CHECK_CAUSE + "{{ end }}",
+            }}""" + CHECK_CAUSE + "{{ end }}" + CHECK_SEEN_BY,
         description="A check, or a dependency that it reports, fails. site_check_failure_info shows the reason.",
         dashboard=HEALTH, covered_by={"SiteLinkDown": "target_site", SERVICE_DOWN: Together()}),
 
+    define("site:check_failure_ratio", """
+        max by (target_site, check) (
+          min by (target_site, check, fingerprint) (apart(fresh(site_check_failure_low_ratio), "target_site, check")))"""),
     alert(
         "SiteCheckFailsOften", P2, for_="2m", site=TARGET_SITE,
         why="""
@@ -813,11 +837,10 @@ RULES: list[Rule] = [
             twentieth, so the last part serves a threshold that is lower.""",
         expr=share_of_check("SiteCheckFailsOften", begins=f"""
             {FOR_TICKET} or label_replace(
-              min by (scope) ({check_scope("site_check_failure_low_ratio")}) > scalar(site:failure_ratio),
+              min by (scope) ({check_scope("site:check_failure_ratio")}) > scalar(site:failure_ratio),
               "service", "site_check", "", "")""") + """
             unless on (target_site) site:not_serving
-            or min by (target_site, check) (fresh(site_check_failure_low_ratio{check!~"public|provider"})) > scalar(site:failure_ratio)
-              and 20 * min by (target_site, check) (site_check_failure_low_ratio) <= 1
+            or site:check_failure_ratio{check!~"public|provider"} > scalar(site:failure_ratio) <= 1 / 20
               unless on (target_site) site:not_serving""",
         summary=AT_SITE + "{{ $labels.check }} fails {{ $value | humanizePercentage }} of the time" + CHECK_CAUSE,
         description="""
@@ -828,8 +851,10 @@ RULES: list[Rule] = [
 
     alert(
         "SiteVpnDown", P2, for_="90s",
-        why="An idle tunnel is known to be down only after minutes, so its fault dates from the last handshake.",
-        expr=f'{share_of_downtime("SiteVpnDown", tunnel_scope, TUNNEL_SCOPE, "peer")} or max by (peer) (site_wireguard_up) == 0',
+        why="""
+            Each exporter watches the tunnels of its own host. An idle one is known to be down only after minutes, so its fault dates
+            from the last handshake.""",
+        expr=f'{share_of_downtime("SiteVpnDown", tunnel_scope, TUNNEL_SCOPE, "peer")} or min by (peer) (site_wireguard_up) == 0',
         summary="{{ $labels.peer }}: the VPN tunnel to this peer is down" + SHARE + """{{ if printf
             "ha_cause_info{cause='tunnel_mtu',who=%q}" $labels.peer | query }} for large packets, while small ones pass: check its
             MTU{{ end }}""",
@@ -838,13 +863,14 @@ RULES: list[Rule] = [
             standby falls behind.""",
         dashboard=HEALTH,
         covered_by={"SiteLost|SiteLinkDown":
-                    Together(age="time() - max by (peer) (true_time(site_wireguard_handshake_timestamp_seconds))", age_by="peer")}),
+                    Together(age="time() - min by (peer) (true_time(site_wireguard_handshake_timestamp_seconds))", age_by="peer")}),
 
     # Blindness: the state is unknown.
 
     alert(
         "SiteAnchorDown", P2, for_="1h",
-        expr="max by (anchor) (fresh(site_anchor_up)) == 0",
+        why="Each exporter needs its own anchors, so no other one overrules it.",
+        expr="min by (anchor) (fresh(site_anchor_up)) == 0",
         summary="{{ $labels.anchor }}: this reference address has not responded for an hour",
         description="""
             The exporter uses reference addresses (anchors) to distinguish a site outage from a failure of its own
@@ -854,8 +880,9 @@ RULES: list[Rule] = [
         "SiteCheckUnknown", P2, for_="1h", site=TARGET_SITE,
         why="An inconclusive check never fails, so it needs an alert of its own. With one site, no provider has to act.",
         expr="""
-            max by (target_site, check, reason) (fresh(site_check_failure_info{check!="public"}))
-            unless on (target_site, check) site_check_up
+            max by (target_site, check, reason) (
+              apart(fresh(site_check_failure_info{check!="public"}), "target_site, check")
+              unless on (target_site, check, fingerprint) site:check_results)
             unless on (target_site, check) (site_check_failure_info{check="provider"} unless on () site_info{role="standby"})""",
         summary=AT_SITE + "the result of check {{ $labels.check }} is unknown ({{ $labels.reason }})" + CHECK_CAUSE,
         description="""
@@ -875,8 +902,9 @@ RULES: list[Rule] = [
         "site:paging_check_unknown",
         why="The checks with `page: true` that have no result, except those that await their first poll.",
         expr="""
-            group by (target_site, check, is) (fresh(site_check_cause_info) and on (target_site, check) site_check_pages)
-            unless on (target_site, check) site_check_up
+            group by (target_site, check, is) (
+              fresh(site_check_cause_info) and on (job, instance, target_site, check) (
+                site:paging_checks unless on (target_site, check, fingerprint) site:check_results))
             unless on (target_site) site:state == 0"""),
     alert(
         "SiteNobodyLooking", P1, for_="90s", keep="1m",
@@ -913,8 +941,10 @@ RULES: list[Rule] = [
         "check": "site_check_up", "reason": "site_check_failure_info", "dependency": "site_dependency_up",
         "address": "site_address_up", "anchor": "site_anchor_up", "peer": "site_wireguard_up"}),
 
-    name_conflict(nothing_shared("site_dns_active", "", "record", ("resolver", "target_site")), "public service",
-                  why="An environment has one public name. Exporters that query different names watch different services."),
+    name_conflict(
+        nothing_shared("site_dns_active", "", "record", ("resolver", "target_site"))
+        + ' or count(group by (fingerprint) (site_target_info{scope="all"})) > 1', "public service",
+        why="An environment has one public name. Exporters that query different names watch different services."),
 
     # Events.
 

@@ -97,25 +97,32 @@ def needs_attention(file: RuleFile, begin: str, label: str, covered_by: str = ""
         dashboard=OVERVIEW, of="scope")]
 
 
-def counted_downtime(services: str, inside: str) -> str:
-    """The share that each exporter reports. inside: the exporters and scopes that count only if no other exporter has one."""
+def counted_downtime(services: str, inside: str, apart_by: str = "") -> str:
+    """The share that each exporter reports. inside: the exporters and scopes that count only if no other exporter has one.
+
+    apart_by: the labels by which the shares get their `fingerprint`, if the exporter has one."""
     share = f'fresh(ha_downtime_ratio{{service=~"{services}"}})'
-    return f"({share} unless on (job, instance, scope) ({inside}) or on (service, scope) {share})" if inside else f"({share})"
+    share, same = (f'apart({share}, "{apart_by}")', "service, scope, fingerprint") if apart_by else (share, "service, scope")
+    return f"({share} unless on (job, instance, scope) ({inside}) or on ({same}) {share})" if inside else f"({share})"
 
 
-def share_after_failure(file: RuleFile, name: str, services: str, inside: str, only: str = "") -> Rule:
+def lowest(shares: str, is_apart: bool) -> str:
+    """The lowest share among the observers of a target. Of several targets with one name, the worst counts."""
+    return f"max by (service, scope) (min by (service, scope, fingerprint) ({shares}))" if is_apart else f"min by (service, scope) ({shares})"
+
+
+def share_after_failure(file: RuleFile, name: str, services: str, inside: str, apart_by: str = "", only: str = "") -> Rule:
     """only: a further condition, with the labels `service` and `scope`."""
+    has_just_failed = f"ha_since_last_failure_seconds < bool scalar({file.prefix}:recent_failure_seconds) or 0 * ha_downtime_ratio"
+    times = "* ignoring (fingerprint) group_left ()" if apart_by else "*"
     return record(
         name, stays_true=True,
         why="The lowest share of downtime if all exporters have just seen a failure, or else 0. One exporter may have a broken network.",
-        expr=f"""
-            min by (service, scope) (
-              {counted_downtime(services, inside)}
-              * (ha_since_last_failure_seconds < bool scalar({file.prefix}:recent_failure_seconds) or 0 * ha_downtime_ratio))
-            {only and f"and {only}"}""")
+        expr=lowest(f"{counted_downtime(services, inside, apart_by)} {times} ({has_just_failed})", bool(apart_by))
+        + (only and f" and {only}"))
 
 
-def failing_again(file: RuleFile, more_services: str = "", inside: str = "") -> list[Rule]:
+def failing_again(file: RuleFile, more_services: str = "", inside: str = "", apart_by: str = "") -> list[Rule]:
     """What `repeated_outages` needs, once in a file."""
     services = "|".join(filter(None, (file.services, more_services)))
     return [
@@ -126,7 +133,7 @@ def failing_again(file: RuleFile, more_services: str = "", inside: str = "") -> 
             The share of downtime that every exporter must see for such a page, once one has seen about a quarter. A lower value
             does not change that quarter."""),
         threshold(f"{file.prefix}:fails_often_ratio", 0.025, "The same for such a ticket, once one exporter has seen a twentieth."),
-        share_after_failure(file, f"{file.prefix}:failing_again", services, inside)]
+        share_after_failure(file, f"{file.prefix}:failing_again", services, inside, apart_by)]
 
 
 def repeated_outages(file: RuleFile, name: str, pages: bool, more_services: str = "", begins: str = "", continues: str = "",

@@ -2,7 +2,7 @@
 rule_files: [../../alerts/backup-status.yml, addresses.rules]
 evaluation_interval: 15s
 tests:
-  - name: "BackupFailed: a fires at once, with the word for its file; b well for one observer, c
+  - name: "BackupFailed: a fires at once, with the word for its file; b well, c
       missing are quiet; resolves"
     interval: 15s
     input_series:
@@ -10,7 +10,6 @@ tests:
       - series: 'backup_newest_file_state{backup="a",state="incomplete",instance="x"}'
         values: 0x3 1x20 0x40
       - {series: 'backup_newest_file_state{backup="a",state="valid",instance="x"}', values: 1x3 0x20 1x40}
-      - {series: 'backup_last_run_success{backup="b",instance="x"}', values: 0x64}
       - {series: 'backup_last_run_success{backup="b",instance="y"}', values: 1x64}
       - {series: 'backup_retention_objective_seconds{backup="c"}', values: 1x64}
     alert_rule_test:
@@ -66,16 +65,15 @@ tests:
             exp_annotations:
               summary: "b: the last backup failed"
 
-  - name: "BackupMissed: a fires after a minute; b on time for another observer, c failed, d that never
+  - name: "BackupMissed: a fires after a minute; b on time, c failed, d that never
       worked, e missing are quiet; resolves"
     interval: 15s
     input_series:
       - {series: 'backup_deadline_timestamp_seconds{backup="a",instance="x"}', values: 60x20 9000x40}
       - {series: 'backup_last_success_timestamp_seconds{backup="a",instance="x"}', values: 1x60}
       - {series: 'backup_last_run_success{backup="a",instance="x"}', values: 1x60}
-      - {series: 'backup_deadline_timestamp_seconds{backup="b",instance="x"}', values: 60x60}
       - {series: 'backup_deadline_timestamp_seconds{backup="b",instance="y"}', values: 9000x60}
-      - {series: 'backup_last_success_timestamp_seconds{backup="b",instance="x"}', values: 1x60}
+      - {series: 'backup_last_success_timestamp_seconds{backup="b",instance="y"}', values: 1x60}
       - {series: 'backup_deadline_timestamp_seconds{backup="c"}', values: 60x60}
       - {series: 'backup_last_success_timestamp_seconds{backup="c"}', values: 1x60}
       - {series: 'backup_last_run_success{backup="c"}', values: 0x60}
@@ -92,8 +90,8 @@ tests:
               summary: "a: the backup is overdue by 1m 15s"
       - {eval_time: 10m, alertname: BackupMissed}
 
-  - name: "BackupNeverSucceeded: a fires after a minute; b that worked once, c failed, d on time for
-      another observer, e missing are quiet; resolves"
+  - name: "BackupNeverSucceeded: a fires after a minute; b that worked once, c failed, d on
+      time, e missing are quiet; resolves"
     interval: 15s
     input_series:
       - {series: 'backup_deadline_timestamp_seconds{backup="a"}', values: 60x60}
@@ -102,7 +100,6 @@ tests:
       - {series: 'backup_last_success_timestamp_seconds{backup="b"}', values: 1x60}
       - {series: 'backup_deadline_timestamp_seconds{backup="c"}', values: 60x60}
       - {series: 'backup_last_run_success{backup="c"}', values: 0x60}
-      - {series: 'backup_deadline_timestamp_seconds{backup="d",instance="x"}', values: 60x60}
       - {series: 'backup_deadline_timestamp_seconds{backup="d",instance="y"}', values: 9000x60}
       - {series: 'backup_retention_objective_seconds{backup="e"}', values: 1x60}
     alert_rule_test:
@@ -135,16 +132,15 @@ tests:
               summary: "a: 118 segments are missing from the WAL archive"
       - {eval_time: 15m, alertname: BackupWalGap}
 
-  - name: "BackupWalOld: a fires 2 min after its objective; b fresh for another observer, c without an
+  - name: "BackupWalOld: a fires 2 min after its objective; b fresh, c without an
       objective, d missing, e idle are quiet; resolves"
     interval: 15s
     input_series:
       - {series: 'backup_wal_newest_timestamp_seconds{backup="a",instance="x"}', values: 0x60 900x40}
       - {series: 'backup_wal_age_objective_seconds{backup="a",instance="x"}', values: 300x100}
       - {series: 'backup_wal_age_objective_seconds{backup="a",instance="y"}', values: 300x100}
-      - {series: 'backup_wal_newest_timestamp_seconds{backup="b",instance="x"}', values: 0x100}
       - {series: 'backup_wal_newest_timestamp_seconds{backup="b",instance="y"}', values: 0+15x100}
-      - {series: 'backup_wal_age_objective_seconds{backup="b",instance="x"}', values: 300x100}
+      - {series: 'backup_wal_age_objective_seconds{backup="b",instance="y"}', values: 300x100}
       - {series: 'backup_wal_newest_timestamp_seconds{backup="c"}', values: 0x100}
       - {series: 'backup_wal_age_objective_seconds{backup="d"}', values: 300x100}
       - {series: 'backup_wal_caught_up{backup="a",instance="x"}', values: 0x100}
@@ -185,16 +181,14 @@ tests:
               summary: "a: 3 backups are missing or different in v"
       - {eval_time: 15m, alertname: BackupCopiesLate}
 
-  - name: "BackupPlaceUnreadable: a fires after 15 min, with the word for it; b that another observer
-      reads, c missing are quiet; resolves"
+  - name: "BackupPlaceUnreadable: a fires after 15 min, with the word for it; b that is
+      read, c missing are quiet; resolves"
     interval: 15s
     input_series:
       - series: 'backup_place_state{backup="a",place="d",target_site="onprem",state="ok",instance="x"}'
         values: 1x3 0x70 1x40
       - series: 'backup_place_state{backup="a",place="d",target_site="onprem",state="denied",instance="x"}'
         values: 0x3 1x70 0x40
-      - series: 'backup_place_state{backup="b",place="d",target_site="onprem",state="ok",instance="x"}'
-        values: 0x114
       - series: 'backup_place_state{backup="b",place="d",target_site="onprem",state="ok",instance="y"}'
         values: 1x114
       - {series: 'backup_place_files{backup="c",place="d",target_site="onprem"}', values: 1x114}
@@ -275,14 +269,13 @@ tests:
               summary: "a: only 1kiB free in d, the next backup needs more"
       - {eval_time: 25m, alertname: BackupDiskRoom}
 
-  - name: "BackupDrillFailed: a fires after a minute; b that worked for another observer, c missing are
+  - name: "BackupDrillFailed: a fires after a minute; b that worked, c missing are
       quiet; resolves"
     interval: 15s
     input_series:
       - {series: 'backup_drill_success{drill="a",instance="x"}', values: 1x3 0x20 1x40}
       - series: 'ha_cause_level_info{service="backup",scope="a",cause="drill_failed",is="the job ended with exit status 3 at 2027-01-05 02:30:12 UTC; see the job''s own log",cause_level="defect",cause_alert="BackupDrillFailed"}'
         values: _x4 1x20
-      - {series: 'backup_drill_success{drill="b",instance="x"}', values: 0x64}
       - {series: 'backup_drill_success{drill="b",instance="y"}', values: 1x64}
       - {series: 'backup_drill_age_objective_seconds{drill="c"}', values: 9000x64}
     alert_rule_test:
@@ -349,7 +342,7 @@ tests:
               summary: "a: the exporter rejected its new configuration"
       - {eval_time: 8m, alertname: BackupReloadFailed}
 
-  - name: "BackupNoneLeft: a fires after a minute; b that another observer finds, e missing, g whose
+  - name: "BackupNoneLeft: a fires after a minute; b that is found, e missing, g whose
       first is overdue are quiet; c that never had one, d whose job fails and f that nobody could check fire, too; resolves"
     interval: 15s
     input_series:
@@ -359,7 +352,6 @@ tests:
       - {series: 'backup_deadline_timestamp_seconds{backup="f"}', values: 60x84}
       - {series: 'backup_last_success_timestamp_seconds{backup="a"}', values: 1x84}
       - {series: 'backup_deadline_timestamp_seconds{backup="a"}', values: 60x84}
-      - {series: 'backup_restorable{backup="b",instance="x"}', values: 0x84}
       - {series: 'backup_restorable{backup="b",instance="y"}', values: 1x84}
       - {series: 'backup_last_success_timestamp_seconds{backup="b"}', values: 1x84}
       - {series: 'backup_restorable{backup="c"}', values: 1x3 0x40 1x40}
@@ -391,11 +383,10 @@ tests:
       - {eval_time: 8m, alertname: BackupNeverSucceeded}
       - {eval_time: 15m, alertname: BackupNoneLeft}
 
-  - name: "BackupUnreadable: a fires after 15 min; b that another observer may read, c missing are quiet; resolves"
+  - name: "BackupUnreadable: a fires after 15 min; b that is readable, c missing are quiet; resolves"
     interval: 15s
     input_series:
       - {series: 'backup_newest_file_state{backup="a",state="unreadable"}', values: 1x70 0x40}
-      - {series: 'backup_newest_file_state{backup="b",state="unreadable",instance="x"}', values: 1x110}
       - {series: 'backup_newest_file_state{backup="b",state="unreadable",instance="y"}', values: 0x110}
       - {series: 'backup_newest_file_state{backup="c",state="valid"}', values: 1x110}
     alert_rule_test:
@@ -408,14 +399,13 @@ tests:
               summary: "a: the exporter cannot read the newest backup"
       - {eval_time: 25m, alertname: BackupUnreadable}
 
-  - name: "BackupRetention: a fires after an hour; b far enough for another observer, c at its objective, d without
+  - name: "BackupRetention: a fires after an hour; b far enough, c at its objective, d without
       `retention`, e missing are quiet; resolves"
     interval: 1m
     input_series:
       - {series: 'backup_retained_seconds{backup="a"}', values: 86400x70 172800x20}
       - {series: 'backup_retention_objective_seconds{backup="a"}', values: 172800x90}
-      - {series: 'backup_retained_seconds{backup="b",instance="x"}', values: 86400x90}
-      - {series: 'backup_retained_seconds{backup="b",instance="y"}', values: 172800x90}
+      - {series: 'backup_retained_seconds{backup="b"}', values: 172800x90}
       - {series: 'backup_retention_objective_seconds{backup="b"}', values: 172800x90}
       - {series: 'backup_retained_seconds{backup="c"}', values: 172800x90}
       - {series: 'backup_retention_objective_seconds{backup="c"}', values: 172800x90}
@@ -449,7 +439,7 @@ tests:
               summary: "a: the newest archived WAL is 20m 0s old"
 
   - name: "BackupDrillObjective: a too slow and b with data too old fire after a minute; c within both, d without
-      objectives, e fast for another observer, f missing are quiet; resolves"
+      objectives,  f missing are quiet; resolves"
     interval: 15s
     input_series:
       - {series: 'backup_drill_restore_seconds{drill="a"}', values: 3600x20 60x20}
@@ -459,9 +449,6 @@ tests:
       - {series: 'backup_drill_restore_seconds{drill="c"}', values: 1800x40}
       - {series: 'backup_drill_restore_objective_seconds{drill="c"}', values: 1800x40}
       - {series: 'backup_drill_restore_seconds{drill="d"}', values: 9000x40}
-      - {series: 'backup_drill_restore_seconds{drill="e",instance="x"}', values: 900x40}
-      - {series: 'backup_drill_restore_objective_seconds{drill="e",instance="x"}', values: 600x40}
-      - {series: 'backup_drill_restore_objective_seconds{drill="e",instance="y"}', values: 1800x40}
       - {series: 'backup_drill_restore_objective_seconds{drill="f"}', values: 1800x40}
     alert_rule_test:
       - {eval_time: 45s, alertname: BackupDrillObjective}

@@ -104,6 +104,31 @@ tests:
               dashboard_url: "http://grafana/d/sentinel-ha-overview?var-scope=a"
       - {eval_time: 10m, alertname: ServiceNameConflict}
 
+  - name: "ServiceNameConflict: a is a physical copy; b has one leader, c a standby, and d a split brain that one exporter sees"
+    interval: 15s
+    input_series:
+      - {series: 'postgres_ha_member_start_timestamp_seconds{pg_cluster="a",instance="x"}', values: 1x20}
+      - {series: 'postgres_ha_member_state{pg_cluster="a",state="primary",instance="x"}', values: 1x20}
+      - {series: 'postgres_ha_member_start_timestamp_seconds{pg_cluster="a",instance="y"}', values: 2x20}
+      - {series: 'postgres_ha_member_state{pg_cluster="a",state="primary",instance="y"}', values: 1x20}
+      - {series: 'postgres_ha_member_start_timestamp_seconds{pg_cluster="b",instance="x"}', values: 1x20}
+      - {series: 'postgres_ha_member_state{pg_cluster="b",state="primary",instance="x"}', values: 1x20}
+      - {series: 'postgres_ha_member_start_timestamp_seconds{pg_cluster="b",instance="y"}', values: 1x20}
+      - {series: 'postgres_ha_member_state{pg_cluster="b",state="primary",instance="y"}', values: 1x20}
+      - {series: 'postgres_ha_member_start_timestamp_seconds{pg_cluster="c",instance="x"}', values: 1x20}
+      - {series: 'postgres_ha_member_state{pg_cluster="c",state="primary",instance="x"}', values: 1x20}
+      - {series: 'postgres_ha_member_start_timestamp_seconds{pg_cluster="c",instance="y"}', values: 2x20}
+      - {series: 'postgres_ha_member_state{pg_cluster="c",state="primary",instance="y"}', values: 0x20}
+      - {series: 'postgres_ha_member_start_timestamp_seconds{pg_cluster="d",instance="x"}', values: 1x20}
+      - {series: 'postgres_ha_member_state{pg_cluster="d",state="primary",instance="x"}', values: 1x20}
+      - {series: 'postgres_ha_member_start_timestamp_seconds{pg_cluster="d",instance="y"}', values: 2x20}
+      - {series: 'postgres_ha_member_state{pg_cluster="d",state="primary",instance="y"}', values: 1x20}
+      - {series: 'postgres_ha_writable_members{pg_cluster="d",instance="y"}', values: 2x20}
+    promql_expr_test:
+      - eval_time: 5m
+        expr: 'count by (pg_cluster) (ALERTS{alertname="ServiceNameConflict",alertstate="firing"})'
+        exp_samples: [{labels: '{pg_cluster="a"}', value: 1}]
+
   - name: "ServiceNameConflict: Redis a has no node in common, and b another server at the same address; c is partitioned, and d
       is one server under two addresses; the site probes query different names"
     interval: 15s

@@ -641,25 +641,27 @@
 - {rule: "pihole:dns_up:fresh", alert: PiholeDown, name: minimum over observers, old: max by, new: min by}
 - {rule: "pihole:dns_up:fresh", alert: PiholeDown, name: no freshness guard,
    old: "fresh(", new: "("}
+- {rule: "pihole:dns_up:fresh", alert: PiholeDown, name: a healthy namesake hides it, old: "pihole, fingerprint", new: pihole}
 - {rule: "pihole:state:fresh", alert: PiholeUpstreamDead, name: one observer's word is enough, old: min by, new: max by}
 - {rule: "pihole:state:fresh", alert: PiholeUpstreamDead, name: no freshness guard,
    old: "fresh(", new: "("}
-- {rule: "pihole:not_resolving", alert: PiholesDown, name: a dead upstream does not count,
+- {rule: "pihole:failed", alert: PiholesDown, name: a dead upstream does not count,
    old: 'or pihole:state:fresh{state="upstream_dead"} == 1', new: ""}
-- {rule: "pihole:not_resolving", alert: PiholesDown, name: twice if it is down for its upstream, old: "state=\"upstream_dead\"} == 1",
-   new: "} == 1"}
-- {rule: PiholesDown, name: one is enough, old: "> 1", new: "> 0"}
-- {rule: PiholesDown, name: only all of them, old: "count(pihole:not_resolving) > 1\n          or ", new: ""}
-- {rule: PiholesDown, name: the only one does not matter,
-   old: "or count(pihole:not_resolving) == count(pihole:dns_up:fresh) unless max(pihole_configured) > 1", new: ""}
+- {rule: "pihole:failed", alert: PiholesDown, name: twice if it is down for its upstream, old: 'state="upstream_dead"} == 1', new: "} == 1"}
+- {rule: "pihole:outage", alert: PiholesDown, name: one is enough, old: "(pihole:failed) > 1", new: "(pihole:failed) > 0"}
+- {rule: "pihole:outage", alert: PiholesDown, name: only all of them, old: "count(pihole:failed) > 1 or ", new: ""}
+- {rule: "pihole:outage", alert: PiholesDown, name: the only one does not matter,
+   old: "or count(pihole:failed) == count(pihole:dns_up:fresh) unless max(pihole_configured) > 1", new: ""}
 - {rule: PiholesDown, name: for of one scrape a minute, old: "for: 90s", new: "for: 45s"}
-- {rule: PiholesDown, name: more than are there, old: "> 1", new: "> 2"}
-- {rule: PiholeDown, name: also with a dead upstream,
-   old: 'unless on (pihole) pihole:state:fresh{state="upstream_dead"} == 1', new: ""}
+- {rule: "pihole:outage", alert: PiholesDown, name: more than are there, old: "(pihole:failed) > 1", new: "(pihole:failed) > 2"}
+- {rule: "pihole:outage", alert: PiholesDown, name: one of an exporter's two is enough,
+   old: "and on (job, instance) pihole_configured == 1", new: ""}
+- {rule: "pihole:outage", alert: PiholesDown, name: although the shared address resolves,
+   old: "unless on (job, instance) pihole_route_dns_up == 1", new: ""}
+- {rule: PiholeDown, name: also with a dead upstream, old: 'unless on (pihole, fingerprint) pihole:state:fresh{state="upstream_dead"} == 1', new: ""}
 - {rule: PiholeDown, name: the states that it is not in, old: "'} == 1\"", new: "'} == 0\""}
 - {rule: PiholeUpstreamDead, name: every state, old: '{state="upstream_dead"}', new: ""}
 - {rule: PiholeUpstreamDead, name: for too short, old: "for: 2m", new: "for: 1m"}
-- {rule: "pihole:blocking_off:fresh", alert: PiholeBlockingOff, name: all observers must know, old: max by, new: min by}
 - {rule: "pihole:blocking_off:fresh", alert: PiholeFilteringBroken, name: no freshness guard,
    old: "fresh(", new: "("}
 - {rule: PiholeFilteringBroken, name: also switched off, old: 'pihole:blocking_off:fresh == 1 or ', new: ""}
@@ -667,7 +669,7 @@
 - {rule: PiholeFilteringBroken, name: one observer's dead upstream is enough,
    old: 'pihole:state:fresh{state="upstream_dead"}', new: 'max by (pihole) (pihole_state{state="upstream_dead"})'}
 - {rule: PiholeFilteringBroken, name: also one that does not resolve, old: "pihole:dns_up:fresh == 1", new: "pihole:dns_up:fresh"}
-- {rule: PiholeFilteringBroken, name: also one that blocks, old: "pihole:service_up:fresh == 0", new: "pihole:service_up:fresh"}
+- {rule: PiholeFilteringBroken, name: also one that blocks, old: "pihole:verdict:fresh == 0", new: "pihole:verdict:fresh"}
 - {rule: PiholeFilteringBroken, name: for too short, old: "for: 15m", new: "for: 14m"}
 - {rule: PiholeBlockingOff, name: since the last observer began, old: "max by", new: "min by"}
 - {rule: PiholeBlockingOff, name: it grows while nobody scrapes,
@@ -675,11 +677,11 @@
 - {rule: PiholeBlockingOff, name: boundary,
    old: "> on ()", new: ">= on ()"}
 - {rule: PiholeBlockingOff, name: in whatever state,
-   old: 'and on (pihole) pihole:blocking_off:fresh == 1', new: ""}
+   old: 'and on (pihole) fresh(pihole_state{state="blocking_off"}) == 1', new: ""}
 - {rule: PiholeBlockingOff, name: since it was not what it is,
    old: 'and on (pihole, job, instance) pihole_state{state="blocking_off"} == 1', new: ""}
-- {rule: PiholeBlockingOff, name: not while another sees an ad blocked, old: "pihole:blocking_off:fresh == 1",
-   new: 'pihole:blocking_off:fresh == 1 unless on (pihole) label_replace(pihole:service_up:fresh == 1, "pihole", "$1", "scope", "(.+)")'}
+- {rule: PiholeBlockingOff, name: not while another sees an ad blocked, old: 'fresh(pihole_state{state="blocking_off"}) == 1',
+   new: 'fresh(pihole_state{state="blocking_off"}) == 1 unless on (pihole) label_replace(pihole:service_up:fresh == 1, "pihole", "$1", "scope", "(.+)")'}
 - {rule: PiholeBlockingOff, name: a number instead of the metric,
    old: "on () group_left () max(pihole_blocking_off_objective_seconds)", new: "900"}
 - {rule: PiholeApiDead, name: also denied, old: 'state="api_dead_dns_alive"', new: 'state=~"api_.*"'}
@@ -720,16 +722,17 @@
 - {rule: PiholeSeatsLow, name: for too short, old: "for: 30m", new: "for: 29m"}
 
 # ---- Pi-holes, blindness and events
-- {rule: "pihole:without_verdict", alert: PiholeNobodyLooking, name: only if nobody ever said, old: "pihole:service_up:fresh", new: "ha_service_up"}
-- {rule: "pihole:without_verdict", alert: PiholeNobodyLooking, name: down is no verdict, old: "pihole:service_up:fresh", new: "pihole:service_up:fresh == 1"}
-- {rule: "pihole:without_verdict", alert: PiholeNobodyLooking, name: of Redis as well, old: '{service="dns"}', new: ""}
+- {rule: "pihole:without_verdict", alert: PiholeNobodyLooking, name: only if nobody ever said, old: "pihole:verdict:fresh", new: "ha_service_up"}
+- {rule: "pihole:without_verdict", alert: PiholeNobodyLooking, name: down is no verdict,
+   old: "pihole:verdict:fresh", new: "pihole:verdict:fresh == 1"}
+- {rule: "pihole:without_verdict", alert: PiholeNobodyLooking, name: of Redis as well, old: '{service=~"dns|dns_route"}', new: ""}
 - {rule: "pihole:without_verdict", alert: PiholeNobodyLooking, name: also one that resolves,
    old: 'label_replace(pihole:dns_up:fresh, "scope", "$1", "pihole", "(.+)")', new: 'vector(0)'}
 - {rule: "pihole:without_verdict", alert: PiholeNobodyLooking, name: also all though one resolves,
-   old: '"scope", "all"', new: '"scope", "none"'}
+   old: ' or label_replace(max(fresh(pihole_dns_up)), "scope", "all", "", "")', new: ""}
 - {rule: PiholeBlockingUnknown, name: also one that does not resolve, old: "== 1", new: ""}
 - {rule: PiholeBlockingUnknown, name: for too short, old: "for: 1h", new: "for: 59m"}
-- {rule: PiholeBlockingUnknown, name: down is no verdict, old: "pihole:service_up:fresh", new: "pihole:service_up:fresh == 0"}
+- {rule: PiholeBlockingUnknown, name: down is no verdict, old: "pihole:verdict:fresh", new: "pihole:verdict:fresh == 0"}
 - {rule: PiholeNoExporter, name: one that is down is enough,
    old: "} == 1 or", new: "} or"}
 - {rule: PiholeNoExporter, name: another job, old: 'up{job="pihole"} == 1', new: "up == 1"}
@@ -780,41 +783,40 @@
    old: "by_hand|down", new: "by_hand"}
 
 # ---- Backups
-- {rule: "backup:last_run_success", alert: BackupFailed, name: all observers must see it fail, old: max by, new: min by}
+- {rule: "backup:last_run_success", alert: BackupFailed, name: a healthy namesake hides it, old: min by, new: max by}
 - {rule: BackupFailed, name: the states that it is not in, old: "'}) == 1\"", new: "'}) == 0\""}
-- {rule: BackupNoneLeft, name: all observers must miss them, old: max by (backup) (backup_restorable), new: min by (backup) (backup_restorable)}
+- {rule: BackupNoneLeft, name: a healthy namesake hides it, old: min by, new: max by}
 - {rule: "backup:first_overdue_seconds", alert: BackupNoneLeft, name: not where there never was one, old: "> 0", new: "!= 0"}
 - {rule: "backup:first_overdue_seconds", alert: BackupNoneLeft, name: not those that nobody could check, old: " or backup_last_run_timestamp_seconds", new: ""}
-- {rule: BackupMissed, name: also one that left nothing, old: unless on (backup) max by (backup) (backup_restorable) == 0, new: ""}
-- {rule: BackupUnreadable, name: though another observer may read it, old: min by, new: max by}
+- {rule: BackupMissed, name: also one that left nothing, old: "unless on (backup) backup_restorable == 0", new: ""}
+- {rule: BackupUnreadable, name: a healthy namesake hides it, old: max by, new: min by}
 - {rule: BackupUnreadable, name: for too short, old: "for: 15m", new: "for: 10m"}
-- {rule: BackupUnchecked, name: though another observer has read it, old: min by, new: max by}
 - {rule: BackupUnchecked, name: for too short, old: "for: 1d", new: "for: 20h"}
 - {rule: BackupUnchecked, name: not one that is written, old: "unchecked|writing", new: "unchecked"}
-- {rule: BackupRetention, name: though another observer knows older ones, old: max by (backup) (backup_retained, new: min by (backup) (backup_retained}
-- {rule: BackupRetention, name: boundary, old: "< on", new: "<= on"}
-- {rule: BackupDrillObjective, name: boundary, old: "> on", new: ">= on"}
-- {rule: BackupMissed, name: minimum over observers, old: time() - max by, new: time() - min by}
+- {rule: BackupRetention, name: boundary, old: " < ", new: " <= "}
+- {rule: BackupDrillObjective, name: boundary, old: " > ", new: " >= "}
+- {rule: BackupMissed, name: a healthy namesake hides it, old: min by, new: max by}
 - {rule: BackupMissed, name: boundary, old: "> 0", new: ">= 0"}
-- {rule: BackupMissed, name: also one that never worked, old: "and on (backup) (backup_last_success_timestamp_seconds or backup_last_run_timestamp_seconds)", new: ""}
+- {rule: BackupMissed, name: also one that never worked,
+   old: "and (backup_last_success_timestamp_seconds or backup_last_run_timestamp_seconds)", new: ""}
 - {rule: BackupMissed, name: also one that failed, old: "unless on (backup) backup:last_run_success == 0", new: ""}
-- {rule: "backup:first_overdue_seconds", alert: BackupNeverSucceeded, name: minimum over observers, old: time() - max by, new: time() - min by}
-- {rule: "backup:first_overdue_seconds", alert: BackupNeverSucceeded, name: also one that worked, old: "unless on (backup) (backup_last_success_timestamp_seconds or backup_last_run_timestamp_seconds)", new: ""}
+- {rule: "backup:first_overdue_seconds", alert: BackupNeverSucceeded, name: also one that worked,
+   old: "unless (backup_last_success_timestamp_seconds or backup_last_run_timestamp_seconds)", new: ""}
 - {rule: BackupNeverSucceeded, name: also one that failed, old: "unless on (backup) backup:last_run_success == 0", new: ""}
 - {rule: BackupWalGap, name: all observers must see it, old: max by, new: min by}
-- {rule: BackupWalGap, name: two pages for one backup, old: "unless on (backup) max by (backup) (backup_restorable) == 0", new: ""}
+- {rule: BackupWalGap, name: two pages for one backup, old: "unless on (backup) backup_restorable == 0", new: ""}
 - {rule: BackupWalGap, name: for too short, old: "for: 5m", new: "for: 4m"}
-- {rule: BackupWalOld, name: the oldest that an observer was told, old: time() - max by, new: time() - min by}
+- {rule: BackupWalOld, name: an idle namesake hides it, old: "== on (backup)", new: "<= on (backup)"}
 - {rule: BackupWalOld, name: a number instead of the metric,
-   old: max by (backup) (backup_wal_age_objective_seconds), new: 0 * max by (backup) (backup_wal_age_objective_seconds) + 400}
-- {rule: BackupWalOld, name: boundary, old: "> on", new: ">= on"}
+   old: "> backup_wal_age_objective_seconds", new: "> 0 * backup_wal_age_objective_seconds + 400"}
+- {rule: BackupWalOld, name: boundary, old: "> backup_wal_age", new: ">= backup_wal_age"}
 - {rule: BackupWalOld, name: for too short, old: "for: 2m", new: "for: 1m"}
 - {rule: BackupCopiesLate, name: those of both observers added,
    old: "sum without (state)", new: "sum by (backup, place, target_site)"}
 - {rule: BackupCopiesLate, name: those on their way count, old: "late|different", new: "late|different|missing"}
 - {rule: BackupCopiesLate, name: only missing ones, old: "late|different", new: late}
 - {rule: BackupCopiesLate, name: for too short, old: "for: 5m", new: "for: 4m"}
-- {rule: BackupPlaceUnreadable, name: although another one reads it, old: max by (backup, place, target_site), new: min by (backup, place, target_site)}
+- {rule: BackupPlaceUnreadable, name: a healthy namesake hides it, old: min by, new: max by}
 - {rule: BackupPlaceUnreadable, name: the states that it is not in, old: "'})==1\"", new: "'})==0\""}
 - {rule: BackupPlaceUnreadable, name: places alone, old: "or label_replace(label_replace(backup_pgbackrest", new: "unless label_replace(label_replace(backup_pgbackrest"}
 - {rule: BackupPlaceUnreadable, name: every place is the empty archive, old: "place='%s',state=", new: "place!='%s',state="}
@@ -823,11 +825,10 @@
 - {rule: BackupDiskRoom, name: boundary, old: "< on", new: "<= on"}
 - {rule: BackupDiskRoom, name: the smallest that an observer expects, old: max by (backup) (backup_next, new: min by (backup) (backup_next}
 - {rule: BackupDiskRoom, name: for too short, old: "for: 15m", new: "for: 14m"}
-- {rule: BackupDrillFailed, name: minimum over observers, old: max by, new: min by}
-- {rule: BackupDrillOverdue, name: the oldest that an observer was told, old: time() - max by, new: time() - min by}
-- {rule: BackupDrillOverdue, name: boundary, old: "> on", new: ">= on"}
+- {rule: BackupDrillFailed, name: a healthy namesake hides it, old: min by, new: max by}
+- {rule: BackupDrillOverdue, name: boundary, old: " > ", new: " >= "}
 - {rule: BackupDrillOverdue, name: silent if none ever worked,
-   old: "or max by (drill) (backup_drill_age_objective_seconds)", new: "or max by (drill) (backup_drill_age_objective_seconds) < 0"}
+   old: "or backup_drill_age_objective_seconds", new: "or backup_drill_age_objective_seconds < 0"}
 - {rule: BackupDrillOverdue, name: for too short, old: "for: 1h", new: "for: 55m"}
 - {rule: BackupNoExporter, name: all must answer,
    old: "} == 1 or", new: "} or"}
@@ -902,7 +903,7 @@
 - {rule: SiteUnreachable, name: for too short, old: "for: 45s", new: "for: 30s"}
 - {rule: "site:clients_up:fresh", alert: SiteUnreachable, name: minimum over observers, old: max by, new: min by}
 - {rule: SiteClientsNotServed, name: also when nobody is served,
-   old: "unless on () max(site:clients_up:fresh) == 0", new: ""}
+   old: "unless on () (max(site:clients_up:fresh) == 0", new: "unless on () (max(site:clients_up:fresh) < 0"}
 - {rule: "site:active:fresh", alert: SiteDown, name: one of several in DNS is a standby, old: "and on () site:clients_led_to_several:fresh", new: "and vector(0) < 0"}
 - {rule: "site:active:fresh", alert: SiteDown, name: each of several although most lead to one, old: 'unless on () ha_active{service="site",scope="all"} == 1', new: ""}
 - {rule: "site:holder", alert: SiteDown, name: where they once were sent,
@@ -910,7 +911,7 @@
 - {rule: "site:resolver_fails:fresh", alert: SiteResolverDown, name: also where nobody serves, old: "and on () site:clients_up:fresh == 1", new: ""}
 - {rule: "site:resolver_fails:fresh", alert: SiteResolverDown, name: one observer is enough, old: "and on (scope) site:clients_up:fresh == 0", new: ""}
 - {rule: SiteResolverDown, name: for too short, old: "for: 5m", new: "for: 4m"}
-- {rule: SiteCheckUnknown, name: also one that fails, old: "unless on (target_site, check) site_check_up", new: ""}
+- {rule: SiteCheckUnknown, name: also one that fails, old: "unless on (target_site, check, fingerprint) site:check_results", new: ""}
 - {rule: SiteClientsNotServed, name: also of one that is silent, old: "unless on (scope) site:resolvers_without_address", new: ""}
 - {rule: SiteClientsNotServed, name: for too short, old: "for: 2m", new: "for: 1m"}
 - {rule: SiteAddressDown, name: minimum over observers, old: max by, new: min by}
@@ -920,7 +921,7 @@
 - {rule: "site:single_failures:ratio", alert: SiteRequestsFail, name: rare errors keep it open, old: "> scalar(site:failure_ratio) / 2", new: "> 0"}
 - {rule: "site:single_failures:ratio", alert: SiteRequestsFail, name: a repair does not end it, old: "< scalar(site:repair_seconds)", new: "< 1e9"}
 - {rule: SiteSlow, name: one observer is enough, old: min by, new: max by}
-- {rule: SiteSlow, name: an exporter for which the check fails contradicts, old: site_check_up == 1, new: site_check_up}
+- {rule: SiteSlow, name: an exporter for which the check fails contradicts, old: "site:check_results == 1", new: "site:check_results"}
 - {rule: SiteSlow, name: for too short, old: "for: 5m", new: "for: 4m"}
 - {rule: SiteVpnUnwatched, name: for too short, old: "for: 5m", new: "for: 4m"}
 - {rule: SiteProviderCheckMisleads, name: whatever users see,
@@ -957,13 +958,15 @@
 - {rule: SiteCertificateExpiring, name: of any certificate, old: " and site:overdue_certificates", new: ""}
 - {rule: SiteResolverStale, name: also where the record leads, old: "unless on (target_site) site:record:fresh", new: ""}
 - {rule: SiteResolverStale, name: of any resolver, old: 'role="clients"', new: 'role=~".+"'}
-- {rule: SiteCheckDown, name: one observer is enough, old: max by, new: min by}
-- {rule: SiteCheckDown, name: every check pages, old: "and on (target_site, check) site_check_pages", new: ""}
+- {rule: "site:paging_check_down", alert: SiteCheckDown, name: one observer is enough, old: max by, new: min by}
+- {rule: "site:paging_check_down", alert: SiteCheckDown, name: every check pages,
+   old: "and on (target_site, check, fingerprint) site:paging_checks", new: ""}
+- {rule: "site:paging_check_down", alert: SiteCheckDown, name: a healthy namesake hides it, old: ", fingerprint", new: ""}
 - {rule: SiteDependencyDown, name: one observer is enough, old: max by, new: min by}
 - {rule: SiteDependencyDown, name: the exporter's own checks, old: '{check!~"public|provider"}', new: ""}
 - {rule: SiteDependencyDown, name: also of a dead site,
    old: "unless on (target_site) site:not_serving", new: ""}
-- {rule: SiteVpnDown, name: one observer is enough, old: max by, new: min by}
+- {rule: SiteVpnDown, name: another host's tunnel hides it, old: "min by (peer)", new: "max by (peer)"}
 - {rule: SiteNobodyLooking, name: down is not known,
    old: "fresh(ha_service_up{service=\"site\"})", new: "fresh(ha_service_up{service=\"site\"}) == 1"}
 - {rule: SiteNoExporter, name: of any job, old: 'up{job="site-probe"}', new: "up"}
@@ -1045,7 +1048,7 @@
 - {rule: "site:unreported_faults", alert: SiteNeedsAttention, name: a check that another observer judges,
    old: "SiteCheckUnknown|SiteNobodyLooking", new: none}
 - {rule: PiholeDegraded, name: one observer is enough, old: min by, new: max by}
-- {rule: PiholeDegraded, name: beside PiholeDown, old: "unless on (pihole) pihole:not_resolving", new: ""}
+- {rule: PiholeDegraded, name: beside PiholeDown, old: "unless on (pihole, fingerprint) pihole:failed", new: ""}
 - {rule: "site:unready_sites", alert: SiteStandbyNotReady, name: the provider's check without an active site, old: "and on () site:active:fresh", new: ""}
 
 # ---- Alerts that need no diagnosis

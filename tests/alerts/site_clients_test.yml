@@ -223,11 +223,10 @@ tests:
               summary: "home: the result of check app is unknown (denied)"
       - {eval_time: 110m, alertname: SiteCheckUnknown}
 
-  - name: "SiteAnchorDown: fires after an hour, if no observer hears the anchor; b answers another observer, c is missing"
+  - name: "SiteAnchorDown: fires after an hour, if the anchor is silent; b responds, c is missing"
     interval: 1m
     input_series:
       - {series: 'site_anchor_up{anchor="gateway",instance="x"}', values: 1x3 0x80 1x30}
-      - {series: 'site_anchor_up{anchor="b",instance="x"}', values: 0x120}
       - {series: 'site_anchor_up{anchor="b",instance="y"}', values: 1x120}
     alert_rule_test:
       - {eval_time: 63m, alertname: SiteAnchorDown}

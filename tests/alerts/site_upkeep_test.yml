@@ -108,12 +108,11 @@ tests:
         expr: 'count by (check) (ALERTS{alertname="SiteDependencyDown",alertstate="firing"})'
         exp_samples: [{labels: '{check="grafana"}', value: 1}]
 
-  - name: "SiteVpnDown: fires after 90 s; b up for another observer, c idle and missing are quiet;
+  - name: "SiteVpnDown: fires after 90 s; b up, c idle and missing are quiet;
       resolves"
     interval: 15s
     input_series:
       - {series: 'site_wireguard_up{peer="cloud",instance="x"}', values: 0x12 1x40}
-      - {series: 'site_wireguard_up{peer="b",instance="x"}', values: 0x60}
       - {series: 'site_wireguard_up{peer="b",instance="y"}', values: 1x60}
     alert_rule_test:
       - {eval_time: 75s, alertname: SiteVpnDown}
