@@ -363,7 +363,7 @@ def reportable_outage(prefix: str, match: str, within_objective: str, low: str =
                 unless on (service, scope) {end} < max_over_time({acceptable}[65m]) + {_CLOCK_JITTER_SECONDS}""")]
 
 
-def last_outage(prefix: str, job: str, match: str, spans_sites: bool = False) -> list[Rule]:
+def last_outage(prefix: str, match: str, spans_sites: bool = False) -> list[Rule]:
     """What `rto_missed` compares with PREFIX:rto_objective_seconds. spans_sites: the file has the rules of `behind_link`."""
     too_long = f"{prefix}:reportable_outage_seconds%s > on (service, scope) {prefix}:rto_objective_seconds"
     low = open_seconds = last_behind_link = open_behind_link = ""

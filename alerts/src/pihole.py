@@ -365,7 +365,7 @@ RULES: list[Rule] = [
     define(
         "pihole:rto_objective_seconds",
         expr='max by (service, scope) (ha_rto_objective_seconds{service="dns",scope="all"})'),
-    *last_outage("pihole", "pihole", 'service="dns",scope="all"'),
+    *last_outage("pihole", 'service="dns",scope="all"'),
     define(
         "pihole:none_resolves",
         why="""

@@ -1332,7 +1332,7 @@ RULES: list[Rule] = [
             Only writes have an objective. The read port is down after every failover in a cluster of two, which
             PostgresReadRouteDown reports.""",
         expr='max by (service, scope) (ha_rto_objective_seconds{service=~"postgres|postgres_rw"})'),
-    *last_outage("postgres", "postgres-ha", 'service=~"postgres.*"', spans_sites=True),
+    *last_outage("postgres", 'service=~"postgres.*"', spans_sites=True),
     alert(
         "PostgresRtoMissed", P2, labels={"pg_cluster": "{{ $labels.scope }}"},
         why="It waits while a promotion is asked for, because a site that returns may prove that its leader never stopped.",

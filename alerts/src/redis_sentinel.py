@@ -959,7 +959,7 @@ RULES: list[Rule] = [
             Check that the former master follows the new one.{{ end }}""",
         dashboard=FAILOVER, of="scope"),
 
-    *last_outage("redis", "redis-sentinel", 'service="redis"', spans_sites=True),
+    *last_outage("redis", 'service="redis"', spans_sites=True),
     alert(
         "RedisRtoMissed", P2, labels={"master_name": "{{ $labels.scope }}"},
         expr=f"""
