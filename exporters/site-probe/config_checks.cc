@@ -165,6 +165,9 @@ TcpCheck ReadTcp(Fields& fields, HostPort address) {
   tcp.dialogue = ReadDialogue(fields);
   if (!tcp.dialogue.empty() && tcp.greeting != Greeting::kNone)
     fields.Error("dialogue", "cannot be combined with greeting");
+  const bool starts_tls = std::ranges::count(tcp.dialogue, DialogueStep::Action::kStartTls, &DialogueStep::action) > 0;
+  if (HasOwnCa(tcp.tls) && tcp.greeting != Greeting::kTls && !starts_tls)
+    fields.Error("tls", "ca_file verifies nothing here: add `greeting: tls`, or `starttls: true` to the dialogue");
   return tcp;
 }
 
