@@ -8,6 +8,7 @@
 
 #include <gtest/gtest.h>
 
+#include "common/net/half_open.h"
 #include "common/system/network_fault.h"
 #include "tests/common/isolated.h"
 #include "tests/support/loopback.h"
@@ -71,6 +72,20 @@ TEST(Dial, SilenceEndsAtTheDeadline) {
   EXPECT_EQ(s.status().code(), absl::StatusCode::kDeadlineExceeded);
   EXPECT_EQ(std::string(s.status().message()),
             "connect 127.0.0.1:" + std::to_string(listener.port) + ": no response in time");
+}
+
+// Nothing accepts the connections, so complete ones would fill the backlog.
+TEST(DialHalfOpen, LeavesNoConnectionForTheServer) {
+  const Listener listener = Listen("127.0.0.1", 0, 4);
+  for (int i = 0; i < 20; ++i) ASSERT_EQ(DialHalfOpen("127.0.0.1", listener.port, Deadline::In(5s)), absl::OkStatus());
+}
+
+TEST(DialHalfOpen, FailsAsDialDoes) {
+  const int closed = Listen("127.0.0.1", 0, 8).port;
+  EXPECT_TRUE(IsRefused(DialHalfOpen("127.0.0.1", closed, Deadline::In(2s))));
+  const Listener full = Listen("127.0.0.1", 0, 0);
+  const auto filling = Fill("127.0.0.1", full.port);
+  EXPECT_TRUE(absl::IsDeadlineExceeded(DialHalfOpen("127.0.0.1", full.port, Deadline::In(200ms))));
 }
 
 TEST(Dial, APastDeadlineFails) {
