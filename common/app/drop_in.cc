@@ -267,12 +267,10 @@ absl::Status CheckUsualHost(const UsualExporter& usual) {
 }
 
 std::string WithUsualHost(const UsualExporter& usual, const std::string& addresses) {
-  const std::string by_variable = UsualValue(usual, UsualSetting::kListenAddress);
   std::vector<std::string> restricted;
   for (const std::string_view text : Split(addresses, ',')) {
     const auto address = ParseHostPort(text);
-    // With the variable's port, this is the usual exporter's flag, which overrides the variable.
-    const bool lacks_host = address.ok() && address->host.empty() && !HasPort(by_variable, address->port);
+    const bool lacks_host = address.ok() && address->host.empty();
     restricted.push_back(lacks_host ? OnUsualHost(usual, std::to_string(address->port), "") : std::string(text));
   }
   return Join(restricted, ",");
@@ -283,8 +281,9 @@ std::vector<WebListener> DropInListeners(const Exporter& exporter, const std::op
   const std::string own_port = std::to_string(exporter.port);
   const std::string by_variable = UsualValue(usual, UsualSetting::kListenAddress);
   // A socket unit of systemd may have restricted the usual exporter to any host.
-  const std::string own =
-      given ? WithUsualHost(usual, *given) : OnUsualHost(usual, own_port, IsSet("LISTEN_FDS") ? "127.0.0.1:0" : "");
+  std::string own = OnUsualHost(usual, own_port, IsSet("LISTEN_FDS") ? "127.0.0.1:0" : "");
+  // With the variable's port, the flag is that of the usual exporter, in which it overrides the variable.
+  if (given) own = SharesAPort(*given, by_variable) ? *given : WithUsualHost(usual, *given);
   const std::string for_usual_series = UsualAddresses(exporter, own);
   // The flag may have been meant for either exporter, so its address gets the series of both.
   const bool shares_the_flag = FirstSetting(usual, [](auto& s) { return s.use == UsualSetting::kListenAddress; });

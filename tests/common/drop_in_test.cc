@@ -178,7 +178,8 @@ TEST_F(DropIn, AFlagWithoutAHostKeepsTheHostOfTheVariable) {
   EXPECT_EQ(WithUsualHost(*exporter_.replaces, ":7"), ":7");
   Set({{"X_LISTEN", "[::1]:9000"}});
   EXPECT_EQ(WithUsualHost(*exporter_.replaces, ":7,10.0.0.1:8,0.0.0.0:9"), "[::1]:7,10.0.0.1:8,0.0.0.0:9");
-  EXPECT_EQ(WithUsualHost(*exporter_.replaces, ":9000"), ":9000");
+  EXPECT_EQ(WithUsualHost(*exporter_.replaces, ":9000"), "[::1]:9000");
+  EXPECT_EQ(DropInListeners(exporter_, ":9000").at(0).addresses, ":9000");
 }
 
 TEST_F(DropIn, AnAddressThatCouldBeMeantForEitherHasBothPages) {
