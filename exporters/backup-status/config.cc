@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <cstdlib>
 #include <map>
 #include <set>
 
@@ -149,14 +150,17 @@ PlaceOptions ReadPlace(Fields& fields, const BackupOptions& backup) {
 }
 
 // Returns the connection string with an sslmode that verifies its CA. Of two values, psql takes the last.
-std::string WithVerifiedCa(const std::string& server) {
+std::string ReadWalServer(Fields& fields) {
+  const std::string server = fields.String("server");
+  if (server.empty()) return server;
   const std::vector<std::string_view> words = SplitWords(server, " \t\n='");
   std::map<std::string_view, std::string> next_word;
   for (std::size_t i = 1; i < words.size(); ++i) next_word[words[i - 1]] = words[i];
   const std::string mode = SslModeThatVerifies(next_word["sslmode"], next_word["sslrootcert"]);
-  // A service's file may ask for more.
-  const bool is_left_to_service = next_word["sslmode"].empty() && next_word.contains("service");
-  if (server.empty() || mode == next_word["sslmode"] || is_left_to_service) return server;
+  const bool has_service = next_word.contains("service") || std::getenv("PGSERVICE") != nullptr;
+  if (has_service && next_word["sslmode"].empty())
+    fields.Error("server", "needs an sslmode, because the exporter cannot tell whether the service verifies its CA");
+  if (mode == next_word["sslmode"]) return server;
   return (server.find('=') == server.npos ? "dbname=" : "") + server + " sslmode=" + mode;
 }
 
@@ -171,7 +175,7 @@ WalOptions ReadWal(Fields fields) {
   // A base backup forces a segment switch, so nightly backups keep even an idle server within this default.
   w.max_age = fields.Time("max_age", 26h, 1s, kYears);
   w.has_max_age = fields.Has("max_age");
-  w.server = WithVerifiedCa(fields.String("server"));
+  w.server = ReadWalServer(fields);
   if (w.server.find("password") != w.server.npos || w.server.find("://") != w.server.npos)
     fields.Error("server",
                  "needs a connection string like 'host=10.0.0.11 user=monitor passfile=FILE', without a "

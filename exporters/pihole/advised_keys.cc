@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "common/app/configuration.h"
-#include "common/config/server.h"
 #include "common/text/key_variable.h"
 #include "common/text/strings.h"
 
@@ -29,7 +28,7 @@ std::string GivenUpstreams(std::size_t index, std::size_t piholes) {
   return addresses.empty() ? "" : "upstreams: " + QuotedList({addresses.begin(), addresses.end()});
 }
 
-std::string PiholeEntry(const NamedPihole& pihole, std::size_t index, std::size_t piholes, bool takes_ca) {
+std::string PiholeEntry(const NamedPihole& pihole, std::size_t index, std::size_t piholes) {
   const auto given = [&](std::string_view key, const std::string& or_else = "") {
     const std::string value = ValueForPihole(VariableOfKey(key), index, piholes, or_else);
     return value.empty() ? "" : std::string(Split(key, '.').back()) + ": " + Quoted(value);
@@ -39,7 +38,7 @@ std::string PiholeEntry(const NamedPihole& pihole, std::size_t index, std::size_
                                   given("api.host_header"),
                                   GivenPairs("api.headers"),
                                   MapOf("basic_auth", {given("api.basic_auth.user"), given("api.basic_auth.password")}),
-                                  MapOf("tls", {takes_ca ? given("api.tls.ca_file") : "", given("api.tls.server_name"),
+                                  MapOf("tls", {given("api.tls.ca_file"), given("api.tls.server_name"),
                                                 pihole.skips_verification ? "verify: none" : ""})};
   api.insert(api.end(), pihole.api.begin(), pihole.api.end());
   return MapOf(
@@ -117,13 +116,7 @@ std::string DefaultScheme(std::size_t index, std::size_t piholes) {
 
 std::string PiholeConfigurationOf(const std::vector<NamedPihole>& piholes) {
   std::vector<std::string> entries;
-  std::vector<std::string> urls;
-  for (const NamedPihole& pihole : piholes)
-    urls.push_back(ValueForPihole(VariableOfKey("api.url"), urls.size(), piholes.size(), pihole.url));
-  // One CA for all is meant for those with https, if there are any.
-  const bool are_all_plain = std::ranges::all_of(urls, IsPlainHttp);
-  for (std::size_t i = 0; i < piholes.size(); ++i)
-    entries.push_back(PiholeEntry(piholes[i], i, piholes.size(), /*takes_ca=*/are_all_plain || !IsPlainHttp(urls[i])));
+  for (std::size_t i = 0; i < piholes.size(); ++i) entries.push_back(PiholeEntry(piholes[i], i, piholes.size()));
   return MapOf(
       {ListOf("piholes", entries), GivenProbes(), GivenPairs("routes"), GivenList("routers", VariableOfKey("routers")),
        GivenList("accept_differences", VariableOfKey("accept_differences")),

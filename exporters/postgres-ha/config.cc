@@ -39,7 +39,9 @@ void ReadConnection(Fields& fields, ConnectionOptions& c) {
   c.sslkey = fields.File("sslkey", c.sslkey);
   for (const std::string_view key : kSafeguards) {
     if (!fields.Has(key)) continue;
-    c.safeguards[std::string(key)] = BareValue(fields.String(key));
+    const bool is_switch = key == "channel_binding" || key == "gssencmode";
+    c.safeguards[std::string(key)] = is_switch ? fields.Choice(key, "", {"disable", "prefer", "require"})
+                                               : std::string(BareValue(fields.String(key)));
     if (!LibpqDefaults().contains(std::string(key))) fields.Error(key, "the installed libpq is too old to obey it");
   }
 }

@@ -155,6 +155,8 @@ std::vector<std::string> OtherParameters(const std::vector<std::string_view>& ke
 }
 
 absl::StatusOr<DataSource> ParseByLibpq(const LibpqText& rewritten) {
+  if (std::ranges::count(rewritten.keys, "service") > 0)
+    return absl::InvalidArgumentError("a service is not read: write its parameters, such as host and sslmode");
   for (const std::string_view key : rewritten.keys)
     if (IsSafeguard(key) && !LibpqDefaults().contains(std::string(key)))
       return absl::InvalidArgumentError("the installed libpq is too old to obey " + std::string(key));

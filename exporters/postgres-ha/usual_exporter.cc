@@ -105,8 +105,7 @@ std::string IgnoredParameterWarning(const std::string& variable, const std::stri
   static constexpr std::pair<std::string_view, std::string_view> kEquivalents[] = {
       {"application_name", "the exporter's sessions are called sentinel_exporter"},
       {"connect_timeout", "a scrape waits for at most 8 s"},
-      {"passfile", "set PGPASSFILE"},
-      {"service", "give the host, port and database"}};
+      {"passfile", "set PGPASSFILE"}};
   if (parameter.empty())
     return variable + ": an unknown parameter is ignored; if it is part of the password, escape or quote that";
   const std::string ignored = variable + ": the parameter " + parameter + " is ignored";
@@ -137,8 +136,9 @@ DataSource WithDefaults(DataSource source) {
   if (source.port == 0) source.port = ParseExact<int>(VariableText("PGPORT")).value_or(kDefaultPostgresPort);
   complete(source.user, "PGUSER", NameOfOwnUser());
   complete(source.database, "PGDATABASE", source.user);
-  complete(source.sslrootcert, "PGSSLROOTCERT", "");
-  complete(source.sslmode, "PGSSLMODE", "require");
+  const auto libpq = LibpqDefaults();
+  complete(source.sslrootcert, "PGSSLROOTCERT", libpq.at("sslrootcert"));
+  complete(source.sslmode, "PGSSLMODE", libpq.at("sslmode").starts_with("verify-") ? libpq.at("sslmode") : "require");
   source.sslmode = SslModeThatVerifies(source.sslmode, source.sslrootcert);
   const bool has_own_cas = access((VariableText("HOME") + "/.postgresql/root.crt").c_str(), R_OK) == 0;
   const bool lacks_cas = source.sslrootcert.empty() && source.sslmode.starts_with("verify-") && !has_own_cas;

@@ -26,8 +26,11 @@ void ReadAuth(Fields& fields, RedisConnectionOptions& connection) {
 std::optional<TlsOptions> ReadOptionalTls(Fields& fields, std::string_view key) {
   fields.WarnIfEmpty(key, "is empty, so there is no TLS, and passwords are sent in plain text; "
                           "write {} for TLS");
-  if (!fields.Has(key)) return TlsOfUsualCa();
-  return ReadStreamTls(fields.Map(key));
+  const std::optional<TlsOptions> usual = TlsOfUsualCa();
+  if (!fields.Has(key)) return usual;
+  TlsOptions tls = ReadStreamTls(fields.Map(key));
+  if (usual && tls.ca_file.empty()) tls.ca_file = usual->ca_file;
+  return tls;
 }
 
 // As in "a:1, b:2", "a;b" or "a b".
