@@ -23,7 +23,8 @@ class ReportTest : public testing::Test {
     static const std::string wrapper = SOURCE_DIR "/packaging/sentinel-backup-run";
     return {wrapper, "orders", "--", "sh", "-c", script};
   }
-  Environment Reports() const { return {{"SENTINEL_REPORTS", directory_.path()}}; }
+  // A wrapper that is killed cannot remove its temporary file.
+  Environment Reports() const { return {{"SENTINEL_REPORTS", directory_.path()}, {"TMPDIR", directory_.path()}}; }
   Finished Run(const std::string& script) { return RunCommand(Command(script), Deadline::In(20s), Reports()); }
   std::optional<RunReport> Look() {
     const Next next = eye_.Look(Deadline::In(20s));
