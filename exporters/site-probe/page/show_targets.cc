@@ -4,6 +4,7 @@
 #include "absl/strings/str_join.h"
 #include "common/endpoint/fingerprint.h"
 #include "common/endpoint/machines.h"
+#include "exporters/site-probe/page/page.h"
 #include "exporters/site-probe/verdict/snapshot.h"
 
 namespace {
@@ -45,9 +46,8 @@ void ExportChecks(const std::string& site, const std::vector<CheckOptions>& chec
   for (const CheckOptions& check : checks) {
     if (site != kNoSite && IsBuiltInCheck(check.name)) continue;
     const std::string request = absl::StrCat(check.ip_version, " ", std::visit(Request(), check.what));
-    out.Add(kTarget,
-            {kCheckService, ScopeOfCheck(site, check.name), site, check.name, FingerprintOf(HostOf(check), request)},
-            1);
+    const std::string name = LabelOfCheck(site, check.name);
+    out.Add(kTarget, {kCheckService, ScopeOfCheck(site, name), site, name, FingerprintOf(HostOf(check), request)}, 1);
   }
 }
 
