@@ -7,6 +7,7 @@
 #include "common/guarded.h"
 #include "common/log.h"
 #include "common/system/file.h"
+#include "common/text/known_secrets.h"
 #include "common/text/strings.h"
 
 namespace {
@@ -38,10 +39,12 @@ absl::StatusOr<std::string> ReadSecret(const std::string& file) {
   if (text->empty()) return absl::InvalidArgumentError("is empty");
   if (text->find('\n') != text->npos) return absl::InvalidArgumentError("has more than one line");
   if (text->find('\0') != text->npos) return absl::InvalidArgumentError("has a zero byte");
+  NoteSecret(*text);
   return text;
 }
 
 absl::StatusOr<std::string> Secret::Read() const {
+  NoteSecret(value);
   if (file.empty()) return value;
   auto secret = ReadSecret(file);
   if (secret.ok()) return secret;

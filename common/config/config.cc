@@ -9,6 +9,7 @@
 #include "common/config/config.h"
 #include "common/config/document.h"
 #include "common/system/file.h"
+#include "common/text/known_secrets.h"
 #include "common/text/quantity.h"
 #include "common/text/redact.h"
 #include "common/text/strings.h"
@@ -122,6 +123,19 @@ std::string WithoutSecrets(const ConfigDocument& document, const ConfigDocument:
   // Only in quotes, because a password such as "postgres" also occurs in the wording of errors.
   for (const std::string& secret : document.secrets) absl::StrReplaceAll({{"'" + secret + "'", "'***'"}}, &what);
   return Redacted(what);
+}
+
+// Returns a value that is no secret. Names and URLs become labels, so they lose what may be one, but stay distinct.
+std::string PublicValue(ConfigDocument& document, std::string_view key, const ConfigNode& node) {
+  if (key == "user" || key == "database") NotePublicName(node.value);
+  if (key != "name" && key != "url") return node.value;
+  const std::string& written = node.with_credentials.empty() ? node.value : node.with_credentials;
+  const std::string name = RedactedName(node.value);
+  if (name == written) return name;
+  std::vector<std::string>& alike = document.redacted_names[std::string(key) + name];
+  const auto index = static_cast<std::size_t>(std::ranges::find(alike, written) - alike.begin());
+  if (index == alike.size()) alike.push_back(written);
+  return NumberedName(name, index + 1);
 }
 
 std::string Reveal(ConfigNode& node) {
@@ -266,7 +280,7 @@ bool Fields::LeftOut(std::string_view key) {
 
 std::string Fields::String(std::string_view key, std::string_view or_else) {
   const ConfigNode* node = Find(key, ConfigNode::kScalar, "a single value");
-  return node != nullptr ? node->value : std::string(or_else);
+  return node != nullptr ? PublicValue(*document_, key, *node) : std::string(or_else);
 }
 
 std::string Fields::Confidential(std::string_view key) {
@@ -292,9 +306,9 @@ std::string Fields::Required(std::string_view key) {
     Error(given ? key : "", given ? "is empty" : "key " + Shown(key) + " is missing");
     return "";
   }
-  return Read(key, std::string(), [](const std::string& text) -> absl::StatusOr<std::string> {
+  return Read(key, std::string(), [&](const std::string& text) -> absl::StatusOr<std::string> {
     if (text.empty()) return absl::InvalidArgumentError("is empty");
-    return text;
+    return String(key);
   });
 }
 
@@ -394,6 +408,7 @@ std::vector<Fields> Fields::Maps(std::string_view key) {
 Secret Fields::Secret(std::string_view key) {
   std::string file_key = std::string(key) + "_file";
   std::string value = Confidential(key), file(BareValue(String(file_key)));
+  NoteSecret(value);
   // A password that is also a key, such as "password", would be revealed by its mask in "did you mean".
   if (value.size() >= kShortestSecretBytes && !node_->asked.contains(value)) document_->secrets.insert(value);
   const auto has_value = [&](std::string_view name) {

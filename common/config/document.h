@@ -61,6 +61,7 @@ struct ConfigDocument {
   };
   std::map<std::pair<int, int>, Hidden> hidden;  // by line and column
   std::set<std::string> secrets;                 // the values under the keys of secrets
+  std::map<std::string, std::vector<std::string>> redacted_names;  // what was written, by key and redacted name
   std::string file;
   bool is_file = false;  // not the text that stands for "no file given"
   std::shared_ptr<ConfigNode> root = std::make_shared<ConfigNode>();

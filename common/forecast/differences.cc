@@ -4,6 +4,7 @@
 
 #include "common/guarded.h"
 #include "common/system/internal_error.h"
+#include "common/text/known_secrets.h"
 #include "common/text/quantity.h"
 #include "common/text/redact.h"
 #include "common/text/strings.h"
@@ -54,7 +55,7 @@ bool IsAccepted(const Difference& difference, const std::string& successor) {
 }
 
 bool MayHoldSecret(const std::string& value) {
-  return MatchesPattern(kSecretValues, value) || Redacted(value) != value;
+  return MatchesPattern(kSecretValues, value) || ServerMessage(value, value.size()) != value;
 }
 
 // Returns the difference with the values that may be shown.

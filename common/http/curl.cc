@@ -12,6 +12,9 @@
 #include "common/net/net.h"
 #include "common/net/server_certificates.h"
 #include "common/system/network_fault.h"
+#include "common/text/base64.h"
+#include "common/text/known_secrets.h"
+#include "common/text/redact.h"
 #include "common/text/strings.h"
 
 namespace {
@@ -135,6 +138,17 @@ std::string KeepingEmptyValue(const std::string& header) {
   const std::size_t colon = header.find(':');
   const bool empty = colon != header.npos && Trim(std::string_view(header).substr(colon + 1)).empty();
   return empty ? header.substr(0, colon) + ";" : header;
+}
+
+// A server may repeat a token without its scheme, or a login that it has decoded. Other schemes carry a signature.
+void NoteAuthorization(std::string_view header) {
+  constexpr std::string_view kName = "Authorization:";
+  if (!EqualsIgnoringCase(header.substr(0, kName.size()), kName)) return;
+  const std::vector<std::string_view> words = SplitWords(header.substr(kName.size()));
+  if (words.empty() || words.size() > 2) return;
+  NoteSecret(words.back());
+  const auto login = EqualsIgnoringCase(words.front(), "Basic") ? FromBase64(words.back()) : std::nullopt;
+  if (login) NoteSecret(login->substr(login->find(':') + 1));
 }
 
 // The absolute URL to which a response for `url` redirects.
@@ -308,10 +322,11 @@ absl::StatusOr<std::unique_ptr<HttpHandle>> HttpHandle::For(const HttpUrl& url,
 
 absl::Status HttpHandle::Begin(const HttpCall& call, const HttpUrl& url,
                                const HttpOptions& options, const Deadline& deadline) {
-  const std::string shown = call.method + ' ' + url.shown;
+  const std::string shown = call.method + ' ' + (call.follows ? RedactedLocation(url.shown) : url.shown);
   if (!options.user.empty()) {
     auto password = options.password.Read();
     if (!password.ok()) return Named(shown, password.status());
+    NoteSecret(options.user + ":" + *password);  // Its Base64 is what the server receives.
     curl_easy_setopt(easy, CURLOPT_PASSWORD, password->c_str());
   }
   std::string proxy_login;
@@ -364,6 +379,7 @@ absl::Status HttpHandle::Begin(const HttpCall& call, const HttpUrl& url,
   } else if (call.method != "GET") {
     curl_easy_setopt(easy, CURLOPT_CUSTOMREQUEST, call.method.c_str());
   }
+  for (const std::string& line : call.headers) NoteAuthorization(line);
   for (const std::string& line : call.headers) header(KeepingEmptyValue(line));
   if (options.closes) header("Connection: close");  // The server need not wake up again to notice the end.
   if (url.name != url.host && !given("Host:")) header("Host: " + url.authority);

@@ -4,6 +4,7 @@
 #include <set>
 
 #include "common/json.h"
+#include "common/text/known_secrets.h"
 #include "common/text/strings.h"
 #include "common/utf8.h"
 #include "common/verdict/words.h"
@@ -18,6 +19,9 @@ constexpr std::size_t kMaxPeerTextBytes = 4096;
 constexpr std::size_t kMaxNameBytes = 255;
 
 std::string TextOf(JsonView value) { return OneLine(Abbreviate(value.String().value_or(""), kMaxPeerTextBytes)); }
+std::string SentenceIn(JsonView value) {
+  return OneLine(WithoutKnownSecrets(value.String().value_or(""), kMaxPeerTextBytes));
+}
 std::string NameIn(JsonView value) { return OneLine(Abbreviate(value.String().value_or(""), kMaxNameBytes)); }
 
 // An upper bound that needs no parsing: each nested value follows a comma or an opening bracket.
@@ -47,7 +51,7 @@ absl::Status TooMany(std::size_t limit, const std::string& what) {
 }
 
 ReportCard CardIn(JsonView value) {
-  ReportCard card{Grade::kUnknown, TextOf(value["title"]), TextOf(value["lead"]), {}, TextOf(value["runbook"])};
+  ReportCard card{Grade::kUnknown, SentenceIn(value["title"]), SentenceIn(value["lead"]), {}, TextOf(value["runbook"])};
   for (Grade grade : {Grade::kGood, Grade::kWarn, Grade::kDown})
     if (value["grade"].String() == GradeName(grade)) card.grade = grade;
   const auto rows = value["rows"].Items();
@@ -55,7 +59,7 @@ ReportCard CardIn(JsonView value) {
   for (std::size_t i = 0; i < rows.size(); ++i) {
     const auto cells = rows.at(i).Items();
     if (cells.size() != 2) continue;
-    auto& [heading, text] = card.rows.emplace_back(TextOf(cells.at(0)), TextOf(cells.at(1)));
+    auto& [heading, text] = card.rows.emplace_back(TextOf(cells.at(0)), SentenceIn(cells.at(1)));
     if (i >= facts.size()) continue;
     const auto kind = facts.at(i)["kind"].String();
     if (kind == "fault") card.faults.push_back({NameIn(facts.at(i)["subject"]), text});
@@ -99,7 +103,7 @@ std::vector<Precondition> PreconditionsIn(JsonView list) {
   for (JsonView value : list.Items()) {
     const auto state = value["state"].String();
     const Tri met = state == "met" || state == "failed" ? Tri(state == "met") : Tri();
-    preconditions.push_back({TextOf(value["name"]), met, TextOf(value["evidence"]), value["age_seconds"].Number(),
+    preconditions.push_back({TextOf(value["name"]), met, SentenceIn(value["evidence"]), value["age_seconds"].Number(),
                              TextOf(value["remedy"])});
   }
   return preconditions;
@@ -111,7 +115,7 @@ Forecast ForecastIn(JsonView value) {
                     ByNamed(value["by"].String().value_or("")),
                     TextOf(value["gone"]),
                     AfterNamed(value["after"].String().value_or("")),
-                    TextOf(value["why"]),
+                    SentenceIn(value["why"]),
                     value["seconds"].Number(),
                     value["measured"].Number(),
                     value["lost_seconds"].Number(),
@@ -186,7 +190,7 @@ absl::StatusOr<PeerReports> ReadReportJson(std::string_view text) {
     peer.declared_machines.push_back(std::move(machine));
   }
   for (JsonView value : all["unmatched"].Items())
-    peer.unmatched.push_back({NameIn(value["kind"]), NameIn(value["name"]), TextOf(value["text"])});
+    peer.unmatched.push_back({NameIn(value["kind"]), NameIn(value["name"]), SentenceIn(value["text"])});
   for (JsonView value : all["peer_forecasts"].Items()) peer.peer_forecasts.push_back(PeerForecastIn(value));
   for (JsonView url : all["silent_peers"].Items()) peer.silent_peers.push_back(NameIn(url));
   for (JsonView url : all["peers"].Items()) peer.peers.push_back(NameIn(url));

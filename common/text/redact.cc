@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <optional>
 
+#include "common/endpoint/host_port.h"
 #include "common/text/strings.h"
 
 namespace {
@@ -89,8 +90,9 @@ std::string WithoutSecretParameters(std::string_view text) {
     const std::size_t value = std::min(text.find_first_not_of(' ', equals + 1), text.size());
     redacted += text.substr(0, value);
     text.remove_prefix(value);
-    // After a slash, the name is part of a path. A mask before a quote is that of a value which a message quotes.
-    if (!NamesSecret(name) || before == '/' || text.starts_with("***'")) continue;
+    // After a slash, the name is part of a path. A mask before a quote is that of a value which a message quotes,
+    // and one before "#" that of a NumberedName().
+    if (!NamesSecret(name) || before == '/' || text.starts_with("***'") || text.starts_with("***#")) continue;
     const std::size_t length = ParameterLength(text, before == '?' || before == '&');
     if (length > 0) redacted += kMask;
     text.remove_prefix(length);
@@ -125,6 +127,24 @@ std::size_t PossibleSecret(std::string_view value) {
   return first;
 }
 
+// A parameter without a value stays if it is a word, such as HAProxy's "stats;csv".
+std::string WithoutParameterValue(std::string_view parameter) {
+  constexpr std::size_t kLongestFlagBytes = 12;
+  const std::size_t equals = parameter.find('=');
+  const bool has_value = parameter.find_first_not_of('=', equals) != kNone;  // Base64 ends in "=".
+  if (has_value) return std::string(parameter.substr(0, equals + 1)).append(kMask);
+  const bool is_word = parameter.find_first_not_of("abcdefghijklmnopqrstuvwxyz_;") == kNone;
+  return std::string(is_word && parameter.size() <= kLongestFlagBytes ? parameter : kMask);
+}
+
+// Returns where the user and password before the host of an HTTP URL are. They may be a token and a fixed word.
+std::optional<Span> LoginOfUrl(std::string_view url) {
+  const std::size_t mark = url.find("://");
+  if (mark == kNone || !AsciiLower(WordBefore(url, mark)).starts_with("http")) return std::nullopt;
+  const std::size_t at = url.substr(0, url.find_first_of("/?# ", mark + 3)).rfind('@');
+  return at != kNone && at > mark ? std::optional(Span{mark + 3, at}) : std::nullopt;
+}
+
 }  // namespace
 
 bool NamesSecret(std::string_view name) {
@@ -145,6 +165,40 @@ std::string RedactedValue(std::string_view value) {
   const std::string redacted = Redacted(value);
   const std::size_t secret = redacted.find(kMask) == kNone ? PossibleSecret(value) : kNone;
   return secret == kNone ? redacted : std::string(value.substr(0, secret)).append(kMask);
+}
+
+std::string RedactedName(std::string_view name) {
+  std::string text(name);
+  if (const auto login = LoginOfUrl(text)) text.replace(login->begin, login->end - login->begin, kMask);
+  const std::size_t scheme = text.find("://");
+  const std::size_t mark = scheme == kNone ? text.find('?') : text.find_first_of("?#", scheme);
+  if (mark == kNone) return text;
+  const std::size_t closing_quotes = text.find_last_not_of("'\"") + 1;
+  const std::size_t end = std::min(text.find_first_of(kWhitespace, mark), closing_quotes);
+  const bool is_url = text.find_first_of("/=", text.find_last_of(kWhitespace, mark) + 1) < end;
+  if (!is_url) return text;
+  std::vector<std::string> parameters;
+  for (const std::string_view parameter : Split(std::string_view(text).substr(mark + 1, end - mark - 1), '&'))
+    parameters.push_back(WithoutParameterValue(parameter));
+  return text.substr(0, mark + 1) + Join(parameters, "&") + text.substr(end);
+}
+
+std::string NumberedName(const std::string& name, std::size_t number) {
+  return number > 1 ? name + "#" + std::to_string(number) : name;
+}
+
+std::string RedactedLocation(std::string_view url) {
+  constexpr std::size_t kMaxAuthorityBytes = 260;
+  constexpr int kAnyPort = 80;
+  const std::size_t mark = url.find("://");
+  const std::string scheme = mark == kNone ? "" : AsciiLower(url.substr(0, mark));
+  if (scheme != "http" && scheme != "https") return "a URL of another protocol than HTTP";
+  const std::string_view rest = url.substr(mark + 3, url.find_first_of("?#", mark) - mark - 3);
+  const std::string_view path = rest.substr(std::min(rest.find('/'), rest.size()));
+  std::string_view authority = rest.substr(0, rest.size() - path.size());
+  authority.remove_prefix(authority.rfind('@') + 1);
+  if (authority.size() > kMaxAuthorityBytes || !ParseHostPort(authority, kAnyPort).ok()) return "an invalid URL";
+  return scheme + "://" + std::string(authority) + (path.size() > 1 ? "/..." : std::string(path));
 }
 
 bool HoldsCredentials(std::string_view value) {

@@ -11,6 +11,17 @@ std::string Redacted(std::string_view text);
 // of a line of .pgpass, and what follows "Bearer" or "password:".
 std::string RedactedValue(std::string_view value);
 
+// Is for a URL that becomes a name or label. Any parameter may be a token, so it hides all their values, and the login:
+//   https://***@example.org/health?sig=***&verbose
+std::string RedactedName(std::string_view name);
+
+// Tells apart names that were redacted to the same text: the second ends in "#2". A digest would confirm a guess.
+std::string NumberedName(const std::string& name, std::size_t number);
+
+// Returns only the server of a redirect's target, because its path may hold a session or a token, too:
+// "https://login.example.org/...".
+std::string RedactedLocation(std::string_view url);
+
 // Whether `value` is a URL, connection string or private key with credentials. Redacted() also masks text that only
 // resembles them, such as the name "api:v2@prod".
 bool HoldsCredentials(std::string_view value);

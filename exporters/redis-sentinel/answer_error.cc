@@ -4,8 +4,8 @@
 
 #include "common/system/errors.h"
 #include "common/system/network_fault.h"
+#include "common/text/known_secrets.h"
 #include "common/text/strings.h"
-#include "common/utf8.h"
 
 std::string CodeOf(const std::string& line) { return line.substr(0, line.find(' ')); }
 
@@ -38,7 +38,7 @@ bool ConcernsExporter(const std::string& reply) {
 
 // Makes a line from a server safe for the log.
 std::string Shown(std::string line) {
-  line = Abbreviate(line, kMaxShownBytes);
+  line = ServerMessage(line, kMaxShownBytes);
   for (char& c : line)
     if (static_cast<unsigned char>(c) < 0x20 || static_cast<unsigned char>(c) > 0x7e) c = '?';
   return line;

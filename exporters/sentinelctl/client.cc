@@ -6,8 +6,9 @@
 #include "common/endpoint/host_port.h"
 #include "common/json.h"
 #include "common/system/network_fault.h"
+#include "common/text/known_secrets.h"
+#include "common/text/redact.h"
 #include "common/text/strings.h"
-#include "common/utf8.h"
 #include "common/verdict/words.h"
 
 namespace sentinelctl {
@@ -94,7 +95,7 @@ absl::Status WithProxyNotice(const absl::Status& error) {
 std::string ReasonIn(const std::string& body) {
   const auto json = Json::Parse(body);
   const std::string reason = json.ok() ? OneLine(json->view()["error"].String().value_or("")) : "";
-  return reason.empty() ? "" : ": " + Abbreviate(reason, kMaxReasonBytes);
+  return reason.empty() ? "" : ": " + ServerMessage(reason, kMaxReasonBytes);
 }
 
 std::string DescribeRefusal(const HttpReply& reply, const Access& sent, bool credentials_withheld) {
@@ -122,7 +123,7 @@ absl::StatusOr<std::string> Fetch(const Access& access, HttpCall call, const Dea
   Origin target = *original;
   for (int redirects = 0;; ++redirects) {
     const auto failure = [&](const std::string& why) {
-      return absl::UnavailableError(WithoutQuery(call.url) + ": " + why);
+      return absl::UnavailableError((call.follows ? RedactedLocation(call.url) : WithoutQuery(call.url)) + ": " + why);
     };
     const Access sent = AccessTo(target, *original, access);
     const std::string server = (target.https ? "https://" : "http://") + ToText(target.server);
@@ -136,14 +137,17 @@ absl::StatusOr<std::string> Fetch(const Access& access, HttpCall call, const Dea
       return failure(DescribeRefusal(*reply, sent, !MayReceiveCredentials(*original, target)));
     const std::optional<Origin> next = OriginOf(location);
     if (!next) return failure("the redirect leads to a URL with a password or with another protocol than HTTP");
-    if (target.https && !next->https) return failure("the redirect leads to plain HTTP: " + WithoutQuery(location));
-    if (redirects == kMaxRedirects) return failure("too many redirects, the last one to " + WithoutQuery(location));
+    if (target.https && !next->https) return failure("the redirect leads to plain HTTP: " + RedactedLocation(location));
+    if (redirects == kMaxRedirects) return failure("too many redirects, the last one to " + RedactedLocation(location));
     // 303 says that the request was processed, so repeating a POST could create a second silence.
-    if (reply->code == 303 && call.method != "GET") return failure("HTTP status 303, see " + WithoutQuery(location));
+    if (reply->code == 303 && call.method != "GET")
+      return failure("HTTP status 303, see " + RedactedLocation(location));
     // Without the tenant's header, a store may respond with the data of its default tenant.
     if (!access.headers.empty() && !MayReceiveCredentials(*original, *next))
-      return failure("--tenant and --header are not sent to another server; use its URL: " + WithoutQuery(location));
+      return failure("--tenant and --header are not sent to another server; use its URL: " +
+                     RedactedLocation(location));
     call.url = location;
+    call.follows = true;
     target = *next;
   }
 }

@@ -7,6 +7,7 @@
 #include <cstdlib>
 
 #include "common/system/errors.h"
+#include "common/text/known_secrets.h"
 #include "common/text/redact.h"
 #include "common/text/strings.h"
 #include "common/verdict/words.h"
@@ -56,6 +57,7 @@ absl::Status ReadHeaders(CommandLine& command) {
     if (EqualsIgnoringCase(name, "Authorization"))
       return OptionError("header",
                          "takes no credentials, because other users could read them; see --bearer-token-file");
+    NoteSecret(Trim(std::string_view(header).substr(name.size() + 1)));
     command.access.headers.push_back(header);
   }
   if (command.Has("tenant")) command.access.headers.push_back("X-Scope-OrgID: " + command.Get("tenant"));
@@ -130,6 +132,7 @@ absl::StatusOr<CommandLine> ReadCommandLine(const std::vector<std::string_view>&
 absl::StatusOr<std::string> ServerUrl(std::string_view name, std::string url) {
   if (url.find('@') != url.npos)
     return OptionError(name, "takes no user or password, because other users could read them; see --login");
+  if (url.find_first_of("?#") != url.npos) return OptionError(name, "takes no query");
   while (url.ends_with('/')) url.pop_back();
   return url;
 }

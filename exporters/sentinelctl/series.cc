@@ -5,6 +5,7 @@
 #include <set>
 
 #include "common/json.h"
+#include "common/text/known_secrets.h"
 #include "common/verdict/words.h"
 
 namespace sentinelctl {
@@ -22,9 +23,10 @@ void AddSample(JsonView sample, Series& series) {
 
 // Warnings that begin with "PromQL" concern the query, not the data.
 std::string PartialReason(JsonView response) {
+  constexpr std::size_t kMaxWarningBytes = 1000;
   for (JsonView warning : response["warnings"].Items())
     if (const std::string text = OneLine(warning.String().value_or("")); !text.empty() && !text.starts_with("PromQL"))
-      return text;
+      return ServerMessage(text, kMaxWarningBytes);
   return response["isPartial"].Bool() == true ? "a storage node did not respond" : "";
 }
 

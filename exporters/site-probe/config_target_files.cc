@@ -3,6 +3,7 @@
 #include <fnmatch.h>
 
 #include <filesystem>
+#include <map>
 #include <set>
 
 #include "absl/strings/str_replace.h"
@@ -10,6 +11,7 @@
 #include "common/config/watched_files.h"
 #include "common/net/net.h"
 #include "common/system/file.h"
+#include "common/text/redact.h"
 #include "common/text/strings.h"
 #include "exporters/site-probe/config_checks.h"
 
@@ -110,10 +112,12 @@ class EntryReader {
 
     const std::vector<std::string> masked = group.Strings("targets");
     const std::vector<std::string> targets = group.ConfidentialStrings("targets");
+    const bool takes_queries = std::holds_alternative<HttpCheck>(pattern_.what);
     for (std::size_t i = 0; i < targets.size(); ++i) {
-      if (targets.at(i) != masked.at(i))
-        group.Error("targets", "a target with a password or token must stand under checks, because its name is shown");
-      else if (labels.String("__param_target", targets.at(i)) != targets.at(i))
+      const std::size_t query = takes_queries ? targets.at(i).find('?') : std::string::npos;
+      if (targets.at(i).substr(0, query) != masked.at(i).substr(0, query))
+        group.Error("targets", "a target must not contain a user or password: give these as keys of its entry");
+      else if (labels.String("__param_target", masked.at(i)) != masked.at(i))
         labels.Error("__param_target", "relabelling is not supported: list this value under targets");
       else
         AddTarget(group, targets.at(i), labelled);
@@ -122,13 +126,22 @@ class EntryReader {
 
   void AddTarget(Fields& group, const std::string& target, CheckOptions check) {
     if (!targets_.insert(target).second) return;  // Generated files often repeat one.
-    check.name += target;
+    check.name = NameOf(target);
     if (taken_names_.contains(check.name))
       group.Error("targets", "there is another check '" + check.name + "': set prefix");
     else if (all_.checks.size() >= kMaxChecks)
       group.Error("targets", "more than 2000 checks");
     else if (SetCheckTarget(group, target, check))
       AddCheck(std::move(check));
+  }
+
+  // Targets that differ only in what is redacted are numbered.
+  std::string NameOf(const std::string& target) {
+    const std::string name = pattern_.name + RedactedName(target);
+    if (name == pattern_.name + target) return name;
+    std::size_t& number = last_numbers_[name];
+    while (taken_names_.contains(NumberedName(name, ++number))) continue;
+    return NumberedName(name, number);
   }
 
   void AddCheck(CheckOptions check) {
@@ -151,6 +164,7 @@ class EntryReader {
   CheckOptions pattern_;
   std::set<std::string> taken_names_ = {kPublicCheck, kProviderCheck};
   std::set<std::string> targets_, modules_;
+  std::map<std::string, std::size_t> last_numbers_;  // By redacted name.
   bool has_parameters_ = false;
   bool has_warned_of_mysql_ = false;
 };

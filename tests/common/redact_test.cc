@@ -34,8 +34,31 @@ TEST(Redacted, LeavesOtherTextAlone) {
   for (const std::string text :
        {"", "@", "=", "://", "http://web:8080/@me?to=a@b", "http://[::1]:80/a@b", "postgres://app@db:5432/shop",
         "GET http://web:80: refused for ops@example.org", "mailto:ops@example.org", "/checks/token=valid",
-        "password=", "bypass=1", "unix:/run/haproxy@1.sock", "redis://cache:6379/0", "'password=***' is not a host"})
+        "password=", "bypass=1", "unix:/run/haproxy@1.sock", "redis://cache:6379/0", "'password=***' is not a host",
+        "https://web/?token=***#2"})
     EXPECT_EQ(Redacted(text), text);
+}
+
+TEST(RedactedName, HidesTheLoginAndEveryValue) {
+  for (const auto& [name, redacted] : std::vector<std::pair<std::string, std::string>>{
+           {"https://web/a?sig=S3cr3t&b=c;d", "https://web/a?sig=***&b=***"},
+           {"https://S3cr3t:x-oauth-basic@web/@me", "https://***@web/@me"},
+           {"web/?S3cr3t", "web/?***"},
+           {"web?key=S3cr3t", "web?key=***"},
+           {"https://web/?UzNjcjN0cw==", "https://web/?***"},
+           {"https://web/#S3cr3t", "https://web/#***"},
+           {"'https://web/?a=S3cr3t'", "'https://web/?a=***'"},
+           {"get https://web/?a=S3cr3t twice", "get https://web/?a=*** twice"}})
+    EXPECT_EQ(RedactedName(name), redacted);
+  for (const std::string name : {"", "?", "web #2", "up? Yes", "A?B", "api:v2@prod", "http://lb/haproxy?stats;csv"})
+    EXPECT_EQ(RedactedName(name), name);
+}
+
+TEST(RedactedLocation, KeepsOnlyTheServer) {
+  EXPECT_EQ(RedactedLocation("https://me:S3cr3t@web:8443/in;jsessionid=S3cr3t?a#b"), "https://web:8443/...");
+  EXPECT_EQ(RedactedLocation("http://[::1]/?next=/S3cr3t"), "http://[::1]/");
+  for (const char* url : {"", "S3cr3t", "app://S3cr3t", "https://me:S3cr3t/a@web", "https://"})
+    EXPECT_EQ(RedactedLocation(url).find("://"), std::string::npos) << url;
 }
 
 TEST(Redacted, GuardsTheLog) {
@@ -100,6 +123,16 @@ TEST(ConfigSecrets, ANameKeepsWorkingWithoutItsPassword) {
   EXPECT_EQ(top.String("name"), "redis://:***@a");
   EXPECT_TRUE(top.Finish().ok());
   EXPECT_EQ(top.Warnings(), "c.yml:1:7: warning: name: its password or token is replaced by ***");
+}
+
+TEST(ConfigSecrets, RedactedNamesStayDistinct) {
+  Fields top = Fields::FromText("c.yml",
+                                "all: [{name: 'http://a/?k=1'}, {name: 'http://a/?k=2'}, {name: 'http://a/?k=1'},"
+                                " {name: 'http://x@a/'}, {name: 'http://y@a/'}]");
+  std::vector<std::string> names;
+  for (Fields& item : top.Maps("all")) names.push_back(item.Required("name"));
+  EXPECT_EQ(names, (std::vector<std::string>{"http://a/?k=***", "http://a/?k=***#2", "http://a/?k=***", "http://***@a/",
+                                             "http://***@a/#2"}));
 }
 
 TEST(ConfigSecrets, TheArgumentsOfACommandMayHoldOne) {

@@ -6,6 +6,7 @@
 #include "common/log.h"
 #include "common/system/errors.h"
 #include "common/system/network_fault.h"
+#include "common/text/known_secrets.h"
 #include "common/text/strings.h"
 #include "exporters/backup-status/eyes/credential_process.h"
 #include "exporters/backup-status/listed_file.h"
@@ -87,6 +88,7 @@ absl::StatusOr<std::string> Bucket::GetOnce(const std::string& key, const Query&
   refusal_code_.clear();
   auto keys = Keys(deadline);
   if (!keys.ok()) return Named(keys.status());
+  for (const std::string* secret : {&keys->access, &keys->secret, &keys->session_token}) NoteSecret(*secret);
   const std::size_t scheme = options_.url.find("://") + 3;
   const std::string top = options_.virtual_host
                               ? options_.url.substr(0, scheme) + options_.bucket + "." + options_.url.substr(scheme)

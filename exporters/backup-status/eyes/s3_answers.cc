@@ -3,8 +3,9 @@
 #include <map>
 
 #include "absl/strings/str_replace.h"
+#include "common/text/known_secrets.h"
+#include "common/text/redact.h"
 #include "common/text/strings.h"
-#include "common/utf8.h"
 #include "pugixml.hpp"
 
 #include "exporters/backup-status/zone.h"
@@ -105,11 +106,10 @@ S3Error ReadS3Error(int http_code, const std::string& xml, const std::string& lo
   const pugi::xml_node error = document.child("Error");
   const std::string code = error.child_value("Code"), message = error.child_value("Message");
   const std::string region = error.child_value("Region");
-  std::string words = "HTTP " + std::to_string(http_code) + (code.empty() ? "" : ", " + code) +
-                      (message.empty() ? "" : ": " + Abbreviate(message, 200));
+  std::string words = "HTTP " + std::to_string(http_code) + (code.empty() ? "" : ", " + ServerMessage(code, 100)) +
+                      (message.empty() ? "" : ": " + ServerMessage(message, 200));
   if (http_code >= 301 && http_code <= 308 && code.empty()) {
-    const std::string to = location.substr(0, location.find_first_of("?#"));
-    words += ": sent to " + (to.empty() ? "another address" : to) + ", and not by S3.";
+    words += ": sent to " + (location.empty() ? "another address" : RedactedLocation(location)) + ", and not by S3.";
     return {absl::InvalidArgumentError(words + " The server may require https:// in `url`"), code, region};
   }
   if (http_code == 400 && xml.find("HTTPS") != xml.npos)
@@ -117,6 +117,6 @@ S3Error ReadS3Error(int http_code, const std::string& xml, const std::string& lo
   const absl::StatusCode means = Meaning(http_code, code, message);
   if (means == absl::StatusCode::kUnimplemented) words = ToBeRestored(error);
   if (const std::string endpoint = EndpointIn(error); !endpoint.empty())
-    words += std::string(words.ends_with('.') ? "" : ".") + " `url` must lead to " + endpoint;
+    words += std::string(words.ends_with('.') ? "" : ".") + " `url` must lead to " + ServerMessage(endpoint, 300);
   return {absl::Status(means, words), code, region};
 }

@@ -1,5 +1,6 @@
 #include "exporters/pihole/eyes/answer_values.h"
 
+#include "common/text/known_secrets.h"
 #include "common/utf8.h"
 
 namespace {
@@ -52,7 +53,7 @@ Counts CountsIn(JsonView object) {
 
 absl::Status NotSuch(std::string_view path, JsonView answer) {
   std::string what(path);
-  std::string message = Abbreviate(answer["error"]["message"].String().value_or(""), kMaxLabel);
+  std::string message = ServerMessage(answer["error"]["message"].String().value_or(""), kMaxLabel);
   if (!message.empty()) return absl::DataLossError(what + ": the Pi-hole reports: " + message);
   return absl::DataLossError(what + ": the response lacks the expected fields");
 }

@@ -3,6 +3,7 @@
 #include "common/net/distance.h"
 #include "common/net/net.h"
 #include "common/system/network_fault.h"
+#include "common/text/known_secrets.h"
 #include "exporters/pihole/eyes/auth_answer.h"
 
 namespace {
@@ -66,6 +67,7 @@ absl::StatusOr<HttpReply> ApiClient::Ask(const Request& request, const Deadline&
   call.max_bytes = request.max_bytes;
   const std::string& host = request.host.empty() ? options_.host_header : request.host;
   if (!host.empty()) call.headers.push_back("Host: " + host);
+  NoteSecret(request.sid);
   if (!request.sid.empty()) call.headers.push_back("X-FTL-SID: " + request.sid);
   for (auto& [name, secret] : options_.headers) {
     const auto value = secret.Read();

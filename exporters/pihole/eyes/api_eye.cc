@@ -4,6 +4,7 @@
 
 #include "common/app/self.h"
 #include "common/log.h"
+#include "common/text/redact.h"
 #include "common/text/strings.h"
 
 using namespace std::chrono_literals;
@@ -11,6 +12,14 @@ using namespace std::chrono_literals;
 namespace {
 
 constexpr Duration kPauseAtLeast = 2s;
+
+// The address of a private list has a token in its query, or before its host.
+std::string WithoutTokensOfLists(std::string_view json) {
+  std::vector<std::string> parts;
+  for (const std::string_view part : Split(json, '"'))
+    parts.push_back(part.starts_with("http") ? RedactedName(part) : std::string(part));
+  return Join(parts, "\"");
+}
 
 }  // namespace
 
@@ -73,7 +82,7 @@ void LogDrift(const std::string& pihole, const ItemTexts& texts,
       only_here.resize(std::min(number, kMaxItems));
       Log(Level::kDebug, "settings that another Pi-hole lacks",
           {{"pihole", pihole}, {"other", other}, {"component", component},
-           {"number", std::to_string(number)}, {"items", Join(only_here, " ")}});
+           {"number", std::to_string(number)}, {"items", WithoutTokensOfLists(Join(only_here, " "))}});
     }
   }
 }

@@ -1,8 +1,8 @@
 #include "exporters/pihole/eyes/auth_answer.h"
 
 #include "common/json.h"
+#include "common/text/known_secrets.h"
 #include "common/text/strings.h"
-#include "common/utf8.h"
 
 namespace {
 
@@ -46,7 +46,7 @@ std::string QuotedError(std::string_view body) {
   constexpr std::size_t kMaxBytes = 120;
   const auto json = Json::Parse(body);
   const std::string_view message = ErrorIn(json)["message"].String().value_or("");
-  return message.empty() ? "" : ": " + Abbreviate(message, kMaxBytes);
+  return message.empty() ? "" : ": " + ServerMessage(message, kMaxBytes);
 }
 
 LoginAnswer ReadLogin(int code, std::string_view body) {

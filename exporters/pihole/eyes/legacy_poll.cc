@@ -3,6 +3,7 @@
 #include "common/json.h"
 #include "common/sha256.h"
 #include "common/system/errors.h"
+#include "common/text/known_secrets.h"
 #include "exporters/pihole/eyes/api_answers.h"
 
 namespace {
@@ -61,6 +62,7 @@ absl::Status LegacyPoll::Poll(const Deadline& deadline, ApiSnapshot& snapshot) {
   auto token = Token();
   if (!token.ok()) return fail(ApiState::kAuthFailed, token.status());
   ApiClient::Request request{.path = std::string(kQueryPath) + std::string(kLegacyQuery), .host = host_};
+  NoteSecret(*token);
   if (!token->empty()) request.path += "&auth=" + *token;
   auto reply = client_.Ask(request, deadline.AtMost(client_.timeout()));
   if (!reply.ok()) return reply.status();

@@ -15,6 +15,7 @@
 #include "common/net/tls.h"
 #include "common/system/file.h"
 #include "common/system/network_fault.h"
+#include "common/text/known_secrets.h"
 
 using namespace std::chrono_literals;
 
@@ -26,6 +27,7 @@ constexpr Duration kBackOffWithoutDatabase = 10s;  // A restore creates it soon,
 constexpr Duration kLongestPooledSession = 10s;
 constexpr Duration kBackOffFromFallback = 1h;
 constexpr Duration kFirstWaitForAbandoned = 1min;
+constexpr std::size_t kMaxServerMessageBytes = 2000;
 constexpr int kHighestPid = 1 << 22;       // on Linux
 
 // How long to leave a server alone that answered a login so.
@@ -98,9 +100,23 @@ std::string StateOf(const PGresult* r) {
   return code ? code : "";
 }
 
+// A data exception quotes the value that has caused it, which may come from any row. Translations use guillemets.
+std::string WithoutQuotedValue(std::string message) {
+  std::size_t begin = message.npos, end = 0;
+  for (const std::string_view quote : {"\"", "«", "»", "“", "”"}) {
+    const std::size_t first = message.find(quote);
+    if (first == message.npos) continue;
+    begin = std::min(begin, first);
+    end = std::max(end, message.rfind(quote) + quote.size());
+  }
+  return begin < end ? message.replace(begin, end - begin, "\"***\"") : message;
+}
+
 absl::Status StatementError(const Statement& statement, const PGresult* r) {
   const char* text = PQresultErrorField(r, PG_DIAG_MESSAGE_PRIMARY);
-  std::string message = std::string(statement.name) + ": " + (text ? text : "failed");
+  std::string words = text ? text : "failed";
+  if (StateOf(r).starts_with("22")) words = WithoutQuotedValue(std::move(words));
+  std::string message = std::string(statement.name) + ": " + ServerMessage(words, kMaxServerMessageBytes);
   Answer answer = StatementFailure(StateOf(r));
   return answer == Answer::kBroken ? absl::InvalidArgumentError(message) : ToStatus(answer, message);
 }
@@ -130,7 +146,7 @@ struct Connection::Libpq {
     std::string severity = field(PG_DIAG_SEVERITY_NONLOCALIZED);
     if (severity != "FATAL" && severity != "PANIC") return;
     fatal = true;
-    last_words = field(PG_DIAG_MESSAGE_PRIMARY);
+    last_words = ServerMessage(field(PG_DIAG_MESSAGE_PRIMARY), kMaxServerMessageBytes);
     // A backend whose postmaster died says 57P01 too, from be-secure.c: that is no goodbye.
     goodbye = field(PG_DIAG_SQLSTATE) == "57P01" && field(PG_DIAG_SOURCE_FILE) != "be-secure.c";
   }
@@ -351,6 +367,7 @@ absl::Status Connection::Start(const std::string& password, const Deadline& dead
     answer_ = Answer::kLocalError;
     return Fail(absl::ResourceExhaustedError("out of memory"));
   }
+  if (const char* used = PQpass(pq_->conn)) NoteSecret(used);  // It may come from PGPASSWORD or a password file.
   PQsetErrorVerbosity(pq_->conn, PQERRORS_VERBOSE);
   PQsetNoticeReceiver(pq_->conn, Libpq::Notice, pq_.get());
   if (PQstatus(pq_->conn) == CONNECTION_BAD) pq_->poll = PGRES_POLLING_FAILED;
@@ -360,7 +377,7 @@ absl::Status Connection::Start(const std::string& password, const Deadline& dead
 // A login that failed. The server is left alone for as long as asking again could only harm it.
 absl::Status Connection::Refused(const std::string& message, const Deadline& deadline) {
   answer_ = refused_as_ = ConnectFailure(message, database(), options_.is_application_database);
-  refusal_ = ToStatus(answer_, OneLine(message));
+  refusal_ = ToStatus(answer_, OneLine(ServerMessage(message, kMaxServerMessageBytes)));
   Duration pause = PauseAfter(answer_);
   if (IsCertificateOfOtherHost(message)) pause = kBackOffFull;  // a port may soon lead to another server
   if (LacksDatabase(message)) pause = kBackOffWithoutDatabase;
@@ -414,7 +431,7 @@ absl::Status Connection::Proceed(const Deadline& deadline) {
       takes_options_ = false;
     } else if (stands_in_ && (answer == Answer::kDenied || answer == Answer::kFailing || RefusesDatabase(message))) {
       stands_in_ = false;
-      fallback_error_ = ServerWords(OneLine(message));
+      fallback_error_ = ServerWords(OneLine(ServerMessage(message, kMaxServerMessageBytes)));
     } else if (options_.may_fall_back && !was_admitted_ && !barred_ && BarsFromDatabase(message)) {
       barred_ = message;
     } else {

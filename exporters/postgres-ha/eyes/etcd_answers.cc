@@ -3,6 +3,7 @@
 #include "common/endpoint/host_port.h"
 #include "common/json.h"
 #include "common/text/base64.h"
+#include "common/text/known_secrets.h"
 #include "common/text/strings.h"
 #include "common/utf8.h"
 #include "exporters/postgres-ha/answer.h"
@@ -16,6 +17,8 @@ constexpr std::size_t kMaxLooks = 1000; // of one answer
 std::string TextOrNumber(JsonView json) {
   return OneLine(Abbreviate(json.String().value_or(""), kMaxText));
 }
+
+std::string MessageIn(JsonView json) { return OneLine(ServerMessage(json.String().value_or(""), kMaxText)); }
 
 // "42" or 42; 0 when it is left out.
 std::optional<long long> Integer(JsonView json) {
@@ -176,14 +179,15 @@ absl::StatusOr<std::string> ParseEtcdToken(std::string_view body) {
 // its gateway.
 absl::Status EtcdError(int http_code, std::string_view body) {
   auto json = Json::Parse(body);
-  std::string message = json.ok() ? TextOrNumber(json->view()["error"]) : "";
-  if (json.ok() && message.empty()) message = TextOrNumber(json->view()["message"]);
+  std::string message = json.ok() ? MessageIn(json->view()["error"]) : "";
+  if (json.ok() && message.empty()) message = MessageIn(json->view()["message"]);
   if (!message.empty()) return ServerError(message);
   std::string what = "etcd: HTTP status " + std::to_string(http_code);
   if (http_code == 401) return absl::UnauthenticatedError(what);
   if (http_code == 404) what += ": the JSON gateway of etcd 3.4 or later is required";
-  else if (!json.ok() && !body.empty() && body[0] != '<')
-    what += ": " + OneLine(Abbreviate(body, kMaxText));
+  // Any other body is not etcd's, and may hold anything.
+  else if (body.starts_with("CommonName of client") || body.starts_with("Client sent an HTTP request"))
+    what += ": " + OneLine(ServerMessage(body, kMaxText));
   return http_code >= 500 ? absl::UnavailableError(what) : absl::DataLossError(what);
 }
 
@@ -211,12 +215,12 @@ absl::StatusOr<EtcdKeys> ParseEtcdWatch(std::string_view line, std::string_view 
   auto json = Parse(line);
   if (!json.ok()) return json.status();
   JsonView error = json->view()["error"], result = json->view()["result"];
-  if (error.exists()) return ServerError(TextOrNumber(error["message"]) + TextOrNumber(error));
+  if (error.exists()) return ServerError(MessageIn(error["message"]) + MessageIn(error));
   if (!result.IsObject()) return Damaged("neither result nor error");
   if (result["compact_revision"].exists())
     return absl::OutOfRangeError("etcd: the changes since the last event have been compacted");
   if (result["canceled"].Bool().value_or(false))
-    return ServerError("watch cancelled: " + TextOrNumber(result["cancel_reason"]));
+    return ServerError("watch cancelled: " + MessageIn(result["cancel_reason"]));
   EtcdKeys keys;
   for (JsonView event : result["events"].Items()) {
     bool deleted = event["type"].String() == "DELETE";

@@ -6,7 +6,7 @@
 #include <string>
 #include <utility>
 
-#include "common/utf8.h"
+#include "common/text/known_secrets.h"
 #include "exporters/postgres-ha/verdict/haproxy_members.h"
 
 namespace {
@@ -64,10 +64,12 @@ absl::StatusOr<CsvLine> TakeLine(std::string_view& rest) {
 
 bool IsPlain(char c) { return c > ' ' && c <= '~'; }
 
-// How an answer of another kind begins, for the message.
+// Describes a response of another kind. Only an error message of HAProxy's socket is quoted.
 std::string Beginning(std::string_view text) {
   if (text.empty()) return "the response is empty";
-  std::string line = Abbreviate(text.substr(0, text.find_first_of("\r\n")), 60);
+  if (text.starts_with('<')) return "it is a web page";
+  if (!text.starts_with("Unknown command") && !text.starts_with("Permission denied")) return "it has no header line";
+  std::string line = ServerMessage(text.substr(0, text.find_first_of("\r\n")), 60);
   for (char& c : line)
     if (!IsPlain(c) && c != ' ') c = '?';
   return "it begins with '" + line + "'";

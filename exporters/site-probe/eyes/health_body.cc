@@ -2,14 +2,29 @@
 
 #include <algorithm>
 #include <charconv>
-#include <set>
+#include <span>
 
-#include "common/text/redact.h"
 #include "common/text/strings.h"
 
 namespace {
 
-constexpr std::size_t kMaxShown = 40;
+constexpr std::string_view kHealthyWords[] = {"ok",      "up",      "healthy",   "connected",   "ready",   "true",
+                                              "alive",   "running", "available", "pass",        "passing", "green",
+                                              "success", "serving", "online",    "operational", "pong",    "normal",
+                                              "active",  "yes",     "passed",    "working"};
+constexpr std::string_view kUnhealthyWords[] = {
+    "down",           "unhealthy", "disconnected", "false",    "dead",          "unavailable", "fail",    "failed",
+    "failing",        "red",       "error",        "critical", "not_serving",   "offline",     "stopped", "no",
+    "out_of_service", "not_ready", "timeout",      "inactive", "not_connected", "unreachable", "refused", "fatal",
+    "not_ok",         "ko",        "crashed"};
+// Other values that a message may quote.
+constexpr std::string_view kNeutralWords[] = {"degraded", "maintenance", "starting", "unknown", "warn",
+                                              "warning",  "yellow",      "",         "null",    "[]",
+                                              "[...]",    "{}",          "{...}"};
+
+bool IsAmong(std::span<const std::string_view> words, std::string_view word) {
+  return std::ranges::count(words, word) > 0;
+}
 
 // "~1" is a slash in the name of a key, and "~0" a tilde.
 std::string Unescaped(std::string_view part) {
@@ -43,10 +58,20 @@ std::string TextOf(JsonView value) {
   return "null";
 }
 
+// Both the response and the expected value may hold a secret, so only well-known words and short numbers are quoted.
+std::string QuotedIfHarmless(const std::string& value, const char* or_else) {
+  constexpr std::size_t kMaxNumberBytes = 5;
+  const std::string word = AsciiLower(value);
+  const bool is_known = IsAmong(kHealthyWords, word) || IsAmong(kUnhealthyWords, word) || IsAmong(kNeutralWords, word);
+  const bool is_short_number = value.size() <= kMaxNumberBytes && value.find_first_not_of("-.0123456789") == value.npos;
+  return is_known || is_short_number ? "'" + value + "'" : or_else;
+}
+
 std::string Difference(const JsonExpectation& expected, JsonView value) {
   if (!value.exists() && (expected.any || expected.value != "null")) return expected.path + " is missing";
   if (expected.any || TextOf(value) == expected.value) return "";
-  return expected.path + " is '" + TextOf(value).substr(0, kMaxShown) + "', not '" + expected.value + "'";
+  return expected.path + " is " + QuotedIfHarmless(TextOf(value), "another value") + ", not " +
+         QuotedIfHarmless(expected.value, "the expected one");
 }
 
 // Spring and others use the key "status", Dropwizard "healthy", and OkComputer "success".
@@ -97,24 +122,15 @@ JsonView JsonAt(JsonView view, std::string_view path) {
 }
 
 std::optional<bool> IsHealthy(JsonView value) {
-  static const std::set<std::string> good = {"ok",      "up",      "healthy",   "connected",   "ready",   "true",
-                                             "alive",   "running", "available", "pass",        "passing", "green",
-                                             "success", "serving", "online",    "operational", "pong",    "normal",
-                                             "active",  "yes",     "passed",    "working"};
-  static const std::set<std::string> bad = {
-      "down",           "unhealthy", "disconnected", "false",    "dead",          "unavailable", "fail",    "failed",
-      "failing",        "red",       "error",        "critical", "not_serving",   "offline",     "stopped", "no",
-      "out_of_service", "not_ready", "timeout",      "inactive", "not_connected", "unreachable", "refused", "fatal",
-      "not_ok",         "ko",        "crashed"};
   if (value.IsArray()) return AreHealthy(value.Items());
   value = WordOf(value);
   if (auto truth = value.Bool()) return truth;
   auto text = value.String();
   if (!text) return std::nullopt;
-  if (good.count(FirstWord(*text))) return true;
+  if (IsAmong(kHealthyWords, FirstWord(*text))) return true;
   // For example "unavailable: no route to host". A healthy word does not count here, because the rest may contradict
   // it.
-  return bad.count(FirstWord(text->substr(0, text->find(':')))) ? std::optional(false) : std::nullopt;
+  return IsAmong(kUnhealthyWords, FirstWord(text->substr(0, text->find(':')))) ? std::optional(false) : std::nullopt;
 }
 
 HealthBody ReadHealthBody(const HttpCheck& check, const std::string& body) {
@@ -124,7 +140,7 @@ HealthBody ReadHealthBody(const HttpCheck& check, const std::string& body) {
   if (!json.ok()) return read;
   read.json = true;
   for (auto& expected : check.json) {
-    read.differs = Redacted(Difference(expected, JsonAt(json->view(), expected.path)));
+    read.differs = Difference(expected, JsonAt(json->view(), expected.path));
     if (!read.differs.empty()) break;
   }
   for (auto& path : check.dependencies) {

@@ -4,6 +4,7 @@
 #include "common/endpoint/host_port.h"
 #include "common/http/client.h"
 #include "common/net/net.h"
+#include "common/text/redact.h"
 #include "common/text/strings.h"
 #include "exporters/site-probe/eyes/check.h"
 #include "exporters/site-probe/eyes/http_parts.h"
@@ -51,7 +52,7 @@ class HttpAttempt {
     result_.reason = route_.reason;
     result_.detail = route_.error;
     result_.wire.redirects = first_hop;
-    if (first_ != nullptr) result_.ended_at = PrintableUrl(check_.url);
+    if (first_ != nullptr) result_.ended_at = RedactedLocation(check_.url);
     if (result_.passed()) FollowRedirects(network, first_hop);
     if (!result_.passed()) result_.detail = ErrorMessage();
     return std::move(result_);
@@ -68,7 +69,7 @@ class HttpAttempt {
       result_.wire.redirects = hop;
       const std::string location = AtSameServer(check_, url, Request(url, hop > 0, ReadsBody(check_)));
       if (result_.reason != Reason::kRedirect) return;
-      result_.detail = PrintableUrl(location);
+      result_.detail = RedactedLocation(location);
       const bool stays = MayFollow(url, location);
       std::optional<HttpCheck> other;
       if (!stays && first_ != nullptr) other = CheckAtFirstServer(*first_, url, location);
@@ -80,7 +81,7 @@ class HttpAttempt {
         return;
       }
       if (other) return GoOnWith(*std::move(other), url, network, hop + 1);
-      if (!result_.ended_at.empty() || !LeadsToSamePage(url, location)) result_.ended_at = PrintableUrl(location);
+      if (!result_.ended_at.empty() || !LeadsToSamePage(url, location)) result_.ended_at = RedactedLocation(location);
       url = location;
     }
   }
@@ -205,7 +206,8 @@ class HttpAttempt {
 
   // For example "https://shop.example/ready at 10.0.0.1: connection refused".
   std::string ErrorMessage() const {
-    std::string text = check_.url.substr(0, check_.url.find_first_of("?#"));
+    std::string text =
+        first_ != nullptr ? RedactedLocation(check_.url) : check_.url.substr(0, check_.url.find_first_of("?#"));
     if (!check_.addresses.empty()) text += " at " + check_.addresses.front();
     text += ": " + std::string(ReasonWords(result_.reason));
     if (result_.status > 0) text += " (status " + std::to_string(result_.status) + ")";

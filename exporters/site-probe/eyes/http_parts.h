@@ -54,9 +54,6 @@ bool AsksToFollow(const HttpCheck& check, const std::string& from, const std::st
 // and that is no outage.
 bool LeadsToSamePage(const std::string& from, const std::string& to);
 
-// Removes the user, password and query, which may be secrets, and shortens the URL for a message.
-std::string PrintableUrl(std::string url);
-
 // The JSON response of a health URL.
 
 // Returns the value at an RFC 6901 path such as "/checks/0/status", or an empty view.

@@ -92,12 +92,3 @@ bool LeadsToSamePage(const std::string& from, const std::string& to) {
   };
   return from != to && page(from) == page(to);
 }
-
-std::string PrintableUrl(std::string url) {
-  constexpr std::size_t kMaxLength = 200;
-  url.resize(std::min(url.find_first_of("?#"), url.size()));
-  const std::size_t host = url.find("//") + 2;
-  const std::size_t at = url.rfind('@', url.find('/', host));
-  if (at != url.npos && at > host) url.erase(host, at + 1 - host);
-  return url.size() > kMaxLength ? url.substr(0, kMaxLength) + "..." : url;
-}

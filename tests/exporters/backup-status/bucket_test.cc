@@ -363,7 +363,8 @@ TEST(Bucket, ARedirectNamesTheAddress) {
   });
   const absl::Status status = s3.Open().List(Deadline::In(20s)).status();
   EXPECT_EQ(SourceState(status), "misconfigured");
-  EXPECT_THAT(std::string(status.message()), testing::HasSubstr("sent to https://minio.example.org/x, and not by S3"));
+  EXPECT_THAT(std::string(status.message()),
+              testing::HasSubstr("sent to https://minio.example.org/..., and not by S3"));
 }
 
 // An object in Glacier is neither forbidden nor broken.

@@ -150,7 +150,7 @@ TEST(S3Answers, AProxyRedirectNamesItsTarget) {
     for (std::string body : {"", "<html>Moved</html>"}) {
       const absl::Status status = ReadS3Error(http, body, "https://minio.example.org/backups?list-type=2#x").status;
       EXPECT_EQ(SourceState(status), "misconfigured");
-      EXPECT_THAT(std::string(status.message()), testing::HasSubstr("sent to https://minio.example.org/backups, and"));
+      EXPECT_THAT(std::string(status.message()), testing::HasSubstr("sent to https://minio.example.org/..., and"));
     }
 }
 

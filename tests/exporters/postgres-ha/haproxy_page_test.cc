@@ -70,7 +70,7 @@ TEST(HaproxyHttp, SaysWhatItAnswers) {
   }
   Http page("200 OK", "<!DOCTYPE HTML><html>");
   EXPECT_THAT(Eye(page.url("/")).Fails(absl::StatusCode::kDataLoss),
-              HasSubstr("begins with '<!DOCTYPE HTML><html>'"));
+              HasSubstr("it is a web page"));
 }
 
 TEST(HaproxyHttp, RefusesAndHangs) {

@@ -206,7 +206,7 @@ TEST(HaproxyStats, SaysWhatIsNotStatistics) {
   const std::string head = "# pxname,svname,type,status\n";
   EXPECT_THAT(Complaint(""), HasSubstr("empty"));
   EXPECT_THAT(Complaint("Permission denied\n\n"), HasSubstr("begins with 'Permission denied'"));
-  EXPECT_THAT(Complaint("<html>\x01\xff" + std::string(5000, 'x')), HasSubstr("'<html>??xxx"));
+  EXPECT_THAT(Complaint("Unknown command\x01\xff" + std::string(5000, 'x')), HasSubstr("'Unknown command??xxx"));
   EXPECT_LT(Complaint(std::string(5000, 'x')).size(), 150u);
   EXPECT_THAT(Complaint("# pxname,type,status\na,2,UP\n"), HasSubstr("no column svname"));
   EXPECT_THAT(Complaint("# id (file) description\n"), HasSubstr("no column pxname"));

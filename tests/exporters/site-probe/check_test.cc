@@ -284,7 +284,7 @@ TEST(HttpCheck, OfThePublicUrlFollowsRedirectsOnlyOnTheSameHostAndPort) {
   EXPECT_EQ(ReasonOf(HttpResponse(304)), "status");
   Peer away(Responds(HttpResponse(302, "", "Location: https://me:secret@login.example/in?token=secret\r\n")));
   const std::string detail = Ask(CheckAt(away)).detail;
-  EXPECT_TRUE(detail.ends_with("(status 302): https://login.example/in")) << detail;
+  EXPECT_TRUE(detail.ends_with("(status 302): https://login.example/...")) << detail;
   int requests = 0;
   Peer peer([&](const Socket& s) {
     ReadRequest(s);
@@ -515,6 +515,8 @@ TEST(HealthBody, ComparesValuesOfEveryType) {
   EXPECT_EQ(differs("[1]", "[]"), "/x is '[...]', not '[]'");
   EXPECT_EQ(differs("[1]", ""), "/x is '[...]', not ''");
   EXPECT_EQ(differs("1", "null"), "/x is '1', not 'null'");
+  EXPECT_EQ(differs(R"("DOWN")", "s3cret"), "/x is 'DOWN', not the expected one");
+  EXPECT_EQ(differs(R"("s3cret")", "ok"), "/x is another value, not 'ok'");
 }
 
 TEST(HealthBody, ADependencyIsTrueOrAWordOrAnObject) {

@@ -211,7 +211,7 @@ TEST_F(TargetFiles, AnErrorNamesTheFile) {
 
 TEST_F(TargetFiles, ABadEntryIsSkippedAndReported) {
   for (const std::string group :
-       {"targets: ['http://b.example/?token=s3cret']", "targets: ['http://me:s3cret@b.example/']", "targets: ['']",
+       {"targets: ['ftp://b.example/?sig=s3cret']", "targets: ['http://me:s3cret@b.example/']", "targets: ['']",
         "targets: ['ftp://b.example']", "targets: [[b.example]]", "targets: [public]", "target: [b.example]",
         "b.example", "{targets: ['blackbox:9115'], labels: {__param_target: b.example}}"}) {
     SCOPED_TRACE(group);

@@ -246,17 +246,17 @@ TEST(HomePage, FailsWithTheHostThatItLeadsTo) {
   const Peer moved(Responds(MovedTo(ByName(broken) + "/new")));
   const CheckResult result = TryHttp(CheckAt(moved), {}, Deadline::In(20s));
   EXPECT_EQ(result.status, 502);
-  EXPECT_EQ(result.ended_at, ByName(broken) + "/new");
+  EXPECT_EQ(result.ended_at, ByName(broken) + "/...");
   EXPECT_EQ(result.wire.redirects, 1);
 }
 
-TEST(OwnRedirects, AreShownWithThePageAtWhichTheyEnded) {
+TEST(OwnRedirects, AreShownWithTheServerAtWhichTheyEnded) {
   const Peer login(Responds(HttpResponse(200)));
   const Peer moved(Responds(MovedTo(ByName(login) + "/in?state=secret")));
   const Peer maintenance(RedirectsTo("/maintenance.html")), slash(RedirectsTo("/a/start/"));
   const std::pair<std::string, std::string> cases[] = {
-      {OriginOf(moved), ByName(login) + "/in"},
-      {OriginOf(maintenance) + "/a/start", OriginOf(maintenance) + "/maintenance.html"},
+      {OriginOf(moved), ByName(login) + "/..."},
+      {OriginOf(maintenance) + "/a/start", OriginOf(maintenance) + "/..."},
       {OriginOf(slash) + "/a/start", ""}};
   for (auto& [url, end] : cases) {
     Sites sites(OptionsOf("checks: [{name: web, url: '" + url + "'}]"));
