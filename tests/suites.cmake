@@ -112,7 +112,9 @@ checks(moved ${lab} exporters/postgres-ha exporters/redis-sentinel tests/common/
   COMMAND ${tests}/common/moved_test ${PROJECT_BINARY_DIR} PROPERTIES COST 200 PROCESSORS ${lab_slots})
 checks(understood programs COMMAND ${tests}/common/understood_test ${PROJECT_BINARY_DIR})
 checks(typed_values programs COMMAND ${tests}/common/typed_values_test ${PROJECT_BINARY_DIR})
-checks(secrets programs COMMAND ${tests}/common/secrets_test ${PROJECT_BINARY_DIR})
+checks(secrets programs COMMAND ${tests}/common/secrets/configuration_test ${PROJECT_BINARY_DIR})
+checks(secrets_in_outputs ${lab} exporters packaging/sentinel-backup-run tests/common/secrets
+  COMMAND ${tests}/common/secrets/outputs_test ${PROJECT_BINARY_DIR} PROPERTIES COST 200 PROCESSORS ${lab_slots})
 checks(given_ca ${lab} ${drop_ins} exporters/backup-status exporters/sentinelctl tests/common/given_ca_test
   COMMAND ${tests}/common/given_ca_test ${PROJECT_BINARY_DIR} PROPERTIES COST 100 PROCESSORS ${lab_slots})
 checks(month_reports exporters/sentinelctl tests/alerts/month COMMAND ${tests}/alerts/month/reports ${PROJECT_BINARY_DIR})
