@@ -268,18 +268,6 @@ int ReadIpVersion(Fields& fields, int or_else) {
   return fields.Choice("ip_version", or_else, {{"any", 0}, {"4", 4}, {"6", 6}});
 }
 
-// The server counts each connection that ends before its login as an error of that host.
-bool WarnOfMysqlPort(Fields& fields, std::string_view key, const CheckOptions& check) {
-  constexpr int kMysqlPort = 3306;
-  const auto* tcp = std::get_if<TcpCheck>(&check.what);
-  if (tcp == nullptr || tcp->address.port != kMysqlPort) return false;
-  fields.Warn(
-      key,
-      "after 100 checks of port 3306 without a login, MySQL and MariaDB refuse all logins from this host: raise "
-      "max_connect_errors to 4294967295 there");
-  return true;
-}
-
 CheckOptions ReadCheck(Fields& fields, const CheckDefaults& defaults) {
   CheckOptions check = ReadCommonCheckKeys(fields, defaults);
   check.name = fields.Required("name");
@@ -295,7 +283,6 @@ CheckOptions ReadCheck(Fields& fields, const CheckDefaults& defaults) {
     check.what = ReadHttpCheck(fields, ReadPresetUrl(fields), defaults);
   if (auto* http = std::get_if<HttpCheck>(&check.what)) ReadOwnCheckKeys(fields, defaults, *http);
   SpareSshPort(fields, defaults, check);
-  WarnOfMysqlPort(fields, "tcp", check);
   // The default is for names. A check of an address has made its choice.
   if (!fields.Has("dns")) check.ip_version = ReadIpVersion(fields, IsNumeric(HostOf(check)) ? 0 : defaults.ip_version);
   return check;

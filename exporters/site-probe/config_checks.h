@@ -24,8 +24,6 @@ bool HasPath(std::string_view url);
 std::vector<std::string> ReadJsonPaths(Fields& fields, std::string_view key);
 // Reads all keys of an HTTP check except its URL.
 HttpCheck ReadHttpCheck(Fields& fields, std::string url, const CheckDefaults& defaults);
-// Warns at `key` if the check would get this host blocked by MySQL or MariaDB. Returns whether it has.
-bool WarnOfMysqlPort(Fields& fields, std::string_view key, const CheckOptions& check);
 // Reads one check: its name, interval and timeout, and one of the keys url, tcp, ping and dns.
 CheckOptions ReadCheck(Fields& fields, const CheckDefaults& defaults);
 // Reads a check without its name and target, for the targets of a file.

@@ -132,7 +132,7 @@ class EntryReader {
     else if (all_.checks.size() >= kMaxChecks)
       group.Error("targets", "more than 2000 checks");
     else if (SetCheckTarget(group, target, check))
-      AddCheck(std::move(check));
+      all_.checks.push_back(std::move(check));
   }
 
   // Targets that differ only in what is redacted are numbered.
@@ -142,11 +142,6 @@ class EntryReader {
     std::size_t& number = last_numbers_[name];
     while (taken_names_.contains(NumberedName(name, ++number))) continue;
     return NumberedName(name, number);
-  }
-
-  void AddCheck(CheckOptions check) {
-    if (!has_warned_of_mysql_) has_warned_of_mysql_ = WarnOfMysqlPort(entry_, "files", check);
-    all_.checks.push_back(std::move(check));
   }
 
   void ReportError(const std::string& path, const std::string& error) {
@@ -166,7 +161,6 @@ class EntryReader {
   std::set<std::string> targets_, modules_;
   std::map<std::string, std::size_t> last_numbers_;  // By redacted name.
   bool has_parameters_ = false;
-  bool has_warned_of_mysql_ = false;
 };
 
 }  // namespace

@@ -131,24 +131,6 @@ TEST(DefaultInterval, OfAnAnchorSparesSshAndAShortOneIsWarnedOf) {
   }
 }
 
-TEST(TcpCheck, OfMysqlIsWarnedOfWhereverItIsConfigured) {
-  const TemporaryDirectory directory;
-  for (const std::string port : {"3306", "5432"}) {
-    WriteText(directory / "ports.json", R"([{"targets": ["10.0.0.2:22", "10.0.0.2:)" + port + R"("]}])");
-    WriteText(directory / "hosts.json", R"([{"targets": ["10.0.0.2"]}])");
-    const std::string check = "[{name: db, tcp: '10.0.0.2:" + port + "'}]";
-    for (const std::string& config :
-         {"checks: " + check, kHttp + ("anchors: " + check),
-          "target_files: [{files: " + directory / "ports.json" + ", kind: tcp}]",
-          "target_files: [{files: " + directory / "hosts.json" + ", kind: tcp, port: " + port + "}]"}) {
-      Fields fields = Fields::FromText("c.yml", config);
-      ASSERT_TRUE(ReadSites(fields).ok()) << config;
-      EXPECT_EQ(fields.Warnings().find("max_connect_errors") != std::string::npos, port == "3306") << config;
-    }
-  }
-  WatchFiles({});
-}
-
 TEST(DefaultInterval, IsHalvedWhileTheSiteFails) {
   EXPECT_NEAR(static_cast<double>(PollsOf(kHttp, 1, DownFor(0, 1), true).size()), 480, 3);
 }
