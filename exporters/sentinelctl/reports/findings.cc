@@ -18,7 +18,6 @@ struct Finding {
 
 // Facts other than causes.
 const Finding kFindings[] = {
-    {"backup_last_run_exit_code{} > 0", "exit status {{$value}}", {"BackupFailed"}},
     {"backup_newest_file_state{} == 1", "the newest file is {{$labels.state}}", {"BackupFailed"}},
     {"backup_place_state{} == 1", "{{$labels.state}}", {"BackupPlaceUnreadable"}},
     {"ha_active{} == 1 and ignoring (holder) ha_service_up{} == 1",
