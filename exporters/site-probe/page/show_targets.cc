@@ -14,22 +14,28 @@ const Metric kTarget("site_target_info", Type::kInfo,
                      "its `fingerprint` is equal.",
                      "service", "scope", "target_site", "check", "fingerprint");
 
-// A query may hold a token. One byte of its hash tells most queries apart, and cannot confirm a guess.
-std::string PathAndQuery(std::string_view url) {
-  url = url.substr(0, url.find('#'));
-  const std::size_t query = std::min(url.find('?'), url.size());
-  const std::size_t path = std::min(url.find('/', url.find("://") + 3), query);
-  const std::string_view named = path == query ? "/" : url.substr(path, query - path);
-  return std::string(named) + " " + FingerprintOf(url.substr(query)).substr(0, 2);
+std::string_view PathWithoutQuery(std::string_view url) {
+  url = url.substr(0, url.find_first_of("?#"));
+  const std::size_t path = url.find('/', url.find("://") + 3);
+  return path == url.npos ? "/" : url.substr(path);
+}
+
+// The query and the expected values may be secrets. One byte of their hash tells most checks apart, and cannot confirm
+// a guess.
+std::string ConfidentialByteOf(const HttpCheck& check) {
+  const std::string url = check.url.substr(0, check.url.find('#'));
+  std::string text = url.substr(std::min(url.find('?'), url.size())) + "\n" + check.text + "\n" + check.forbidden_text;
+  for (const JsonExpectation& one : check.json) absl::StrAppend(&text, "\n", one.path, "=", one.value);
+  return FingerprintOf(text).substr(0, 2);
 }
 
 // What a check requests from its host, and what it requires of the response.
 struct Request {
   std::string operator()(const HttpCheck& check) const {
-    std::string text = absl::StrCat("http ", ParseHostPort(HostPortOf(check.url)).value_or(HostPort{}).port, " ",
-                                    PathAndQuery(check.url), " ", check.host_header, " ", check.tls.server_name, "\n",
-                                    absl::StrJoin(check.statuses, ","), "\n", check.text, "\n", check.forbidden_text);
-    for (const JsonExpectation& one : check.json) absl::StrAppend(&text, "\n", one.path, "=", one.value);
+    std::string text =
+        absl::StrCat("http ", ParseHostPort(HostPortOf(check.url)).value_or(HostPort{}).port, " ",
+                     std::string(PathWithoutQuery(check.url)), " ", check.host_header, " ", check.tls.server_name, "\n",
+                     absl::StrJoin(check.statuses, ","), "\n", ConfidentialByteOf(check));
     for (const std::string& address : check.addresses) absl::StrAppend(&text, "\n", FingerprintOf(address, ""));
     return text;
   }
