@@ -13,3 +13,7 @@ A given CA is verified:
 A job's output is no longer shown:
   stored_data:
     - "*/backup-status.yml: *.json: .failed_run.message was *, is None"
+An equal name overrules nothing:
+  interfaces:
+    - "alerts: ExporterLabelsRenamed in *.yml has `interval: 60s`"
+    - "alerts: ServiceNameConflict in *.yml has `interval: 60s`"
