@@ -14,8 +14,8 @@ from rules import ALERTS, EXPORTERS, FAST_GO, ROOT, metrics_of, rule_files, rule
 from target_labels import scraped
 
 # These describe no machine, team or application, so targets are not expected to have them.
-NO_TARGET_HAS = set("""active_value after by cause cause_alert cause_level collector effect from gone holder is result run_id seq
-    server_version setting successor successor_value system_identifier target_site tls_server to transport who""".split())
+NO_TARGET_HAS = set("""active_value after by cause cause_alert cause_level collector effect fingerprint from gone holder is result run_id
+    seq server_version setting successor successor_value system_identifier target_site tls_server to transport who""".split())
 USUAL_ON_TARGETS = set("app cluster host hostname level location machine name node region role stage tier type version zone".split())
 Catalogue = dict[str, dict[str, list[str]]]  # The labels of each metric of each exporter.
 
