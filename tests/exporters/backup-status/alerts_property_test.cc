@@ -269,7 +269,8 @@ std::string InputSeries(Simulation& simulation) {
     for (const Sample& sample : simulation.Scrape(minute).samples) {
       if (!sample.name.starts_with("backup_") && sample.name != "ha_cause_level_info") continue;
       std::string key = sample.name + "{job=\"backup-status\",instance=\"a\"";
-      for (auto& [label, value] : sample.labels) key += "," + label + "=\"" + absl::StrReplaceAll(value, {{"'", "''"}}) + "\"";
+      for (auto& [label, value] : sample.labels)
+        key += "," + label + "=\"" + absl::StrReplaceAll(value, {{"'", "''"}}) + "\"";
       std::vector<std::string>& values = series.try_emplace(key + "}", kEnd / kStep + 1, "stale").first->second;
       values[step] =
           absl::StrFormat("%.0f", sample.value - (sample.name.ends_with("_timestamp_seconds") ? kMidnight : 0));
