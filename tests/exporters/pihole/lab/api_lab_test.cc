@@ -118,7 +118,7 @@ TEST(PiholeApiLab, ADeadOneTakesItsOwnSeriesAlone) {
   // Of the API what the exporter knows of itself: how it went, and when it read what.
   const std::set<std::string> own = {
       "pihole_api_up", "pihole_api_state", "pihole_api_requests_total", "pihole_api_errors_total",
-      "pihole_api_logins_total",
+      "pihole_api_logins_total", "pihole_target_info",
       "pihole_api_request_duration_seconds_bucket", "pihole_api_request_duration_seconds_sum",
       "pihole_api_request_duration_seconds_count", "pihole_config_check_timestamp_seconds"};
   std::set<std::string> left;
@@ -133,6 +133,7 @@ TEST(PiholeApiLab, ADeadOneTakesItsOwnSeriesAlone) {
                            "pihole_blocking_state", "pihole_config_items", "pihole_lists",
                            "pihole_api_endpoint_up", "pihole_api_sessions"})
     EXPECT_EQ(left.count(name), 0u) << name;
+  EXPECT_EQ(left.count("pihole_target_info"), 1u);  // The rules need it most while the Pi-hole fails.
   const auto after = SeriesOf(page, "pi");
   for (auto& series : before) {
     const bool stays = NameOf(series).starts_with("pihole_probe") || own.count(NameOf(series));
