@@ -388,6 +388,7 @@ def exporters():
     yield "sentinel_exporter_collector_success", {"collector": "server", "target": "south-1"}, 1
     yield "sentinel_exporter_collector_success", {"collector": "server", "target": "north-1"}, lambda t: int(not site_down(t, NORTH))
     yield "sentinel_exporter_collector_last_success_timestamp_seconds", {"collector": "server", "target": "north-1"}, stamp(SITE_FAILS)
+    yield "sentinel_exporter_time_seconds", {}, stamp
     yield "sentinel_exporter_config_last_reload_successful", {}, 1
     yield "sentinel_exporter_state_directory_writable", {}, 1
     yield "process_resident_memory_bytes", {}, 9e6
