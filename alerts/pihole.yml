@@ -11,12 +11,6 @@ groups:
   - name: pihole
     interval: 15s
     rules:
-      - record: pihole:service_up:fresh
-        expr: >-
-          max by (namespace, env, environment, team, service, scope) (
-            ha_service_up{service="dns",exported_service=""} and present_over_time(ha_service_up[89s])
-          )
-
       # Pi-holes whose clients get no response, or only cached names. A state counts if every exporter that sees the Pi-hole
       # reports it.
       - record: pihole:failed

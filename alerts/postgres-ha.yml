@@ -957,16 +957,6 @@ groups:
   - name: postgres-ha-normal
     interval: 15s
     rules:
-      - record: postgres:service_up:fresh
-        expr: >-
-          max by (namespace, env, environment, team, service, scope) (
-            ha_service_up{service=~"postgres.*",exported_service=""} and present_over_time(ha_service_up[89s])
-          )
-
-      # The age of the oldest write that a standby lacks. A leader that is out of reach may have written ever since.
-      - record: postgres:loss_if_promoted_seconds
-        expr: max by (namespace, env, environment, team, pg_cluster, member) (postgres_ha_prospective_loss_seconds)
-
       # The counter also shows a split brain that ended between two scrapes. The rule subtracts instead of using increase(),
       # which extrapolates 7 s to 9 s at one scrape a minute. The counters of an exporter that has just started began at 0,
       # so their first sample is new, too. Every member reports its role, and at most one accepts writes. A member that does

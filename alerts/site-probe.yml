@@ -1956,117 +1956,6 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # When the fault began, also if its alert is held back. Thresholds: site:fails_often_ratio = 0.025, site:failure_ratio
-      # = 0.05.
-      - record: site:since_timestamp_seconds:site_dependency_down
-        expr: >-
-          time() + 1e9
-          - (
-            sum without (is_mark) (
-              label_replace(
-                (
-                  0
-                  * (
-                    (
-                      (
-                        max by (namespace, env, environment, team, target_site, check) (
-                          label_replace(
-                            label_replace(
-                              max by (namespace, env, environment, team, scope) (
-                                min by (namespace, env, environment, team, service, scope) (
-                                  ha_downtime_ratio{service=~"site|site_path|site_check",exported_service=""}
-                                  and present_over_time(ha_downtime_ratio[89s])
-                                  and on (namespace, env, environment, team, job, instance, service, scope)
-                                    ha_cause_level_info{cause_alert="SiteCheckFailsOften",exported_service=""}
-                                )
-                                and on (namespace, env, environment, team, scope) (
-                                  (site:failing_again > 0.025 and site:lowest_downtime > 0.05)
-                                  or label_join(
-                                    ALERTS{alertname="SiteDependencyDown",alertstate="firing"},
-                                    "scope", "/", "target_site", "check"
-                                  )
-                                  or (
-                                    label_join(
-                                      ALERTS{alertname="SiteDependencyDown",alertstate="pending"},
-                                      "scope", "/", "target_site", "check"
-                                    )
-                                    and on (namespace, env, environment, team, scope) site:lowest_downtime > 0.05
-                                  )
-                                )
-                              ),
-                              "target_site", "$1", "scope", "([^/]+)/(.+)"
-                            ),
-                            "check", "$2", "scope", "([^/]+)/(.+)"
-                          )
-                        )
-                        * on (namespace, env, environment, team, target_site, check) group_right ()
-                          group by (namespace, env, environment, team, target_site, check, dependency) (
-                            ALERTS{alertname="SiteDependencyDown",alertstate="firing"}
-                          )
-                      )
-                      or (
-                        min by (namespace, env, environment, team, target_site, check, dependency) (
-                          max by (namespace, env, environment, team, target_site, check, fingerprint, dependency) (
-                            (
-                              (
-                                site_dependency_up
-                                * on (namespace, env, environment, team, job, instance, target_site, check) group_left (fingerprint)
-                                  topk by (namespace, env, environment, team, job, instance, target_site, check) (
-                                    1,
-                                    site_target_info
-                                  )
-                              )
-                              or on (namespace, env, environment, team, job, instance, target_site, check) site_dependency_up
-                            )
-                            and ignoring (fingerprint) present_over_time(site_dependency_up[89s])
-                          )
-                        ) == 0
-                      )
-                      or (
-                        min by (namespace, env, environment, team, target_site, check) (
-                          max by (namespace, env, environment, team, target_site, check, fingerprint) (
-                            (
-                              site_check_up{check!~"public|provider"}
-                              * on (namespace, env, environment, team, job, instance, target_site, check) group_left (fingerprint)
-                                topk by (namespace, env, environment, team, job, instance, target_site, check) (
-                                  1,
-                                  site_target_info
-                                )
-                            )
-                            or on (namespace, env, environment, team, job, instance, target_site, check)
-                              site_check_up{check!~"public|provider"}
-                          )
-                          unless on (namespace, env, environment, team, target_site, check, fingerprint) (
-                            (
-                              site_check_pages
-                              * on (namespace, env, environment, team, job, instance, target_site, check) group_left (fingerprint)
-                                topk by (namespace, env, environment, team, job, instance, target_site, check) (
-                                  1,
-                                  site_target_info
-                                )
-                            )
-                            or on (namespace, env, environment, team, job, instance, target_site, check) site_check_pages
-                          )
-                        ) == 0
-                      )
-                      or (
-                        0
-                        * max by (namespace, env, environment, team, target_site, check) (
-                          site_check_cause_info{cause="address_fails"} and present_over_time(site_check_cause_info[89s])
-                        )
-                      )
-                    )
-                    unless on (namespace, env, environment, team, target_site, check)
-                      site_check_cause_info{cause=~"tunnel_down|tunnel_mtu"}
-                    unless on (namespace, env, environment, team, target_site) site:not_serving
-                  )
-                ) + 1e9,
-                "is_mark", "yes", "", ""
-              )
-              or time() - last_over_time(site:since_timestamp_seconds:site_dependency_down[2m])
-            ) >= 1e9
-          )
-
   - name: site-probe-normal-2
     interval: 15s
     rules:
@@ -2640,6 +2529,117 @@ groups:
   - name: site-probe-tickets
     interval: 30s
     rules:
+      # When the fault began, also if its alert is held back. Thresholds: site:fails_often_ratio = 0.025, site:failure_ratio
+      # = 0.05.
+      - record: site:since_timestamp_seconds:site_dependency_down
+        expr: >-
+          time() + 1e9
+          - (
+            sum without (is_mark) (
+              label_replace(
+                (
+                  0
+                  * (
+                    (
+                      (
+                        max by (namespace, env, environment, team, target_site, check) (
+                          label_replace(
+                            label_replace(
+                              max by (namespace, env, environment, team, scope) (
+                                min by (namespace, env, environment, team, service, scope) (
+                                  ha_downtime_ratio{service=~"site|site_path|site_check",exported_service=""}
+                                  and present_over_time(ha_downtime_ratio[89s])
+                                  and on (namespace, env, environment, team, job, instance, service, scope)
+                                    ha_cause_level_info{cause_alert="SiteCheckFailsOften",exported_service=""}
+                                )
+                                and on (namespace, env, environment, team, scope) (
+                                  (site:failing_again > 0.025 and site:lowest_downtime > 0.05)
+                                  or label_join(
+                                    ALERTS{alertname="SiteDependencyDown",alertstate="firing"},
+                                    "scope", "/", "target_site", "check"
+                                  )
+                                  or (
+                                    label_join(
+                                      ALERTS{alertname="SiteDependencyDown",alertstate="pending"},
+                                      "scope", "/", "target_site", "check"
+                                    )
+                                    and on (namespace, env, environment, team, scope) site:lowest_downtime > 0.05
+                                  )
+                                )
+                              ),
+                              "target_site", "$1", "scope", "([^/]+)/(.+)"
+                            ),
+                            "check", "$2", "scope", "([^/]+)/(.+)"
+                          )
+                        )
+                        * on (namespace, env, environment, team, target_site, check) group_right ()
+                          group by (namespace, env, environment, team, target_site, check, dependency) (
+                            ALERTS{alertname="SiteDependencyDown",alertstate="firing"}
+                          )
+                      )
+                      or (
+                        min by (namespace, env, environment, team, target_site, check, dependency) (
+                          max by (namespace, env, environment, team, target_site, check, fingerprint, dependency) (
+                            (
+                              (
+                                site_dependency_up
+                                * on (namespace, env, environment, team, job, instance, target_site, check) group_left (fingerprint)
+                                  topk by (namespace, env, environment, team, job, instance, target_site, check) (
+                                    1,
+                                    site_target_info
+                                  )
+                              )
+                              or on (namespace, env, environment, team, job, instance, target_site, check) site_dependency_up
+                            )
+                            and ignoring (fingerprint) present_over_time(site_dependency_up[89s])
+                          )
+                        ) == 0
+                      )
+                      or (
+                        min by (namespace, env, environment, team, target_site, check) (
+                          max by (namespace, env, environment, team, target_site, check, fingerprint) (
+                            (
+                              site_check_up{check!~"public|provider"}
+                              * on (namespace, env, environment, team, job, instance, target_site, check) group_left (fingerprint)
+                                topk by (namespace, env, environment, team, job, instance, target_site, check) (
+                                  1,
+                                  site_target_info
+                                )
+                            )
+                            or on (namespace, env, environment, team, job, instance, target_site, check)
+                              site_check_up{check!~"public|provider"}
+                          )
+                          unless on (namespace, env, environment, team, target_site, check, fingerprint) (
+                            (
+                              site_check_pages
+                              * on (namespace, env, environment, team, job, instance, target_site, check) group_left (fingerprint)
+                                topk by (namespace, env, environment, team, job, instance, target_site, check) (
+                                  1,
+                                  site_target_info
+                                )
+                            )
+                            or on (namespace, env, environment, team, job, instance, target_site, check) site_check_pages
+                          )
+                        ) == 0
+                      )
+                      or (
+                        0
+                        * max by (namespace, env, environment, team, target_site, check) (
+                          site_check_cause_info{cause="address_fails"} and present_over_time(site_check_cause_info[89s])
+                        )
+                      )
+                    )
+                    unless on (namespace, env, environment, team, target_site, check)
+                      site_check_cause_info{cause=~"tunnel_down|tunnel_mtu"}
+                    unless on (namespace, env, environment, team, target_site) site:not_serving
+                  )
+                ) + 1e9,
+                "is_mark", "yes", "", ""
+              )
+              or time() - last_over_time(site:since_timestamp_seconds:site_dependency_down[2m])
+            ) >= 1e9
+          )
+
       # SiteVpnDown reports the check that tests a tunnel. If outages keep recurring, this ticket stays open between them.
       # Thresholds: site:fails_often_ratio = 0.025, site:failure_ratio = 0.05.
       - alert: SiteDependencyDown

@@ -40,7 +40,7 @@ RULES: list[Rule] = [
 
     # Faults that were measured.
 
-    define("pihole:service_up:fresh", 'max by (service, scope) (fresh(ha_service_up{service="dns"}))', recorded=True),
+    define("pihole:service_up:fresh", 'max by (service, scope) (fresh(ha_service_up{service="dns"}))'),
     define("pihole:verdict:fresh", 'max by (scope, fingerprint) (apart(fresh(ha_service_up{service=~"dns|dns_route"}), "scope"))'),
     define("pihole:dns_up:fresh", 'max by (pihole, fingerprint) (apart(fresh(pihole_dns_up), "pihole"))'),
     define("pihole:route_up:fresh", 'max by (route, fingerprint) (apart(fresh(pihole_route_dns_up), "route"))'),

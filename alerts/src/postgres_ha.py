@@ -142,7 +142,7 @@ RULES: list[Rule] = [
 
     # Faults that were measured.
 
-    define("postgres:service_up:fresh", 'max by (service, scope) (fresh(ha_service_up{service=~"postgres.*"}))', recorded=True),
+    define("postgres:service_up:fresh", 'max by (service, scope) (fresh(ha_service_up{service=~"postgres.*"}))'),
     define(
         "postgres:leader_up:fresh",
         expr="""
@@ -225,10 +225,6 @@ RULES: list[Rule] = [
         "postgres:loss_reported", 'began(ALERTS{alertname="PostgresDataLost",kind!="size_collapsed"}[10m])',
         why="PostgresDataLost fires. The failed leader is now a missing standby, and may hold the lost writes."),
 
-    record(
-        "postgres:loss_if_promoted_seconds",
-        why="The age of the oldest write that a standby lacks. A leader that is out of reach may have written ever since.",
-        expr="max by (pg_cluster, member) (postgres_ha_prospective_loss_seconds)"),
     # The offset lets the form in lost_site.py fire first, where it can.
     define(
         "postgres:down_with_site",

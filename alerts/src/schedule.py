@@ -12,6 +12,7 @@ from __future__ import annotations
 import re
 from typing import NamedTuple
 
+from holds import SINCE
 from promql import Node, Selector, Shifted, children, names_in
 from rule import FOR_ALERTMANAGER, P0, P1, Compiled
 
@@ -96,7 +97,8 @@ def parts_of(rules: list[Compiled], shortest: str) -> list[Part]:
     def may_lag(record: Compiled, reader: Compiled) -> bool:
         outlasts_lag = _waits(reader) >= seconds(intervals[reader.name])
         reads_only_past = record.name not in _read_now(reader.expr) | reader.queried
-        return reader.name not in for_pages and (record.stays_true or outlasts_lag or reads_only_past)
+        only_dates_a_fault = SINCE in reader.name
+        return reader.name not in for_pages and (record.stays_true or outlasts_lag or reads_only_past or only_dates_a_fault)
 
     reads = [(rule, records[name]) for rule in rules for name in _read(rule) & records.keys()]
     links = {(reader.name, record.name) for reader, record in reads if not may_lag(record, reader)}

@@ -23,7 +23,7 @@ def expect(scene: Scene, after: str, says: str = "", assumes: str = "", gone: st
 def watch(scene: Scene, cluster: Cluster, entry: Settings) -> None:
     scene.watch("postgres-ha", postgres_config(entry, watch={"canary_interval": "3s", "route_interval": "2s"}), cluster.client())
     # These set-ups end at once, and an evaluation before the first scrape leaves an alert pending.
-    until("the rules have seen the exporter", lambda: scene.prometheus.query("postgres:service_up:fresh") and not any(
+    until("the rules have seen the exporter", lambda: scene.prometheus.query("postgres:promotion_patience_seconds") and not any(
         alert["labels"]["alertname"] == "PostgresNoExporter" for alert in scene.prometheus.alerts()), 90, pause=2)
 
 
