@@ -88,7 +88,8 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # Thresholds: node:memory_used_objective_ratio = 0.9.
+      # It ends only after five minutes, because a use that swings around the limit is one fault. Thresholds:
+      # node:memory_used_objective_ratio = 0.9.
       - alert: NodeMemoryNearLimit
         expr: >-
           (
@@ -118,7 +119,7 @@ groups:
           unless on (instance)
             ALERTS{alertname=~"(?i)(node|host).*(outofmemory|memory.*(high|low|usage|util)).*",component!="node"}
         for: 5m
-        keep_firing_for: 2m
+        keep_firing_for: 5m
         labels:
           severity: warning
           priority: P2

@@ -745,7 +745,18 @@ groups:
               (
                 postgres:write_route_flapping_seconds:increase3m
                 and present_over_time(postgres:write_route_flapping_seconds:increase3m[89s])
-              ) >= 60
+              )
+              >= on (namespace, env, environment, team, scope) group_left () (
+                60
+                * (
+                  (
+                    group by (namespace, env, environment, team, scope) (
+                      ALERTS{alertname="PostgresWriteRouteReadOnly",alertstate="firing"}
+                    ) / 2
+                  )
+                  or group by (namespace, env, environment, team, scope) (ha_outages_total{exported_service=""})
+                )
+              )
             )
           )
           and on (namespace, env, environment, team, scope) (
@@ -1228,7 +1239,8 @@ groups:
               (
                 (postgres:replication_lag_seconds:fresh and present_over_time(postgres:replication_lag_seconds:fresh[89s]))
                 > on (namespace, env, environment, team, pg_cluster) group_left () (
-                  max by (namespace, env, environment, team, pg_cluster) (postgres_ha_replication_lag_objective_seconds) / 2
+                  max by (namespace, env, environment, team, pg_cluster) (postgres_ha_replication_lag_objective_seconds)
+                  * 0.5
                 )
               )
               and on (namespace, env, environment, team, pg_cluster, member)
@@ -1362,7 +1374,7 @@ groups:
               > on (namespace, env, environment, team, pg_cluster) group_left () (
                 max by (namespace, env, environment, team, pg_cluster) (
                   label_join(ha_rpo_objective_seconds{service="postgres",exported_service=""}, "pg_cluster", "", "scope")
-                ) / 2
+                ) * 0.5
               )
             )
             and on (namespace, env, environment, team, pg_cluster, target_site)
@@ -3696,6 +3708,21 @@ groups:
               max by (namespace, env, environment, team, pg_cluster) (postgres_ha_connections_objective_ratio)
           )
           or (
+            (
+              postgres:connections:ratio
+              > on (namespace, env, environment, team, pg_cluster) group_left () (
+                max by (namespace, env, environment, team, pg_cluster) (postgres_ha_connections_objective_ratio) * 0.9
+              )
+            )
+            and on (namespace, env, environment, team, pg_cluster, member)
+              ALERTS{alertname="PostgresConnectionsNearLimit",alertstate="firing"}
+            and (
+              max_over_time(postgres:connections:ratio[5m])
+              > on (namespace, env, environment, team, pg_cluster) group_left ()
+                max by (namespace, env, environment, team, pg_cluster) (postgres_ha_connections_objective_ratio)
+            )
+          )
+          or (
             postgres:connections:ratio
             and on (namespace, env, environment, team, pg_cluster, target_site, member) postgres_ha_member_writable == 1
             and on (namespace, env, environment, team, pg_cluster) label_replace(
@@ -3733,14 +3760,38 @@ groups:
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
       # Sessions without an application name may belong to many pools.
-      - alert: PostgresPoolNearLimit
+      - record: postgres:pool_connections
         expr: >-
           max by (namespace, env, environment, team, pg_cluster, target_site, member, application) (
             postgres_ha_application_connections{application!~"|unnamed|other"}
           )
-          > on (namespace, env, environment, team, pg_cluster) group_left () (
-            max by (namespace, env, environment, team, pg_cluster) (postgres_ha_application_connection_limit)
-            * max by (namespace, env, environment, team, pg_cluster) (postgres_ha_connections_objective_ratio)
+
+      - alert: PostgresPoolNearLimit
+        expr: >-
+          (
+            postgres:pool_connections
+            > on (namespace, env, environment, team, pg_cluster) group_left () (
+              max by (namespace, env, environment, team, pg_cluster) (postgres_ha_application_connection_limit)
+              * max by (namespace, env, environment, team, pg_cluster) (postgres_ha_connections_objective_ratio)
+            )
+          )
+          or (
+            (
+              postgres:pool_connections
+              > on (namespace, env, environment, team, pg_cluster) group_left () (
+                max by (namespace, env, environment, team, pg_cluster) (postgres_ha_application_connection_limit)
+                * max by (namespace, env, environment, team, pg_cluster) (postgres_ha_connections_objective_ratio) * 0.9
+              )
+            )
+            and on (namespace, env, environment, team, pg_cluster, member, application)
+              ALERTS{alertname="PostgresPoolNearLimit",alertstate="firing"}
+            and (
+              max_over_time(postgres:pool_connections[5m])
+              > on (namespace, env, environment, team, pg_cluster) group_left () (
+                max by (namespace, env, environment, team, pg_cluster) (postgres_ha_application_connection_limit)
+                * max by (namespace, env, environment, team, pg_cluster) (postgres_ha_connections_objective_ratio)
+              )
+            )
           )
         for: 5m
         keep_firing_for: 1m
@@ -4115,6 +4166,9 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
+  - name: postgres-ha-slow-2
+    interval: 1m
+    rules:
       # An alert that begins to wait again and again may never fire, so it does not count.
       - record: postgres:active_alerts
         expr: >-
@@ -4291,9 +4345,6 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-  - name: postgres-ha-slow-2
-    interval: 1m
-    rules:
       # The remaining time is that at the last handshake, so a connection that outlives a renewal raises no alert.
       # Thresholds: postgres:certificate_warning_seconds = 1209600, postgres:certificate_warning_ratio = 0.16.
       - alert: ServerCertificateExpiring

@@ -2846,11 +2846,33 @@ groups:
 
       - alert: RedisReplicationLag
         expr: >-
-          max by (namespace, env, environment, team, master_name, node) (
-            redis_sentinel_replication_lag_bytes and present_over_time(redis_sentinel_replication_lag_bytes[89s])
+          (
+            max by (namespace, env, environment, team, master_name, node) (
+              redis_sentinel_replication_lag_bytes and present_over_time(redis_sentinel_replication_lag_bytes[89s])
+            )
+            > on (namespace, env, environment, team, master_name) group_left ()
+              max by (namespace, env, environment, team, master_name) (redis_sentinel_replication_lag_objective_bytes)
           )
-          > on (namespace, env, environment, team, master_name) group_left ()
-            max by (namespace, env, environment, team, master_name) (redis_sentinel_replication_lag_objective_bytes)
+          or (
+            (
+              max by (namespace, env, environment, team, master_name, node) (
+                redis_sentinel_replication_lag_bytes and present_over_time(redis_sentinel_replication_lag_bytes[89s])
+              )
+              > on (namespace, env, environment, team, master_name) group_left () (
+                max by (namespace, env, environment, team, master_name) (redis_sentinel_replication_lag_objective_bytes)
+                * 0.5
+              )
+            )
+            and on (namespace, env, environment, team, master_name, node)
+              ALERTS{alertname="RedisReplicationLag",alertstate="firing"}
+            and (
+              max by (namespace, env, environment, team, master_name, node) (
+                max_over_time(redis_sentinel_replication_lag_bytes[5m])
+              )
+              > on (namespace, env, environment, team, master_name) group_left ()
+                max by (namespace, env, environment, team, master_name) (redis_sentinel_replication_lag_objective_bytes)
+            )
+          )
         for: 90s
         keep_firing_for: 1m
         labels:
@@ -3335,9 +3357,26 @@ groups:
           (
             (
               (
-                redis:memory:ratio
-                > on (namespace, env, environment, team, master_name) group_left ()
-                  max by (namespace, env, environment, team, master_name) (redis_sentinel_memory_objective_ratio)
+                (
+                  redis:memory:ratio
+                  > on (namespace, env, environment, team, master_name) group_left ()
+                    max by (namespace, env, environment, team, master_name) (redis_sentinel_memory_objective_ratio)
+                )
+                or (
+                  (
+                    redis:memory:ratio
+                    > on (namespace, env, environment, team, master_name) group_left () (
+                      max by (namespace, env, environment, team, master_name) (redis_sentinel_memory_objective_ratio) * 0.9
+                    )
+                  )
+                  and on (namespace, env, environment, team, master_name, node)
+                    ALERTS{alertname="RedisMemoryNearLimit",alertstate="firing"}
+                  and (
+                    max_over_time(redis:memory:ratio[5m])
+                    > on (namespace, env, environment, team, master_name) group_left ()
+                      max by (namespace, env, environment, team, master_name) (redis_sentinel_memory_objective_ratio)
+                  )
+                )
               )
               unless (
                 (
@@ -3441,6 +3480,21 @@ groups:
               redis:clients:ratio
               > on (namespace, env, environment, team, master_name) group_left ()
                 max by (namespace, env, environment, team, master_name) (redis_sentinel_clients_objective_ratio)
+            )
+            or (
+              (
+                redis:clients:ratio
+                > on (namespace, env, environment, team, master_name) group_left () (
+                  max by (namespace, env, environment, team, master_name) (redis_sentinel_clients_objective_ratio) * 0.9
+                )
+              )
+              and on (namespace, env, environment, team, master_name, node)
+                ALERTS{alertname="RedisClientsNearLimit",alertstate="firing"}
+              and (
+                max_over_time(redis:clients:ratio[5m])
+                > on (namespace, env, environment, team, master_name) group_left ()
+                  max by (namespace, env, environment, team, master_name) (redis_sentinel_clients_objective_ratio)
+              )
             )
             or (
               redis:clients:ratio

@@ -3159,53 +3159,59 @@ groups:
 
       # A site needs the cause, because only the exporter knows how much a distant site may exceed the objective. A check
       # counts if it is slow for every exporter for which it passes. Its value is 0.
-      - alert: SiteSlow
+      - record: site:slow_response_seconds
         expr: >-
           (
             (
-              (
-                min by (namespace, env, environment, team, target_site) (
-                  site_check_duration_seconds{check="public"} and present_over_time(site_check_duration_seconds[89s])
-                )
-                > on (namespace, env, environment, team) group_left ()
-                  max by (namespace, env, environment, team) (site_slow_objective_seconds)
+              min by (namespace, env, environment, team, target_site) (
+                site_check_duration_seconds{check="public"} and present_over_time(site_check_duration_seconds[89s])
               )
-              and on (namespace, env, environment, team, target_site) label_replace(
-                ha_cause_info{service="site",cause="slow",exported_service=""},
-                "target_site", "$1", "scope", "(.+)"
-              )
+              > on (namespace, env, environment, team) group_left ()
+                max by (namespace, env, environment, team) (site_slow_objective_seconds)
             )
-            or (
-              0
-              * group by (namespace, env, environment, team, target_site, check) (
+            and on (namespace, env, environment, team, target_site) label_replace(
+              ha_cause_info{service="site",cause="slow",exported_service=""},
+              "target_site", "$1", "scope", "(.+)"
+            )
+          )
+          or (
+            0
+            * group by (namespace, env, environment, team, target_site, check) (
+              (
+                (
+                  site_check_cause_info{cause="slow"}
+                  * on (namespace, env, environment, team, job, instance, target_site, check) group_left (fingerprint)
+                    topk by (namespace, env, environment, team, job, instance, target_site, check) (1, site_target_info)
+                )
+                or on (namespace, env, environment, team, job, instance, target_site, check)
+                  site_check_cause_info{cause="slow"}
+              )
+              and ignoring (fingerprint) present_over_time(site_check_cause_info[89s])
+              unless on (namespace, env, environment, team, target_site, check, fingerprint) (
                 (
                   (
-                    site_check_cause_info{cause="slow"}
-                    * on (namespace, env, environment, team, job, instance, target_site, check) group_left (fingerprint)
-                      topk by (namespace, env, environment, team, job, instance, target_site, check) (1, site_target_info)
-                  )
-                  or on (namespace, env, environment, team, job, instance, target_site, check)
-                    site_check_cause_info{cause="slow"}
-                )
-                and ignoring (fingerprint) present_over_time(site_check_cause_info[89s])
-                unless on (namespace, env, environment, team, target_site, check, fingerprint) (
-                  (
                     (
-                      (
-                        site_check_up
-                        * on (namespace, env, environment, team, job, instance, target_site, check) group_left (fingerprint)
-                          topk by (namespace, env, environment, team, job, instance, target_site, check) (
-                            1,
-                            site_target_info
-                          )
-                      )
-                      or on (namespace, env, environment, team, job, instance, target_site, check) site_check_up
-                    ) == 1
-                  )
-                  unless on (namespace, env, environment, team, job, instance, target_site, check)
-                    site_check_cause_info{cause="slow"}
+                      site_check_up
+                      * on (namespace, env, environment, team, job, instance, target_site, check) group_left (fingerprint)
+                        topk by (namespace, env, environment, team, job, instance, target_site, check) (1, site_target_info)
+                    )
+                    or on (namespace, env, environment, team, job, instance, target_site, check) site_check_up
+                  ) == 1
                 )
+                unless on (namespace, env, environment, team, job, instance, target_site, check)
+                  site_check_cause_info{cause="slow"}
               )
+            )
+          )
+
+      # A slow server responds in time now and then, which does not end the alert.
+      - alert: SiteSlow
+        expr: >-
+          (
+            site:slow_response_seconds
+            or (
+              last_over_time(site:slow_response_seconds[4m])
+              and on (namespace, env, environment, team, target_site, check) ALERTS{alertname="SiteSlow",alertstate="firing"}
             )
           )
           unless on (namespace, env, environment, team, target_site) site:not_serving

@@ -33,8 +33,10 @@ def failure_of(label: str, matchers: str) -> str:
 
 
 RULES: list[Rule] = [
-    threshold("backup:wal_wait_seconds", 900, "How long completed WAL segments may wait for the archive."),
-    threshold("backup:wal_waiting_segments", 2, "How many completed WAL segments may wait at any time."),
+    threshold("backup:wal_wait_seconds", 900, """
+        How old the newest archived WAL may be while more than backup:wal_waiting_segments wait for the archive. While fewer wait, the
+        exporter's `wal.max_age` decides."""),
+    threshold("backup:wal_waiting_segments", 2, "How many completed WAL segments may wait for longer than backup:wal_wait_seconds."),
     same_event("backup"),
     cut_off("backup"),
 

@@ -68,7 +68,8 @@ def rules(all_selected: bool) -> list[Rule]:
             dashboard=HEALTH),
 
         alert(
-            "NodeMemoryNearLimit", P2, for_="5m", site="",
+            "NodeMemoryNearLimit", P2, for_="5m", keep="5m", site="",
+            why="It ends only after five minutes, because a use that swings around the limit is one fault.",
             expr=unless_reported(f"""
                 max without (job) ({chosen("1 - node_memory_MemAvailable_bytes / node_memory_MemTotal_bytes")})
                 > scalar(node:memory_used_objective_ratio)""", "outofmemory|memory.*(high|low|usage|util)"),

@@ -3,7 +3,7 @@ from between_sites import (LINK_DOWN, SILENT_LEADERS, SITES_WITH_MEMBER, SITES_W
                            page_awaited)
 from common import (AT, IS, about_to_fire, above_objective, all_causes, cause_query, causes, certificate_expiring, declared,
                     event_window, exporter_down, exporter_faults, freshness, halved_while_firing, labels_renamed, last_outage,
-                    name_conflict, no_exporter, nothing_shared, one_cause, open_outage, rto_missed, same_event, weakened,
+                    name_conflict, near_limit, no_exporter, nothing_shared, one_cause, open_outage, rto_missed, same_event, weakened,
                     with_failed_machine, young_exporters)
 from inhibitions import NO_LEADER, POSTGRES_DOWN, POSTGRES_PARTS
 from rule import (FAILOVER, HEALTH, ON_SITE, OVERVIEW, P0, P1, P2, P3, TARGET_SITE, Rule, RuleFile, Together, alert, define,
@@ -402,10 +402,11 @@ RULES: list[Rule] = [
         "PostgresWriteRouteReadOnly", P0, labels={"pg_cluster": "{{ $labels.scope }}"},
         when="the write port has led to a read-only member for 30 s",
         why="Clients can connect, so their health checks pass, but their writes fail.",
-        expr="""
+        expr=f"""
             (
-              postgres:route_outage_seconds:fresh{service="postgres_rw"} > scalar(postgres:route_patience_seconds)
-              or postgres:write_route_flapping_seconds:increase3m >= scalar(postgres:blocked_clients_seconds)
+              postgres:route_outage_seconds:fresh{{service="postgres_rw"}} > scalar(postgres:route_patience_seconds)
+              or postgres:write_route_flapping_seconds:increase3m >= on (scope) group_left () ({halved_while_firing(
+                  "PostgresWriteRouteReadOnly", "scope", "postgres:blocked_clients_seconds", "ha_outages_total")})
             )
             and on (scope) postgres:write_route_wrong_role_seconds:increase3m""",
         summary="""
@@ -901,9 +902,8 @@ RULES: list[Rule] = [
             )"""),
     alert(
         "PostgresConnectionsNearLimit", P2, for_="5m", site=TARGET_SITE,
-        expr="""
-            postgres:connections:ratio > on (pg_cluster) group_left ()
-            max by (pg_cluster) (postgres_ha_connections_objective_ratio)
+        expr=near_limit("PostgresConnectionsNearLimit", "pg_cluster, member", "postgres:connections:ratio",
+                        "on (pg_cluster) group_left () max by (pg_cluster) (postgres_ha_connections_objective_ratio)") + """
             or (
               postgres:connections:ratio
               and on (pg_cluster, target_site, member) postgres_ha_member_writable == 1
@@ -920,17 +920,16 @@ RULES: list[Rule] = [
             holds them, and in which state.""",
         dashboard=HEALTH, of="pg_cluster"),
 
+    record(
+        "postgres:pool_connections", why="Sessions without an application name may belong to many pools.",
+        expr='max by (pg_cluster, target_site, member, application) (postgres_ha_application_connections{application!~"|unnamed|other"})'),
     alert(
         "PostgresPoolNearLimit", P2, for_="5m", site=TARGET_SITE,
-        why="Sessions without an application name may belong to many pools.",
-        expr="""
-            max by (pg_cluster, target_site, member, application) (
-              postgres_ha_application_connections{application!~"|unnamed|other"}
-            )
-            > on (pg_cluster) group_left () (
+        expr=near_limit("PostgresPoolNearLimit", "pg_cluster, member, application", "postgres:pool_connections", """
+            on (pg_cluster) group_left () (
               max by (pg_cluster) (postgres_ha_application_connection_limit)
               * max by (pg_cluster) (postgres_ha_connections_objective_ratio)
-            )""",
+            )"""),
         summary="""
             {{ $labels.pg_cluster }}/{{ $labels.member }}: {{ $labels.application }} has {{ $value }} sessions,
             close to the limit of its pool""",

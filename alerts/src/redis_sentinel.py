@@ -2,9 +2,10 @@
 from dataclasses import replace
 
 from between_sites import CHECKS_PASS, LINK_DOWN, RESPONDS_WITH_ERROR, SERVERS_RESPOND, behind_link, failover_awaited, page_awaited
-from common import (AT, IS, about_to_fire, all_causes, cause_query, causes, certificate_expiring, event_window, exporter_down,
-                    exporter_faults, freshness, halved_while_firing, labels_renamed, last_outage, name_conflict, no_exporter,
-                    nothing_shared, one_cause, open_outage, rto_missed, same_event, weakened, with_failed_machine, young_exporters)
+from common import (AT, IS, about_to_fire, above_objective, all_causes, cause_query, causes, certificate_expiring, event_window,
+                    exporter_down, exporter_faults, freshness, halved_while_firing, labels_renamed, last_outage, name_conflict,
+                    near_limit, no_exporter, nothing_shared, one_cause, open_outage, rto_missed, same_event, weakened,
+                    with_failed_machine, young_exporters)
 from dates import firing
 from inhibitions import REDIS_DOWN, REDIS_PARTS
 from rule import (FAILOVER, FOR_ALERTMANAGER, HEALTH, OVERVIEW, P0, P1, P2, TARGET_SITE, Alert, Rule, RuleFile, Together, alert,
@@ -443,10 +444,10 @@ RULES: list[Rule] = [
 
     alert(
         "RedisReplicationLag", P2, for_="90s",
-        expr="""
-            max by (master_name, node) (fresh(redis_sentinel_replication_lag_bytes))
-            > on (master_name) group_left ()
-            max by (master_name) (redis_sentinel_replication_lag_objective_bytes)""",
+        expr=above_objective(
+            "RedisReplicationLag", "master_name, node", "max by (master_name, node) (fresh(redis_sentinel_replication_lag_bytes))",
+            "on (master_name) group_left () max by (master_name) (redis_sentinel_replication_lag_objective_bytes)",
+            peak="max by (master_name, node) (max_over_time(redis_sentinel_replication_lag_bytes[5m]))"),
         summary="{{ $labels.master_name }}/{{ $labels.node }}: {{ $value | humanize1024 }}B behind its master",
         description="""
             This is more than the objective allows, and has lasted for more than a minute. Reads from this replica
@@ -715,8 +716,8 @@ RULES: list[Rule] = [
         why="""
             A cache that evicts keys is meant to be full, and the exporter knows whether a node is one. Data that is declared to
             last must not be evicted, even in a short burst.""",
-        expr=f"""
-            redis:memory:ratio > on (master_name) group_left () max by (master_name) (redis_sentinel_memory_objective_ratio)
+        expr=near_limit("RedisMemoryNearLimit", "master_name, node", "redis:memory:ratio",
+                        "on (master_name) group_left () max by (master_name) (redis_sentinel_memory_objective_ratio)") + f"""
             unless on (master_name, node) (
               {_by_node('redis_sentinel_node_memory_evicts')} == 1
               unless on (master_name, node) {_nodes_with("memory_near_limit")})
@@ -747,8 +748,8 @@ RULES: list[Rule] = [
     alert(
         "RedisClientsNearLimit", P2, for_="5m",
         why="Short connections can fill the table between two scrapes, so lasting rejections count as well.",
-        expr=f"""
-            redis:clients:ratio > on (master_name) group_left () max by (master_name) (redis_sentinel_clients_objective_ratio)
+        expr=near_limit("RedisClientsNearLimit", "master_name, node", "redis:clients:ratio",
+                        "on (master_name) group_left () max by (master_name) (redis_sentinel_clients_objective_ratio)") + f"""
             or redis:clients:ratio
               and on (master_name, node) {_by_node('increase(redis_sentinel_node_rejected_connections_total[3m])')} > 0
             or max by (deployment, sentinel) ({_by_sentinel('redis:crowded_sentinels')})""",

@@ -663,21 +663,24 @@ RULES: list[Rule] = [
                 # An open outage may be about to raise its own alert.
                 begins=f"{FOR_TICKET} unless on (service, scope) ha_open_outage_seconds"),
     define("site:check_results", 'apart(site_check_up, "target_site, check")'),
-    alert(
-        "SiteSlow", P2, for_="5m", site=TARGET_SITE,
+    record(
+        "site:slow_response_seconds",
         why="""
             A site needs the cause, because only the exporter knows how much a distant site may exceed the objective. A check counts
             if it is slow for every exporter for which it passes. Its value is 0.""",
         expr="""
-            (
-              min by (target_site) (fresh(site_check_duration_seconds{check="public"}))
-              > on () group_left () max(site_slow_objective_seconds)
-                and on (target_site) label_replace(ha_cause_info{service="site",cause="slow"}, "target_site", "$1", "scope", "(.+)")
-              or 0 * group by (target_site, check) (
-                apart(fresh(site_check_cause_info{cause="slow"}), "target_site, check")
-                unless on (target_site, check, fingerprint) (
-                  site:check_results == 1 unless on (job, instance, target_site, check) site_check_cause_info{cause="slow"}))
-            )
+            min by (target_site) (fresh(site_check_duration_seconds{check="public"}))
+            > on () group_left () max(site_slow_objective_seconds)
+              and on (target_site) label_replace(ha_cause_info{service="site",cause="slow"}, "target_site", "$1", "scope", "(.+)")
+            or 0 * group by (target_site, check) (
+              apart(fresh(site_check_cause_info{cause="slow"}), "target_site, check")
+              unless on (target_site, check, fingerprint) (
+                site:check_results == 1 unless on (job, instance, target_site, check) site_check_cause_info{cause="slow"}))"""),
+    alert(
+        "SiteSlow", P2, for_="5m", site=TARGET_SITE,
+        why="A slow server responds in time now and then, which does not end the alert.",
+        expr=f"""
+            (site:slow_response_seconds or last_over_time(site:slow_response_seconds[4m]) and on (target_site, check) {firing("SiteSlow")})
             unless on (target_site) site:not_serving""",
         summary=AT_SITE + "{{ if $labels.check }}{{ $labels.check }} is slow" + CHECK_CAUSE
         + "{{ else }}users wait {{ $value | humanizeDuration }} for a response{{ end }}",

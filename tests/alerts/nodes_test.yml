@@ -67,7 +67,7 @@ tests:
           - exp_labels: {instance: a, severity: warning, priority: P2, component: node}
             exp_annotations:
               summary: "a: 92% of its memory is in use"
-      - {eval_time: 12m, alertname: NodeMemoryNearLimit}
+      - {eval_time: 15m, alertname: NodeMemoryNearLimit}
 
   - name: "NodeClockOffset: a fires after 5 min, ahead or behind, for three exporters of two jobs there once; b boundary, c for less,
       d missing, e right for every observer are quiet; resolves"

@@ -186,7 +186,7 @@ tests:
           - exp_labels: {target_site: none, check: web, severity: warning, priority: P2, component: site, site: none}
             exp_annotations:
               summary: "web is slow: it takes long"
-      - {eval_time: 12m, alertname: SiteSlow}
+      - {eval_time: 15m, alertname: SiteSlow}
 
   - name: "SiteVpnUnwatched: fires after five minutes for the observer whose file is old; b reads its own, c has none (missing)"
     interval: 15s

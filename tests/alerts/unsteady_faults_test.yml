@@ -1,4 +1,4 @@
-# Faults that come and go. Each must page although its signs alternate, and must not end when chance takes it below its threshold.
+# Faults that come and go. Each must raise its alert although its signs alternate, and must not end when chance takes it below its threshold.
 # ALERTS_FOR_STATE is the time at which an alert became pending, so an early one shows that it has never ended.
 rule_files: [../../alerts/postgres-ha.yml, ../../alerts/redis-sentinel.yml, ../../alerts/site-probe.yml, addresses.rules]
 evaluation_interval: 15s
@@ -373,3 +373,163 @@ tests:
       - eval_time: 16m
         expr: 'count by (master_name) (ALERTS_FOR_STATE{alertname="RedisClientsRefused"} <= 60)'
         exp_samples: [{labels: '{master_name="a"}', value: 1}]
+
+  - name: "PostgresConnectionsNearLimit: a swings just below its limit; b stays just below it; c falls to a usual level; d was never above it"
+    interval: 15s
+    input_series:
+      - {series: 'postgres_ha_connections_objective_ratio{pg_cluster="p"}', values: 0.8x71}
+      - {series: 'postgres_ha_connections{pg_cluster="p",member="a"}', values: 85x27 75x11 85x3 75x11 85x3 75x11}
+      - {series: 'postgres_ha_max_connections{pg_cluster="p",member="a"}', values: 103x71}
+      - {series: 'postgres_ha_reserved_connections{pg_cluster="p",member="a"}', values: 3x71}
+      - {series: 'postgres_ha_connections{pg_cluster="p",member="b"}', values: 85x27 75x43}
+      - {series: 'postgres_ha_max_connections{pg_cluster="p",member="b"}', values: 103x71}
+      - {series: 'postgres_ha_reserved_connections{pg_cluster="p",member="b"}', values: 3x71}
+      - {series: 'postgres_ha_connections{pg_cluster="p",member="c"}', values: 85x27 60x43}
+      - {series: 'postgres_ha_max_connections{pg_cluster="p",member="c"}', values: 103x71}
+      - {series: 'postgres_ha_reserved_connections{pg_cluster="p",member="c"}', values: 3x71}
+      - {series: 'postgres_ha_connections{pg_cluster="p",member="d"}', values: 75x71}
+      - {series: 'postgres_ha_max_connections{pg_cluster="p",member="d"}', values: 103x71}
+      - {series: 'postgres_ha_reserved_connections{pg_cluster="p",member="d"}', values: 3x71}
+    promql_expr_test:
+      - eval_time: 6m
+        expr: 'count by (member) (ALERTS{alertname="PostgresConnectionsNearLimit",alertstate="firing"})'
+        exp_samples: [{labels: '{member="a"}', value: 1}, {labels: '{member="b"}', value: 1}, {labels: '{member="c"}', value: 1}]
+      - eval_time: 10m
+        expr: 'count by (member) (ALERTS{alertname="PostgresConnectionsNearLimit",alertstate="firing"})'
+        exp_samples: [{labels: '{member="a"}', value: 1}, {labels: '{member="b"}', value: 1}]
+      - eval_time: 16m
+        expr: 'count by (member) (ALERTS_FOR_STATE{alertname="PostgresConnectionsNearLimit"} <= 60)'
+        exp_samples: [{labels: '{member="a"}', value: 1}]
+
+  - name: "PostgresPoolNearLimit: a swings just below its limit; b stays just below it; c falls to a usual level; d was never above it"
+    interval: 15s
+    input_series:
+      - {series: 'postgres_ha_connections_objective_ratio{pg_cluster="p"}', values: 0.8x71}
+      - {series: 'postgres_ha_application_connection_limit{pg_cluster="p"}', values: 100x71}
+      - {series: 'postgres_ha_application_connections{pg_cluster="p",member="m",application="a"}', values: 85x27 75x11 85x3 75x11 85x3 75x11}
+      - {series: 'postgres_ha_application_connections{pg_cluster="p",member="m",application="b"}', values: 85x27 75x43}
+      - {series: 'postgres_ha_application_connections{pg_cluster="p",member="m",application="c"}', values: 85x27 60x43}
+      - {series: 'postgres_ha_application_connections{pg_cluster="p",member="m",application="d"}', values: 75x71}
+    promql_expr_test:
+      - eval_time: 6m
+        expr: 'count by (application) (ALERTS{alertname="PostgresPoolNearLimit",alertstate="firing"})'
+        exp_samples: [{labels: '{application="a"}', value: 1}, {labels: '{application="b"}', value: 1}, {labels: '{application="c"}', value: 1}]
+      - eval_time: 10m
+        expr: 'count by (application) (ALERTS{alertname="PostgresPoolNearLimit",alertstate="firing"})'
+        exp_samples: [{labels: '{application="a"}', value: 1}, {labels: '{application="b"}', value: 1}]
+      - eval_time: 16m
+        expr: 'count by (application) (ALERTS_FOR_STATE{alertname="PostgresPoolNearLimit"} <= 60)'
+        exp_samples: [{labels: '{application="a"}', value: 1}]
+
+  - name: "RedisMemoryNearLimit: a swings just below its limit; b stays just below it; c falls to a usual level; d was never above it"
+    interval: 15s
+    input_series:
+      - {series: 'redis_sentinel_memory_objective_ratio{master_name="r"}', values: 0.8x71}
+      - {series: 'redis_sentinel_node_up{master_name="r",node="a"}', values: 1x71}
+      - {series: 'redis_sentinel_node_memory_used_bytes{node="a"}', values: 85x27 75x11 85x3 75x11 85x3 75x11}
+      - {series: 'redis_sentinel_node_memory_max_bytes{node="a"}', values: 100x71}
+      - {series: 'redis_sentinel_node_up{master_name="r",node="b"}', values: 1x71}
+      - {series: 'redis_sentinel_node_memory_used_bytes{node="b"}', values: 85x27 75x43}
+      - {series: 'redis_sentinel_node_memory_max_bytes{node="b"}', values: 100x71}
+      - {series: 'redis_sentinel_node_up{master_name="r",node="c"}', values: 1x71}
+      - {series: 'redis_sentinel_node_memory_used_bytes{node="c"}', values: 85x27 60x43}
+      - {series: 'redis_sentinel_node_memory_max_bytes{node="c"}', values: 100x71}
+      - {series: 'redis_sentinel_node_up{master_name="r",node="d"}', values: 1x71}
+      - {series: 'redis_sentinel_node_memory_used_bytes{node="d"}', values: 75x71}
+      - {series: 'redis_sentinel_node_memory_max_bytes{node="d"}', values: 100x71}
+    promql_expr_test:
+      - eval_time: 6m
+        expr: 'count by (node) (ALERTS{alertname="RedisMemoryNearLimit",alertstate="firing"})'
+        exp_samples: [{labels: '{node="a"}', value: 1}, {labels: '{node="b"}', value: 1}, {labels: '{node="c"}', value: 1}]
+      - eval_time: 10m
+        expr: 'count by (node) (ALERTS{alertname="RedisMemoryNearLimit",alertstate="firing"})'
+        exp_samples: [{labels: '{node="a"}', value: 1}, {labels: '{node="b"}', value: 1}]
+      - eval_time: 16m
+        expr: 'count by (node) (ALERTS_FOR_STATE{alertname="RedisMemoryNearLimit"} <= 60)'
+        exp_samples: [{labels: '{node="a"}', value: 1}]
+
+  - name: "RedisClientsNearLimit: a swings just below its limit; b stays just below it; c falls to a usual level; d was never above it"
+    interval: 15s
+    input_series:
+      - {series: 'redis_sentinel_clients_objective_ratio{master_name="r"}', values: 0.8x71}
+      - {series: 'redis_sentinel_node_up{master_name="r",node="a"}', values: 1x71}
+      - {series: 'redis_sentinel_node_connected_clients{node="a"}', values: 85x27 75x11 85x3 75x11 85x3 75x11}
+      - {series: 'redis_sentinel_node_max_clients{node="a"}', values: 100x71}
+      - {series: 'redis_sentinel_node_up{master_name="r",node="b"}', values: 1x71}
+      - {series: 'redis_sentinel_node_connected_clients{node="b"}', values: 85x27 75x43}
+      - {series: 'redis_sentinel_node_max_clients{node="b"}', values: 100x71}
+      - {series: 'redis_sentinel_node_up{master_name="r",node="c"}', values: 1x71}
+      - {series: 'redis_sentinel_node_connected_clients{node="c"}', values: 85x27 60x43}
+      - {series: 'redis_sentinel_node_max_clients{node="c"}', values: 100x71}
+      - {series: 'redis_sentinel_node_up{master_name="r",node="d"}', values: 1x71}
+      - {series: 'redis_sentinel_node_connected_clients{node="d"}', values: 75x71}
+      - {series: 'redis_sentinel_node_max_clients{node="d"}', values: 100x71}
+    promql_expr_test:
+      - eval_time: 6m
+        expr: 'count by (node) (ALERTS{alertname="RedisClientsNearLimit",alertstate="firing"})'
+        exp_samples: [{labels: '{node="a"}', value: 1}, {labels: '{node="b"}', value: 1}, {labels: '{node="c"}', value: 1}]
+      - eval_time: 10m
+        expr: 'count by (node) (ALERTS{alertname="RedisClientsNearLimit",alertstate="firing"})'
+        exp_samples: [{labels: '{node="a"}', value: 1}, {labels: '{node="b"}', value: 1}]
+      - eval_time: 16m
+        expr: 'count by (node) (ALERTS_FOR_STATE{alertname="RedisClientsNearLimit"} <= 60)'
+        exp_samples: [{labels: '{node="a"}', value: 1}]
+
+  - name: "RedisReplicationLag: a swings just below its limit; b stays just below it; c falls to a usual level; d was never above it"
+    interval: 15s
+    input_series:
+      - {series: 'redis_sentinel_replication_lag_objective_bytes{master_name="r"}', values: 80x71}
+      - {series: 'redis_sentinel_replication_lag_bytes{master_name="r",node="a"}', values: 85x27 75x11 85x3 75x11 85x3 75x11}
+      - {series: 'redis_sentinel_replication_lag_bytes{master_name="r",node="b"}', values: 85x27 75x43}
+      - {series: 'redis_sentinel_replication_lag_bytes{master_name="r",node="c"}', values: 85x27 0x43}
+      - {series: 'redis_sentinel_replication_lag_bytes{master_name="r",node="d"}', values: 75x71}
+    promql_expr_test:
+      - eval_time: 6m
+        expr: 'count by (node) (ALERTS{alertname="RedisReplicationLag",alertstate="firing"})'
+        exp_samples: [{labels: '{node="a"}', value: 1}, {labels: '{node="b"}', value: 1}, {labels: '{node="c"}', value: 1}]
+      - eval_time: 10m
+        expr: 'count by (node) (ALERTS{alertname="RedisReplicationLag",alertstate="firing"})'
+        exp_samples: [{labels: '{node="a"}', value: 1}, {labels: '{node="b"}', value: 1}]
+      - eval_time: 16m
+        expr: 'count by (node) (ALERTS_FOR_STATE{alertname="RedisReplicationLag"} <= 60)'
+        exp_samples: [{labels: '{node="a"}', value: 1}]
+
+  - name: "SiteSlow: a responds in time now and then; b is repaired; c is slow only now and then"
+    interval: 15s
+    input_series:
+      - {series: 'site_check_cause_info{target_site="none",check="a",cause="slow"}', values: 1x27 stale _x11 1x3 stale _x11 1x3 stale}
+      - {series: 'site_check_cause_info{target_site="none",check="b",cause="slow"}', values: 1x27 stale}
+      - {series: 'site_check_cause_info{target_site="none",check="c",cause="slow"}', values: 1x3 stale _x11 1x3 stale _x11 1x3 stale _x11 1x3 stale}
+    promql_expr_test:
+      - eval_time: 6m
+        expr: 'count by (check) (ALERTS{alertname="SiteSlow",alertstate="firing"})'
+        exp_samples: [{labels: '{check="a"}', value: 1}, {labels: '{check="b"}', value: 1}]
+      - eval_time: 16m
+        expr: 'count by (check) (ALERTS_FOR_STATE{alertname="SiteSlow"} <= 60)'
+        exp_samples: [{labels: '{check="a"}', value: 1}]
+
+  - name: "PostgresWriteRouteReadOnly: a leads to a standby for a third of the time, and then a little less; b is repaired; c is always below"
+    interval: 15s
+    input_series:
+      - {series: 'ha_service_up{service="postgres",scope="a"}', values: 1x63}
+      - {series: 'ha_unavailable_seconds_total{service="postgres",scope="a"}', values: 0x63}
+      - {series: 'ha_unavailable_seconds_total{service="postgres_rw",scope="a"}', values: 0+6x15 94+4x47}
+      - {series: 'ha_outages_total{service="postgres_rw",scope="a"}', values: 0+1x63}
+      - {series: 'postgres_ha_route_state_seconds_total{pg_cluster="a",route="rw",session="fresh",state="wrong_role"}', values: 0+6x15 94+4x47}
+      - {series: 'ha_service_up{service="postgres",scope="b"}', values: 1x63}
+      - {series: 'ha_unavailable_seconds_total{service="postgres",scope="b"}', values: 0x63}
+      - {series: 'ha_unavailable_seconds_total{service="postgres_rw",scope="b"}', values: 0+6x15 90x47}
+      - {series: 'ha_outages_total{service="postgres_rw",scope="b"}', values: 0+1x15 15x47}
+      - {series: 'postgres_ha_route_state_seconds_total{pg_cluster="b",route="rw",session="fresh",state="wrong_role"}', values: 0+6x15 90x47}
+      - {series: 'ha_service_up{service="postgres",scope="c"}', values: 1x63}
+      - {series: 'ha_unavailable_seconds_total{service="postgres",scope="c"}', values: 0x63}
+      - {series: 'ha_unavailable_seconds_total{service="postgres_rw",scope="c"}', values: 0+4x63}
+      - {series: 'ha_outages_total{service="postgres_rw",scope="c"}', values: 0+1x63}
+      - {series: 'postgres_ha_route_state_seconds_total{pg_cluster="c",route="rw",session="fresh",state="wrong_role"}', values: 0+4x63}
+    promql_expr_test:
+      - eval_time: 225s
+        expr: 'count by (scope) (ALERTS{alertname="PostgresWriteRouteReadOnly",alertstate="firing"})'
+        exp_samples: [{labels: '{scope="a"}', value: 1}, {labels: '{scope="b"}', value: 1}]
+      - eval_time: 14m
+        expr: 'count by (scope) (ALERTS{alertname="PostgresWriteRouteReadOnly",alertstate="firing"})'
+        exp_samples: [{labels: '{scope="a"}', value: 1}]
