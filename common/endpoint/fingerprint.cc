@@ -13,9 +13,12 @@
 namespace {
 
 bool MeansAnotherHostElsewhere(const std::string& host) {
-  constexpr std::array<std::string_view, 6> kLocalEndings = {".localhost",       ".localdomain",         ".local",
-                                                             ".docker.internal", ".containers.internal", "pi.hole"};
-  const bool is_local_name = std::ranges::any_of(kLocalEndings, [&](auto ending) { return host.ends_with(ending); });
+  constexpr std::array<std::string_view, 6> kLocalEndings = {
+      ".localhost", ".localdomain", ".cluster.local", ".docker.internal", ".containers.internal", "pi.hole"};
+  // A longer name under .local belongs to a company's own DNS.
+  const bool is_multicast_name = host.ends_with(".local") && std::ranges::count(host, '.') == 1;
+  const bool is_local_name =
+      is_multicast_name || std::ranges::any_of(kLocalEndings, [&](auto ending) { return host.ends_with(ending); });
   const bool is_unspecified = host == "0.0.0.0" || host == "::";
   return is_local_name || is_unspecified || IsLoopbackIp(host) || IsLinkLocal(host) || LooksLikeContainer(host);
 }

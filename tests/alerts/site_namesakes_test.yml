@@ -238,3 +238,18 @@ tests:
         exp_samples:
           - {labels: '{alertname="SiteVpnDown"}', value: 1}
           - {labels: '{alertname="SiteAnchorDown"}', value: 1}
+
+  - name: "SiteVpnDown: a healthy namesake does not hide a tunnel that keeps failing"
+    interval: 15s
+    input_series:
+      - {series: 'site_target_info{service="site_check",scope="tunnel to a",fingerprint="1",instance="x"}', values: 1x12}
+      - {series: 'site_target_info{service="site_check",scope="tunnel to a",fingerprint="2",instance="y"}', values: 1x12}
+      - {series: 'ha_downtime_ratio{service="site_check",scope="tunnel to a",instance="x"}', values: 0.4x12}
+      - {series: 'ha_downtime_ratio{service="site_check",scope="tunnel to a",instance="y"}', values: 0x12}
+      - {series: 'ha_recent_outages{service="site_check",scope="tunnel to a",instance="x"}', values: 6x12}
+      - {series: 'ha_since_last_failure_seconds{service="site_check",scope="tunnel to a",instance="x"}', values: 10x12}
+      - {series: 'ha_cause_level_info{service="site_check",scope="tunnel to a",cause_alert="SiteVpnDown",instance="x"}', values: 1x12}
+    promql_expr_test:
+      - eval_time: 3m
+        expr: 'count by (peer) (ALERTS{alertname="SiteVpnDown",alertstate="firing"})'
+        exp_samples: [{labels: '{peer="a"}', value: 1}]

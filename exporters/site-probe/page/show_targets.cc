@@ -9,10 +9,11 @@
 
 namespace {
 
-const Metric kTarget("site_target_info", Type::kInfo,
-                     "What a check, a resolver or the public name stands for. Exporters watch the same target only if "
-                     "its `fingerprint` is equal.",
-                     "service", "scope", "target_site", "check", "fingerprint");
+const Metric kTarget(
+    "site_target_info", Type::kInfo,
+    "What a check, a resolver, a tunnel or the public name stands for. Exporters watch the same target only if "
+    "its `fingerprint` is equal.",
+    "service", "scope", "target_site", "check", "fingerprint");
 
 std::string_view PathWithoutQuery(std::string_view url) {
   url = url.substr(0, url.find_first_of("?#"));
@@ -20,12 +21,18 @@ std::string_view PathWithoutQuery(std::string_view url) {
   return path == url.npos ? "/" : url.substr(path);
 }
 
-// The query and the expected values may be secrets. One byte of their hash tells most checks apart, and cannot confirm
-// a guess.
+// The query, the expected values and a dialogue may be secrets. One byte of their hash tells most checks apart, and
+// cannot confirm a guess.
 std::string ConfidentialByteOf(const HttpCheck& check) {
   const std::string url = check.url.substr(0, check.url.find('#'));
   std::string text = url.substr(std::min(url.find('?'), url.size())) + "\n" + check.text + "\n" + check.forbidden_text;
   for (const JsonExpectation& one : check.json) absl::StrAppend(&text, "\n", one.path, "=", one.value);
+  return FingerprintOf(text).substr(0, 2);
+}
+
+std::string ConfidentialByteOf(const TcpCheck& check) {
+  std::string text;
+  for (const DialogueStep& step : check.dialogue) absl::StrAppend(&text, step.text, "\n");
   return FingerprintOf(text).substr(0, 2);
 }
 
@@ -40,7 +47,8 @@ struct Request {
     return text;
   }
   std::string operator()(const TcpCheck& check) const {
-    return absl::StrCat("tcp ", check.address.port, " ", static_cast<int>(check.greeting), " ", check.tls.server_name);
+    return absl::StrCat("tcp ", check.address.port, " ", static_cast<int>(check.greeting), " ", check.tls.server_name,
+                        "\n", ConfidentialByteOf(check));
   }
   std::string operator()(const PingCheck& check) const { return absl::StrCat("ping ", check.bytes); }
   std::string operator()(const DnsCheck& check) const {
@@ -65,6 +73,9 @@ void ExportTargets(const SitesOptions& options, Samples& out) {
     const std::string fingerprint = FingerprintOf(resolver.server.host, absl::StrCat(resolver.server.port));
     out.Add(kTarget, {"site_path", resolver.name, "", "", fingerprint}, 1);
   }
+  // A tunnel begins on the exporter's own machine.
+  for (const WireguardPeer& peer : options.wireguard.peers)
+    out.Add(kTarget, {kCheckService, ScopeOfTunnel(peer.name), "", "", FingerprintOf("localhost", peer.public_key)}, 1);
   for (const SiteOptions& site : options.sites) ExportChecks(site.name, site.checks, out);
   ExportChecks(kNoSite, options.checks, out);
 }

@@ -22,8 +22,9 @@ TEST(Fingerprint, DiffersForEachOtherTargetOrRequirement) {
         "url: 'http://a.example:81/'", "url: 'http://a.example/shop'", "url: 'http://a.example/?shop'",
         "url: 'http://a.example/', headers: {Host: shop.example}", "url: 'http://a.example/', text: Shop",
         "url: 'http://a.example/', status: [200]", "url: 'http://a.example/', ip_version: 6", "tcp: 'a.example:80'",
-        "tcp: 'a.example:81'", "tcp: 'a.example:81', greeting: tls", "ping: a.example", "ping: b.example",
-        "dns: 10.0.0.2, query: a.example", "dns: 10.0.0.2, query: b.example", "dns: 10.0.0.3, query: b.example"})
+        "tcp: 'a.example:81'", "tcp: 'a.example:81', greeting: tls", "tcp: 'a.example:81', dialogue: [{expect: '220'}]",
+        "ping: a.example", "ping: b.example", "dns: 10.0.0.2, query: a.example", "dns: 10.0.0.2, query: b.example",
+        "dns: 10.0.0.3, query: b.example"})
     EXPECT_TRUE(pages.insert(PageOf(check)).second) << check;
 }
 
@@ -38,11 +39,26 @@ TEST(Fingerprint, DependsOnlyOnTheAddressUnlessThatIsLocal) {
   const auto is_shared = [](const std::string& host) {
     return FingerprintOf(host, "80") == FingerprintOf(NormalHost(host) + "\n80");
   };
-  for (const char* host : {"10.0.0.2", "192.168.1.2", "172.31.0.5", "2001:db8::1", "shop.example"})
+  for (const char* host : {"10.0.0.2", "192.168.1.2", "172.31.0.5", "2001:db8::1", "shop.example", "app.corp.local"})
     EXPECT_TRUE(is_shared(host)) << host;
   for (const char* host : {"127.0.0.1", "127.0.1.1", "::1", "localhost", "0.0.0.0", "172.17.0.2", "10.88.0.4", "web",
-                           "169.254.0.1", "host.docker.internal", "web.shop.svc.cluster.local", "pi.hole"})
+                           "169.254.0.1", "host.docker.internal", "web.shop.svc.cluster.local", "pi.hole", "nas.local"})
     EXPECT_FALSE(is_shared(host)) << host;
+}
+
+TEST(Fingerprint, OfATunnelDependsOnTheExportersMachine) {
+  const auto page_on = [](const std::string& machine) {
+    DeclareMachines({{.name = "web1", .addresses = {"10.0.0.2"}}, {.name = "web2", .addresses = {"10.0.0.3"}}},
+                    machine);
+    SitesOptions options;
+    options.wireguard.peers = {{.name = "office", .public_key = "key", .target_site = "", .check = ""}};
+    Samples samples;
+    ExportTargets(options, samples);
+    DeclareMachines({});
+    return RenderPage({&samples}, Format::kText);
+  };
+  EXPECT_NE(page_on("web1").find("scope=\"tunnel to office\""), std::string::npos);
+  EXPECT_NE(page_on("web1"), page_on("web2"));
 }
 
 TEST(Fingerprint, IsEqualForTheAddressesOfADeclaredMachine) {
