@@ -68,7 +68,11 @@ groups:
       # exporters watch, unless a shared address still serves its clients.
       - record: pihole:outage
         expr: >-
-          count by (namespace, env, environment, team) (pihole:failed and present_over_time(pihole:failed[89s])) > 1
+          (
+            count by (namespace, env, environment, team) (
+              group by (namespace, env, environment, team, pihole) (pihole:failed and present_over_time(pihole:failed[89s]))
+            ) > 1
+          )
           or (
             (
               count by (namespace, env, environment, team) (pihole:failed and present_over_time(pihole:failed[89s]))
@@ -1020,12 +1024,12 @@ groups:
           site: all
         annotations:
           summary: >-
-            {{ $labels.pihole }}: does not resolve names{{ range printf "min by (pihole, fingerprint, state)
-            ((pihole_state{pihole=%q,state!='ok',namespace=%q,env=%q,environment=%q,team=%q} * on (job, instance, pihole)
-            group_left (fingerprint) topk by (job, instance, pihole) (1,
+            {{ $labels.pihole }}: does not resolve names{{ range printf "group by (state) (min by (pihole, fingerprint,
+            state) ((pihole_state{pihole=%q,state!='ok',namespace=%q,env=%q,environment=%q,team=%q} * on (job, instance,
+            pihole) group_left (fingerprint) topk by (job, instance, pihole) (1,
             pihole_target_info{pihole=%q,namespace=%q,env=%q,environment=%q,team=%q}) or on (job, instance, pihole)
             pihole_state{pihole=%q,state!='ok',namespace=%q,env=%q,environment=%q,team=%q}) and ignoring (fingerprint)
-            present_over_time(pihole_state{namespace=%q,env=%q,environment=%q,team=%q}[89s])) == 1" $labels.pihole
+            present_over_time(pihole_state{namespace=%q,env=%q,environment=%q,team=%q}[89s])) == 1)" $labels.pihole
             $labels.namespace $labels.env $labels.environment $labels.team $labels.pihole $labels.namespace $labels.env
             $labels.environment $labels.team $labels.pihole $labels.namespace $labels.env $labels.environment $labels.team
             $labels.namespace $labels.env $labels.environment $labels.team | query }}, {{ .Labels.state }}{{ end }}{{ with

@@ -4424,7 +4424,8 @@ groups:
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
       # The members of one cluster have the same system identifier. So has a physical copy, but its leader has started at
-      # another time. An exporter that sees both leaders reports a split brain instead.
+      # another time. An exporter that sees both leaders reports a split brain instead. A dead server counts if it is on its
+      # exporter's own machine, or if the alert already fires.
       - alert: ServiceNameConflict
         expr: >-
           (
@@ -4443,20 +4444,37 @@ groups:
           )
           or (
             (
-              max by (namespace, env, environment, team, pg_cluster) (
+              stddev by (namespace, env, environment, team, pg_cluster) (
                 postgres_ha_member_start_timestamp_seconds
                 and ignoring (state) (
                   (postgres_ha_member_state{state="primary"} and present_over_time(postgres_ha_member_state[89s])) == 1
                 )
-              )
-              > min by (namespace, env, environment, team, pg_cluster) (
-                postgres_ha_member_start_timestamp_seconds
-                and ignoring (state) (
-                  (postgres_ha_member_state{state="primary"} and present_over_time(postgres_ha_member_state[89s])) == 1
-                )
-              )
+              ) > 0
             )
             unless on (namespace, env, environment, team, pg_cluster) postgres_ha_writable_members > 1
+          )
+          or group by (namespace, env, environment, team, pg_cluster) (
+            label_join(
+              (
+                (
+                  ha_look_interval_seconds{service="postgres",exported_service=""}
+                  unless ha_service_up{service="postgres",exported_service=""} == 1
+                  and on (namespace, env, environment, team, job, instance) (
+                    count by (namespace, env, environment, team, job, instance) (
+                      sentinel_exporter_collector_success{target=~".*/(127[.].*|localhost:.*|.::1.:.*|/.*)"} == 0
+                    )
+                    == count by (namespace, env, environment, team, job, instance) (sentinel_exporter_collector_success)
+                  )
+                )
+                or (
+                  ha_service_up{service="postgres",exported_service=""} == 0
+                  and on (namespace, env, environment, team, scope)
+                    label_join(ALERTS{alertname="ServiceNameConflict",alertstate="firing"}, "scope", "", "pg_cluster")
+                )
+              )
+              and on (namespace, env, environment, team, scope) ha_service_up{service="postgres",exported_service=""} == 1,
+              "pg_cluster", "", "scope"
+            )
           )
         for: 5m
         keep_firing_for: 2m

@@ -815,12 +815,6 @@ groups:
       - record: redis:failover_steps_seconds
         expr: vector(2)
 
-      - record: redis:service_up:fresh
-        expr: >-
-          max by (namespace, env, environment, team, service, scope) (
-            ha_service_up{service="redis",exported_service=""} and present_over_time(ha_service_up[89s])
-          )
-
       - record: redis:rto_objective_seconds
         expr: >-
           max by (namespace, env, environment, team, service, scope) (
@@ -3897,7 +3891,8 @@ groups:
           )
 
       # The exporters know no node in common, or find different servers at the same address. During a network partition they
-      # reach different nodes, but still know the same addresses.
+      # reach different nodes, but still know the same addresses. A dead server or Sentinel counts if it is on its exporter's
+      # own machine, and a dead server also if the alert already fires.
       - alert: ServiceNameConflict
         expr: >-
           (
@@ -3924,6 +3919,42 @@ groups:
                 group by (namespace, env, environment, team, master_name, node, run_id) (redis:node_run_ids)
               )
             ) > 1
+          )
+          or group by (namespace, env, environment, team, master_name) (
+            label_join(
+              (
+                (
+                  ha_look_interval_seconds{service="redis",exported_service=""}
+                  unless ha_service_up{service="redis",exported_service=""} == 1
+                  and on (namespace, env, environment, team, job, instance) (
+                    count by (namespace, env, environment, team, job, instance) (
+                      sentinel_exporter_collector_success{target=~".*/(127[.].*|localhost:.*|.::1.:.*|/.*)"} == 0
+                    )
+                    == count by (namespace, env, environment, team, job, instance) (sentinel_exporter_collector_success)
+                  )
+                )
+                or (
+                  ha_service_up{service="redis",exported_service=""} == 0
+                  and on (namespace, env, environment, team, scope)
+                    label_join(ALERTS{alertname="ServiceNameConflict",alertstate="firing"}, "scope", "", "master_name")
+                )
+              )
+              and on (namespace, env, environment, team, scope) ha_service_up{service="redis",exported_service=""} == 1,
+              "master_name", "", "scope"
+            )
+          )
+          or group by (namespace, env, environment, team, master_name) (
+            label_join(
+              redis_sentinel_answering_sentinels == 0
+              and on (namespace, env, environment, team, job, instance) (
+                count by (namespace, env, environment, team, job, instance) (
+                  sentinel_exporter_collector_success{target=~".*/(127[.].*|localhost:.*|.::1.:.*|/.*)"} == 0
+                )
+                == count by (namespace, env, environment, team, job, instance) (sentinel_exporter_collector_success)
+              )
+              and on (namespace, env, environment, team, deployment) redis_sentinel_answering_sentinels > 0,
+              "master_name", "", "deployment"
+            )
           )
         for: 5m
         keep_firing_for: 2m

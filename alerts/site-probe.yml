@@ -895,9 +895,8 @@ groups:
       # The name is missing, or points to a wrong address or to a standby that was not promoted. After a site has returned,
       # DNS gets the time that it needs to follow. Each resolver has a series that shows whether its clients are served. All
       # sites are known to be down. A site whose state is unknown may be serving the users. One that lacks a dependency may
-      # only await its promotion, which must not change the pages on the lost site. A site that fails half of its requests is
-      # down and up by chance. While it still serves some, and the share is proven, SiteRequestsFail reports it. Thresholds:
-      # site:failure_ratio = 0.05.
+      # only await its promotion, which must not change the pages on the lost site. DNS sends these clients to a site that
+      # fails and serves in turn. The alerts on that site report it, once its share is known.
       - alert: SiteUnreachable
         expr: >-
           (
@@ -922,12 +921,15 @@ groups:
             or label_join(
               site_dns_active == 1
               and on (namespace, env, environment, team, target_site) (
-                min by (namespace, env, environment, team, target_site) (site_failure_low_ratio) > 0.05
-                and on (namespace, env, environment, team, target_site) (
-                  site_check_last_success_timestamp_seconds{check="public"}
-                  > on (namespace, env, environment, team, job, instance) group_left ()
-                    max by (namespace, env, environment, team, job, instance) (sentinel_exporter_time_seconds - 60)
-                )
+                label_replace(
+                  ha_recent_outages{service="site_check",scope=~".+/public",exported_service=""},
+                  "target_site", "$1", "scope", "(.+)/public"
+                ) > 1
+              )
+              and on (namespace, env, environment, team, target_site) (
+                site_check_last_success_timestamp_seconds{check="public"}
+                > on (namespace, env, environment, team, job, instance) group_left ()
+                  max by (namespace, env, environment, team, job, instance) (sentinel_exporter_time_seconds - 60)
               ),
               "scope", "", "resolver"
             )
@@ -1125,9 +1127,9 @@ groups:
 
       # These users have an outage while all others are served. A resolver that fails for every name has another alert, and
       # so has an outage of all clients, unless it is short. Resolvers that time out or respond with an error. Their clients
-      # fall back to another one. A site that fails half of its requests is down and up by chance. While it still serves
-      # some, and the share is proven, SiteRequestsFail reports it. Each resolver has a series that shows whether its clients
-      # are served. Thresholds: site:failure_ratio = 0.05, site:short_outage_seconds = 45.
+      # fall back to another one. DNS sends these clients to a site that fails and serves in turn. The alerts on that site
+      # report it, once its share is known. Each resolver has a series that shows whether its clients are served. Thresholds:
+      # site:short_outage_seconds = 45.
       - alert: SiteClientsNotServed
         expr: >-
           (
@@ -1144,12 +1146,15 @@ groups:
                 label_join(
                   site_dns_active == 1
                   and on (namespace, env, environment, team, target_site) (
-                    min by (namespace, env, environment, team, target_site) (site_failure_low_ratio) > 0.05
-                    and on (namespace, env, environment, team, target_site) (
-                      site_check_last_success_timestamp_seconds{check="public"}
-                      > on (namespace, env, environment, team, job, instance) group_left ()
-                        max by (namespace, env, environment, team, job, instance) (sentinel_exporter_time_seconds - 60)
-                    )
+                    label_replace(
+                      ha_recent_outages{service="site_check",scope=~".+/public",exported_service=""},
+                      "target_site", "$1", "scope", "(.+)/public"
+                    ) > 1
+                  )
+                  and on (namespace, env, environment, team, target_site) (
+                    site_check_last_success_timestamp_seconds{check="public"}
+                    > on (namespace, env, environment, team, job, instance) group_left ()
+                      max by (namespace, env, environment, team, job, instance) (sentinel_exporter_time_seconds - 60)
                   ),
                   "scope", "", "resolver"
                 )

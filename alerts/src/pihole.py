@@ -67,7 +67,7 @@ RULES: list[Rule] = [
             Two Pi-holes have failed, or the only one, or a shared address. An exporter's only Pi-hole counts whatever other exporters
             watch, unless a shared address still serves its clients.""",
         expr="""
-            count(pihole:failed) > 1
+            count(group by (pihole) (pihole:failed)) > 1
             or count(pihole:failed) == count(pihole:dns_up:fresh) unless max(pihole_configured) > 1
             or count(
               pihole_target_info and on (pihole, fingerprint) pihole:failed
@@ -116,7 +116,7 @@ RULES: list[Rule] = [
               pihole:dns_up:fresh == 0
               unless on (pihole, fingerprint) pihole:state:fresh{state="upstream_dead"} == 1)""",
         summary="""
-            {{ $labels.pihole }}: does not resolve names{{ range printf "pihole:state:fresh{state!='ok',pihole='%s'} == 1"
+            {{ $labels.pihole }}: does not resolve names{{ range printf "group by (state) (pihole:state:fresh{state!='ok',pihole='%s'} == 1)"
             $labels.pihole | query }}, {{ .Labels.state }}{{ end }}""" + cause("PiholeDown")
         + seen_by("pihole_dns_up{pihole=%q} == 0", "pihole_dns_up{pihole=%q} == 1", "$labels.pihole"),
         description="""

@@ -6,6 +6,7 @@ from common import (AT, IS, about_to_fire, above_objective, all_causes, cause_qu
                     name_conflict, near_limit, no_exporter, nothing_shared, one_cause, open_outage, rto_missed, same_event, weakened,
                     with_failed_machine, young_exporters)
 from inhibitions import NO_LEADER, POSTGRES_DOWN, POSTGRES_PARTS
+from namesakes import overruled_without_proof
 from rule import (FAILOVER, HEALTH, ON_SITE, OVERVIEW, P0, P1, P2, P3, TARGET_SITE, Rule, RuleFile, Together, alert, define,
                   in_words, record, threshold, with_own)
 from undiagnosed import failing_again, fails_often, needs_attention, often_down
@@ -1234,11 +1235,13 @@ RULES: list[Rule] = [
     name_conflict(
         nothing_shared("postgres_ha_member_info", "pg_cluster", "system_identifier",
                        ("target_site", "member", "server_version", "host", "port", "exported_host", "exported_port")) + """
-        or max by (pg_cluster) (postgres:leader_start_seconds) > min by (pg_cluster) (postgres:leader_start_seconds)
-          unless on (pg_cluster) postgres_ha_writable_members > 1""",
+        or stddev by (pg_cluster) (postgres:leader_start_seconds) > 0
+          unless on (pg_cluster) postgres_ha_writable_members > 1
+        or """ + overruled_without_proof("postgres", "pg_cluster"),
         "{{ $labels.pg_cluster }}", of="pg_cluster", why="""
             The members of one cluster have the same system identifier. So has a physical copy, but its leader has started at
-            another time. An exporter that sees both leaders reports a split brain instead."""),
+            another time. An exporter that sees both leaders reports a split brain instead. A dead server counts if it is on its
+            exporter's own machine, or if the alert already fires."""),
 
     alert(
         "PostgresDetailsHidden", P2, for_="5m", site=TARGET_SITE,

@@ -9,7 +9,7 @@ import re
 from dataclasses import dataclass
 from typing import NamedTuple, Union
 
-AGGREGATIONS = {"sum", "min", "max", "avg", "group", "count", "topk", "bottomk"}
+AGGREGATIONS = {"sum", "min", "max", "avg", "stddev", "group", "count", "topk", "bottomk"}
 SET_OPERATORS = {"and", "or", "unless"}
 PRECEDENCE = {"or": 1, "and": 2, "unless": 2, **dict.fromkeys(("==", "!=", "<", "<=", ">", ">="), 3),
               "+": 4, "-": 4, "*": 5, "/": 5, "%": 5}

@@ -8,6 +8,7 @@ from common import (AT, IS, about_to_fire, above_objective, all_causes, cause_qu
                     with_failed_machine, young_exporters)
 from dates import firing
 from inhibitions import REDIS_DOWN, REDIS_PARTS
+from namesakes import ONLY_DEAD_LOCAL_SERVERS, overruled_without_proof
 from rule import (FAILOVER, FOR_ALERTMANAGER, HEALTH, OVERVIEW, P0, P1, P2, TARGET_SITE, Alert, Rule, RuleFile, Together, alert,
                   define, in_words, record, threshold)
 from undiagnosed import failing_again, fails_often, needs_attention, often_down
@@ -129,7 +130,7 @@ RULES: list[Rule] = [
 
     # Faults that were measured.
 
-    define("redis:service_up:fresh", 'max by (service, scope) (fresh(ha_service_up{service="redis"}))', recorded=True),
+    define("redis:service_up:fresh", 'max by (service, scope) (fresh(ha_service_up{service="redis"}))'),
     define(
         "redis:master_up:fresh",
         expr="""
@@ -888,10 +889,15 @@ RULES: list[Rule] = [
         max by (master_name) (label_replace(
           {nothing_shared('ha_active{service="redis"}', "scope", "holder")}, "master_name", "$1", "scope", "(.+)"))
         unless on (master_name) count by (master_name, run_id) (redis:node_run_ids) > 1
-        or max by (master_name) (count by (master_name, node) (group by (master_name, node, run_id) (redis:node_run_ids))) > 1""",
+        or max by (master_name) (count by (master_name, node) (group by (master_name, node, run_id) (redis:node_run_ids))) > 1
+        or {overruled_without_proof("redis", "master_name")}
+        or group by (master_name) (label_join(
+          redis_sentinel_answering_sentinels == 0 and on (job, instance) {ONLY_DEAD_LOCAL_SERVERS}
+          and on (deployment) redis_sentinel_answering_sentinels > 0, "master_name", "", "deployment"))""",
         "{{ $labels.master_name }}", of="master_name", why="""
             The exporters know no node in common, or find different servers at the same address. During a network partition
-            they reach different nodes, but still know the same addresses."""),
+            they reach different nodes, but still know the same addresses. A dead server or Sentinel counts if it is on its
+            exporter's own machine, and a dead server also if the alert already fires."""),
 
     # Events.
 

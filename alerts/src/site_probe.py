@@ -372,15 +372,14 @@ RULES: list[Rule] = [
     define("site:objective_if_down", "site:down + on () group_left () max(site_down_objective_seconds)"),
     define("site:returning", 'label_join(site:newly_seen_outage, "target_site", "", "scope")',
            why="The site's outage began while this Prometheus could not see it. A host has just returned, and its servers are starting."),
+    define("site:lately_serving", """
+        site_check_last_success_timestamp_seconds{check="public"} > on (job, instance) group_left () sentinel_exporter_time_seconds - 60"""),
     define(
         "site:partly_serving",
         why="""
             A site that fails half of its requests is down and up by chance. While it still serves some, and the share is proven,
             SiteRequestsFail reports it.""",
-        expr="""
-            min by (target_site) (site_failure_low_ratio) > scalar(site:failure_ratio)
-            and on (target_site) site_check_last_success_timestamp_seconds{check="public"}
-              > on (job, instance) group_left () sentinel_exporter_time_seconds - 60"""),
+        expr="min by (target_site) (site_failure_low_ratio) > scalar(site:failure_ratio) and on (target_site) site:lately_serving"),
     record(
         "site:overdue_seconds",
         why="""
@@ -514,7 +513,14 @@ RULES: list[Rule] = [
                 and on () site:down
               or {beginning("PostgresPromoteByHand")} and on () {SENT_TO_STANDBY})
             unless on () (site_dns_active{{target_site="foreign"}} == 1 or ha_cause_info{{cause=~"name_gone|name_without_address"}})"""),
-    define("site:clients_partly_served", 'label_join(site_dns_active == 1 and on (target_site) site:partly_serving, "scope", "", "resolver")'),
+    define(
+        "site:clients_partly_served",
+        why="DNS sends these clients to a site that fails and serves in turn. The alerts on that site report it, once its share is known.",
+        expr=f"""
+            label_join(
+              site_dns_active == 1
+              and on (target_site) {of_public_check("ha_recent_outages%s")} > 1
+              and on (target_site) site:lately_serving, "scope", "", "resolver")"""),
     alert(
         "SiteUnreachable", P0, for_="45s",
         when="a site is up, but DNS has sent no client to a site that serves it for 45 s",

@@ -185,3 +185,25 @@ tests:
         expr: 'count by (env) (ALERTS{alertname=~"PiholesOftenDown",alertstate="firing"})'
         exp_samples:
           - {labels: '{env="other"}', value: 1}
+
+  - name: "PiholesDown, PiholeDown: one Pi-hole of a pair, which two exporters know by different addresses, is only a ticket"
+    interval: 15s
+    input_series:
+      - {series: 'pihole_target_info{scope="a",pihole="a",fingerprint="1",instance="x"}', values: 1x12}
+      - {series: 'pihole_dns_up{pihole="a",instance="x"}', values: 0x12}
+      - {series: 'pihole_state{pihole="a",state="stopped",instance="x"}', values: 1x12}
+      - {series: 'pihole_dns_up{pihole="b",instance="x"}', values: 1x12}
+      - {series: 'pihole_configured{instance="x"}', values: 2x12}
+      - {series: 'pihole_target_info{scope="a",pihole="a",fingerprint="2",instance="y"}', values: 1x12}
+      - {series: 'pihole_dns_up{pihole="a",instance="y"}', values: 0x12}
+      - {series: 'pihole_state{pihole="a",state="stopped",instance="y"}', values: 1x12}
+      - {series: 'pihole_dns_up{pihole="b",instance="y"}', values: 1x12}
+      - {series: 'pihole_configured{instance="y"}', values: 2x12}
+    alert_rule_test:
+      - {eval_time: 3m, alertname: PiholesDown}
+      - eval_time: 3m
+        alertname: PiholeDown
+        exp_alerts:
+          - exp_labels: {pihole: a, severity: warning, priority: P2, component: dns, site: all}
+            exp_annotations:
+              summary: "a: does not resolve names, stopped"

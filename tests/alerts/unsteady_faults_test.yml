@@ -83,34 +83,42 @@ tests:
         expr: 'count by (env) (ALERTS{alertname="SiteDown",alertstate="firing"})'
         exp_samples: [{labels: '{env="b"}', value: 1}, {labels: '{env="c"}', value: 1}]
 
-  - name: "SiteUnreachable: quiet in a, whose clients reach a site that serves a share; those of b are sent elsewhere"
+  - name: "SiteUnreachable: quiet in a, whose clients reach a site that serves a share, still unproven; those of b are sent elsewhere;
+      those of c get its one dead address"
     interval: 15s
     input_series:
       - {series: 'sentinel_exporter_time_seconds{env="a"}', values: 0+15x20}
       - {series: 'site_check_last_success_timestamp_seconds{target_site="s",check="public",env="a"}', values: 0+15x20}
-      - {series: 'site_failure_low_ratio{target_site="s",env="a"}', values: 0.2x20}
+      - {series: 'ha_recent_outages{service="site_check",scope="s/public",env="a"}', values: 2x20}
       - {series: 'ha_service_up{service="site",scope="s",env="a"}', values: 1x20}
       - {series: 'ha_service_up{service="site_path",scope="r",env="a"}', values: 0x20}
       - {series: 'ha_open_outage_seconds{service="site_path",scope="r",env="a"}', values: 0+15x20}
       - {series: 'site_dns_active{resolver="r",target_site="s",env="a"}', values: 1x20}
       - {series: 'sentinel_exporter_time_seconds{env="b"}', values: 0+15x20}
       - {series: 'site_check_last_success_timestamp_seconds{target_site="s",check="public",env="b"}', values: 0+15x20}
-      - {series: 'site_failure_low_ratio{target_site="s",env="b"}', values: 0.2x20}
+      - {series: 'ha_recent_outages{service="site_check",scope="s/public",env="b"}', values: 2x20}
       - {series: 'ha_service_up{service="site",scope="s",env="b"}', values: 1x20}
       - {series: 'ha_service_up{service="site_path",scope="r",env="b"}', values: 0x20}
       - {series: 'ha_open_outage_seconds{service="site_path",scope="r",env="b"}', values: 0+15x20}
       - {series: 'site_dns_active{resolver="r",target_site="foreign",env="b"}', values: 1x20}
+      - {series: 'sentinel_exporter_time_seconds{env="c"}', values: 0+15x20}
+      - {series: 'site_check_last_success_timestamp_seconds{target_site="s",check="public",env="c"}', values: 0+15x20}
+      - {series: 'ha_recent_outages{service="site_check",scope="s/public",env="c"}', values: 1x20}
+      - {series: 'ha_service_up{service="site",scope="s",env="c"}', values: 1x20}
+      - {series: 'ha_service_up{service="site_path",scope="r",env="c"}', values: 0x20}
+      - {series: 'ha_open_outage_seconds{service="site_path",scope="r",env="c"}', values: 0+15x20}
+      - {series: 'site_dns_active{resolver="r",target_site="s",env="c"}', values: 1x20}
     promql_expr_test:
       - eval_time: 4m
         expr: 'count by (env) (ALERTS{alertname="SiteUnreachable",alertstate="firing"})'
-        exp_samples: [{labels: '{env="b"}', value: 1}]
+        exp_samples: [{labels: '{env="b"}', value: 1}, {labels: '{env="c"}', value: 1}]
 
   - name: "SiteClientsNotServed: quiet in a, whose clients reach a site that serves a share; those of b are sent elsewhere"
     interval: 15s
     input_series:
       - {series: 'sentinel_exporter_time_seconds{env="a"}', values: 0+15x20}
       - {series: 'site_check_last_success_timestamp_seconds{target_site="s",check="public",env="a"}', values: 0+15x20}
-      - {series: 'site_failure_low_ratio{target_site="s",env="a"}', values: 0.2x20}
+      - {series: 'ha_recent_outages{service="site_check",scope="s/public",env="a"}', values: 2x20}
       - {series: 'ha_service_up{service="site",scope="s",env="a"}', values: 1x20}
       - {series: 'ha_service_up{service="site_path",scope="r",env="a"}', values: 0x20}
       - {series: 'ha_open_outage_seconds{service="site_path",scope="r",env="a"}', values: 0+15x20}
@@ -118,7 +126,7 @@ tests:
       - {series: 'site_dns_active{resolver="r",target_site="s",env="a"}', values: 1x20}
       - {series: 'sentinel_exporter_time_seconds{env="b"}', values: 0+15x20}
       - {series: 'site_check_last_success_timestamp_seconds{target_site="s",check="public",env="b"}', values: 0+15x20}
-      - {series: 'site_failure_low_ratio{target_site="s",env="b"}', values: 0.2x20}
+      - {series: 'ha_recent_outages{service="site_check",scope="s/public",env="b"}', values: 2x20}
       - {series: 'ha_service_up{service="site",scope="s",env="b"}', values: 1x20}
       - {series: 'ha_service_up{service="site_path",scope="r",env="b"}', values: 0x20}
       - {series: 'ha_open_outage_seconds{service="site_path",scope="r",env="b"}', values: 0+15x20}
