@@ -149,9 +149,7 @@ std::vector<std::string> ReadComponents(Fields& fields, bool comments) {
   const std::string known = Join({kDriftComponents.begin(), kDriftComponents.end()}, ", ");
   for (auto& component : components) {
     component = AsciiLower(BareValue(component));
-    if (component == "server_settings")
-      fields.Warn("components", "server_settings has no effect: the settings that a failover needs are always compared");
-    else if (std::count(kDriftComponents.begin(), kDriftComponents.end(), component) == 0)
+    if (std::count(kDriftComponents.begin(), kDriftComponents.end(), component) == 0)
       fields.Error("components", "unknown component '" + component + "' (known are " + known + ")");
     if (component == "comments" && !comments)
       fields.Error("components", "comments need include_comments: true");

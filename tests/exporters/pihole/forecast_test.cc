@@ -283,10 +283,6 @@ TEST(PiholeDrift, IsAcceptedByTheNameThatItsTicketGives) {
   }
 }
 
-TEST(PiholeDrift, TheFormerComponentIsStillAccepted) {
-  EXPECT_TRUE(PiholesFrom("piholes: [{name: a, dns: 10.0.0.2}]\ndrift: {components: [server_settings]}").ok());
-}
-
 TEST(PiholeDifferences, DoNotVanishWithTheApi) {
   EXPECT_EQ(WithoutA(SnapshotOf({kOpen, {}}, 3600)).why, "The settings of a cannot be read.");
 }
