@@ -88,6 +88,8 @@ UsualExporter EkoExporter() {
                        {kObeyed, "SKIP_TLS_VERIFICATION", "skip_tls_verification", "", true},
                        {kListenHost, "BIND_ADDR", "bind_addr"},
                        {kListenPort, "PORT", "port"},
+                       {kIgnored, "PIHOLE_ADMIN_CONTEXT", "pihole_admin_context",
+                        "unless a Pi-hole 5 is under /admin, all its series but pihole_up will be missing"},
                        {kIgnored, "INTERVAL", "interval", "use intervals.fast in a configuration file (default 15s)"},
                        {kIgnored, "DEBUG", "debug", "use --log.level=debug", true}},
           .configuration = EkoConfiguration,

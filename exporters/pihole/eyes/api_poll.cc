@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "common/endpoint/host_port.h"
+#include "common/log.h"
 #include "common/net/distance.h"
 #include "common/net/net.h"
 
@@ -126,6 +127,10 @@ ApiPoll::Result ApiPoll::Poll(const Deadline& deadline) {
   if (absl::IsDeadlineExceeded(result.status) && HadTooLittleTime(timeout, client_.timeout() - timeout))
     result.status = poll();
   result.texts = current_.TakeTexts();
+  const bool lacks_series = mode_ == ApiMode::kV5 && (options_.drop_in || options_.top_lists);
+  if (lacks_series && !std::exchange(has_named_missing_series_, true))
+    Log(Level::kWarn, "some series of eko/pihole-exporter are missing for Pi-hole 5",
+        {{"url", client_.url()}, {"series", "pihole_querytypes, pihole_top_*, and the upstreams in pihole_forward_destinations"}});
   const ApiState state = result.status.ok() ? ApiState::kOk : client_.state();
   // Another program, or version, may answer there by now.
   if (!session_.shut_out() && (state == ApiState::kHttpError || state == ApiState::kBadResponse))

@@ -44,6 +44,7 @@ class ApiPoll {
   LegacyPoll legacy_;
   std::optional<ApiMode> mode_;  // kV6 or kV5, once known
   ApiSnapshot snapshot_;
+  bool has_named_missing_series_ = false;
   // These identify the server of the last poll.
   std::vector<std::string> addresses_;
   std::string sid_;

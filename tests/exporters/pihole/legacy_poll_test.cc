@@ -67,6 +67,21 @@ TEST(LegacyPoll, ADropInNeedsOnlyThePassword) {
   }
 }
 
+TEST(LegacyPoll, ADropInNamesTheMissingSeriesOnce) {
+  for (const bool is_version_5 : {true, false}) {
+    FakePihole fake(is_version_5 ? R"({"v5": true})" : "{}");
+    Polls polls = Version5(fake);
+    polls.pihole.api.drop_in = true;
+    const auto names_them = [&] {
+      testing::internal::CaptureStderr();
+      polls.Poll();
+      return testing::internal::GetCapturedStderr().find("pihole_querytypes") != std::string::npos;
+    };
+    EXPECT_EQ(names_them(), is_version_5);
+    EXPECT_FALSE(names_them());
+  }
+}
+
 TEST(LegacyPoll, ReadsTheTokenAgainForEachPoll) {
   TemporaryDirectory directory;
   FakePihole fake(R"({"v5": true, "password": "secret"})");
