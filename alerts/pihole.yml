@@ -1402,8 +1402,8 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # Without these two paths, a refused router and differing settings would go unnoticed. A state counts if every exporter
-      # that sees the Pi-hole reports it.
+      # Other alerts depend on these paths, so their faults would go unnoticed. A state counts if every exporter that sees
+      # the Pi-hole reports it.
       - alert: PiholeApiDead
         expr: >-
           (
@@ -1425,12 +1425,15 @@ groups:
             (
               max by (namespace, env, environment, team, pihole, fingerprint, path) (
                 (
-                  max_over_time(pihole_api_endpoint_up{path=~"/api/(info/messages|config)"}[15m])
+                  max_over_time(
+                    pihole_api_endpoint_up{path=~"/api/(dns/blocking|stats/(summary|top_clients)|info/(ftl|messages|client)|auth/sessions|lists|config|groups|clients|domains|queries)"}[15m]
+                  )
                   * on (namespace, env, environment, team, job, instance, pihole) group_left (fingerprint)
                     topk by (namespace, env, environment, team, job, instance, pihole) (1, pihole_target_info)
                 )
-                or on (namespace, env, environment, team, job, instance, pihole)
-                  max_over_time(pihole_api_endpoint_up{path=~"/api/(info/messages|config)"}[15m])
+                or on (namespace, env, environment, team, job, instance, pihole) max_over_time(
+                  pihole_api_endpoint_up{path=~"/api/(dns/blocking|stats/(summary|top_clients)|info/(ftl|messages|client)|auth/sessions|lists|config|groups|clients|domains|queries)"}[15m]
+                )
               ) == 0
             )
             and on (namespace, env, environment, team, pihole, fingerprint) (

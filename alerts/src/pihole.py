@@ -18,6 +18,9 @@ README.md explains the conventions, and runbooks/ALERT.md what to do.
 """)
 # A series that this exporter always has, and no other.
 MARKER = "pihole_drift_objective_seconds"
+# As kPathsOfAlerts in the exporter.
+PATHS_OF_ALERTS = ("/api/(dns/blocking|stats/(summary|top_clients)|info/(ftl|messages|client)|auth/sessions"
+                   "|lists|config|groups|clients|domains|queries)")
 # Without the Internet, no upstream responds.
 CUT_OFF = {"pihole:cut_off": Together()}
 
@@ -197,13 +200,13 @@ RULES: list[Rule] = [
 
     alert(
         "PiholeApiDead", P2, for_="5m",
-        why="Without these two paths, a refused router and differing settings would go unnoticed.",
-        expr="""
-            max by (pihole, state) (pihole:state:fresh{state="api_dead_dns_alive"}) == 1
+        why="Other alerts depend on these paths, so their faults would go unnoticed.",
+        expr=f"""
+            max by (pihole, state) (pihole:state:fresh{{state="api_dead_dns_alive"}}) == 1
             or max by (pihole, path) (
               max by (pihole, fingerprint, path) (
-                apart(max_over_time(pihole_api_endpoint_up{path=~"/api/(info/messages|config)"}[15m]), "pihole")) == 0
-              and on (pihole, fingerprint) pihole:state:fresh{state="ok"} == 1)""",
+                apart(max_over_time(pihole_api_endpoint_up{{path=~"{PATHS_OF_ALERTS}"}}[15m]), "pihole")) == 0
+              and on (pihole, fingerprint) pihole:state:fresh{{state="ok"}} == 1)""",
         summary="""
             {{ $labels.pihole }}: DNS is up, but its API fails{{ with $labels.path }} for {{ . }}{{ end }}""" + cause("PiholeApiDead"),
         description="""

@@ -129,9 +129,9 @@ const PiholeCause kCauses[] = {
       "pihole -g on the others, or list an intended difference under accept_differences (SENTINEL_ACCEPT_DIFFERENCES).",
       "PiholeConfigDrift", FaultLevel::kDefect},
      "may get other responses than from the reference."},
-    {{"api_path_fails", "its warnings or settings cannot be read", "Check FTL.log, and any proxy in front of its API.",
-      "PiholeApiDead", FaultLevel::kDefect},
-     kUnaffected},
+    {{"api_path_fails", "a part of its API fails, so not everything is watched",
+      "Check FTL.log, and any proxy in front of its API.", "PiholeApiDead", FaultLevel::kDefect},
+     kMaybeUnaffected},
     {{"other_server_responds", "its DNS engine has failed, and another program responds in its place",
       "Find out which program holds its port 53.", "PiholeDnsEngineFailed", FaultLevel::kDefect},
      kMaybeUnaffected},
@@ -449,7 +449,8 @@ std::vector<Diagnosis> DiagnosesOf(const CauseFacts& facts) {
   add_if(degradation.low_space, kLowSpace);
   if (std::optional<Diagnosis> of_api = OfApi(facts)) all.push_back(std::move(*of_api));
   add_if(facts.known.blocking == Blocking::kFailure && facts.known.answered, kOtherServerResponds);
-  add_if(upkeep.api_path_fails && facts.state == PiholeState::kOk, kApiPathFails);
+  if (!upkeep.unwatched.empty() && facts.state == PiholeState::kOk)
+    all.push_back({.cause = &kCauses[kApiPathFails], .detail = Joined(upkeep.unwatched)});
   add_for(upkeep.drift, kSettingsDiffer);
   add_if(upkeep.lists_old, kListsOld);
   if (!upkeep.failing_lists.empty())

@@ -36,7 +36,7 @@ struct Degradation {
 
 // The faults that only the API shows.
 struct Upkeep {
-  bool api_path_fails = false;
+  std::vector<std::string> unwatched;  // Each subject with the path of the API that keeps failing.
   std::vector<std::string> drift;
   bool lists_old = false;
   std::vector<std::string> failing_lists;

@@ -143,7 +143,7 @@ tests:
     input_series:
       - {series: 'pihole_state{pihole="a",state="ok",instance="x"}', values: 1x40}
       - {series: 'pihole_state{pihole="b",state="ok",instance="x"}', values: 1x40}
-      - {series: 'pihole_api_endpoint_up{pihole="a",path="/api/info/messages",instance="x"}', values: 1x3 0x36}
+      - {series: 'pihole_api_endpoint_up{pihole="a",path="/api/stats/summary",instance="x"}', values: 1x3 0x36}
       - {series: 'pihole_api_endpoint_up{pihole="b",path="/api/config",instance="x"}', values: 1x3 0x9 1x26}
       - {series: 'pihole_api_endpoint_up{pihole="b",path="/api/info/sensors",instance="x"}', values: 0x40}
     alert_rule_test:
@@ -151,6 +151,6 @@ tests:
       - eval_time: 30m
         alertname: PiholeApiDead
         exp_alerts:
-          - exp_labels: {pihole: a, path: /api/info/messages, severity: warning, priority: P2, component: dns, site: all}
+          - exp_labels: {pihole: a, path: /api/stats/summary, severity: warning, priority: P2, component: dns, site: all}
             exp_annotations:
-              summary: "a: DNS is up, but its API fails for /api/info/messages"
+              summary: "a: DNS is up, but its API fails for /api/stats/summary"

@@ -43,7 +43,11 @@ void CurrentPoll::AddSensors(Duration interval) {
 
 void CurrentPoll::AddLimitedClients() {
   auto ask = [this](const Deadline& end, ApiSnapshot& snapshot) {
-    const auto get = [&](const std::string& path) { return Get(path, end, kMaxBytes); };
+    const auto get = [&](const std::string& path) {
+      auto answer = Get(path, end, kMaxBytes);
+      if (!ended_) snapshot.paths[path.substr(0, path.find('?'))] = PartOf(answer.ok(), fast_);
+      return answer;
+    };
     auto clients = limited_.Poll(*snapshot.messages.value, get, Clock::now());
     if (!clients.ok()) return clients.status();
     snapshot.limited = PartOf(*std::move(clients), fast_);

@@ -8,6 +8,23 @@ namespace {
 // It outlasts the pause after a login that a crash has interrupted.
 constexpr Duration kApiRecovery = std::chrono::seconds(90);
 
+// The paths of the API that an alert depends on, and what each shows. The rule PiholeApiDead lists them, too.
+constexpr std::pair<const char*, const char*> kPathsOfAlerts[] = {
+    {"/api/dns/blocking", "disabled blocking"},
+    {"/api/stats/summary", "the age of the lists"},
+    {"/api/info/ftl", "restarts"},
+    {"/api/info/messages", "warnings"},
+    {"/api/auth/sessions", "sessions"},
+    {"/api/lists", "lists"},
+    {"/api/config", "settings"},
+    {"/api/groups", "groups"},
+    {"/api/clients", "the groups of clients"},
+    {"/api/domains", "domains"},
+    {"/api/stats/top_clients", "rate-limited routers"},
+    {"/api/info/client", "rate-limited routers"},
+    {"/api/queries", "rate-limited routers"},
+};
+
 Resolving CountResolving(const auto& snapshots) {
   Resolving count;
   for (const PiholeSnapshot& each : snapshots) {
@@ -77,7 +94,8 @@ Upkeep Piholes::UpkeepOf(const std::string& pihole, const ApiFacts& facts, const
   const ApiSnapshot& api = facts.snapshot();
   const PiholeObjectives& objectives = options_.objectives;
   Upkeep upkeep;
-  upkeep.api_path_fails = facts.KeepsFailing("/api/info/messages", now.at) || facts.KeepsFailing("/api/config", now.at);
+  for (const auto& [path, subject] : kPathsOfAlerts)
+    if (facts.KeepsFailing(path, now.at)) upkeep.unwatched.push_back(std::string(subject) + " at " + path);
   upkeep.drift = drift_.Overdue(pihole, objectives.drift_seconds, now);
   if (const QuerySummary* summary = api.summary.Fresh(now.at); summary != nullptr && summary->gravity_update_unix)
     upkeep.lists_old = now.unix_seconds - *summary->gravity_update_unix > objectives.gravity_age_seconds;

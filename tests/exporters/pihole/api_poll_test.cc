@@ -1,5 +1,6 @@
 #include <gtest/gtest.h>
 
+#include "common/dns/client.h"
 #include "tests/exporters/pihole/api_polls.h"
 
 // What a poll asks, and what a fault of a part or of all of it comes to.
@@ -135,6 +136,20 @@ TEST(ApiPoll, AFaultOfOneAnswerCostsItsPartAlone) {
       EXPECT_EQ(look.state, ApiState::kOk) << fault << path << polls.status;
       polls.poll->Leave(Deadline::In(1s));
     }
+  }
+}
+
+TEST(ApiPoll, NotesAFailureToFollowUpARateLimit) {
+  FakePihole fake(kPassword);
+  fake.Tell(R"({"rate_limit": [1, 3600]})");
+  const DnsQuery query{.question = {"example.org"}};
+  AskDnsTogether({"127.0.0.1", fake.dns_port()}, {query, query, query}, Deadline::In(20s));
+  Polls polls(fake);
+  for (const bool is_served : {true, false}) {
+    if (!is_served) fake.Tell(R"({"faults": {"/api/queries": "500"}})");
+    const ApiLook look = polls.Poll();
+    EXPECT_EQ(look.state, ApiState::kOk) << polls.status;
+    EXPECT_EQ(*look.snapshot->paths.at("/api/queries").value, is_served);
   }
 }
 

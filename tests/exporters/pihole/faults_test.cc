@@ -65,7 +65,8 @@ objectives: {drift: 1m}
     Blocking blocking = Blocking::kEnabled;
     std::vector<ListAnswer> lists = {};
     std::string dnssec = "false", group = "Default";
-    bool config_is_served = true, gravity_failed = false;
+    std::string failing_path = {};
+    bool gravity_failed = false;
     double started_at = -1000;
     std::optional<double> timer_seconds = {};
   };
@@ -81,7 +82,9 @@ objectives: {drift: 1m}
     api.lists = PartAt(at_, contents.lists, 1min);
     api.settings = PartAt(at_, PiholeSettings{{"dns.dnssec", contents.dnssec}}, 5min);
     api.config = PartAt(at_, FingerprintsOf({{"groups", {contents.group}}}), 5min);
-    api.paths["/api/config"] = PartAt(at_, contents.config_is_served, 5min);
+    for (const char* path : {"/api/config", "/api/dns/blocking", "/api/stats/summary", "/api/lists", "/api/groups",
+                             "/api/auth/sessions", "/api/queries", "/api/info/sensors", "/api/network/gateway"})
+      api.paths[path] = PartAt(at_, path != contents.failing_path, 5min);
     return api;
   }
 
@@ -337,11 +340,23 @@ TEST_F(PiholeFaults, DifferingSettingsAndComponentsAreExportedApart) {
 }
 
 TEST_F(PiholeFaults, AFailingPathCountsAfterFifteenMinutesAsInItsRule) {
-  b_.config_is_served = false;
-  Run(840);
-  EXPECT_THAT(Causes(), IsEmpty());
-  Run(60);
-  EXPECT_THAT(Causes(), ElementsAre("b api_path_fails PiholeApiDead"));
+  for (const char* path : {"/api/config", "/api/dns/blocking", "/api/stats/summary", "/api/lists", "/api/groups",
+                           "/api/auth/sessions", "/api/queries"}) {
+    b_.failing_path = path;
+    Run(840);
+    EXPECT_THAT(Causes(), IsEmpty()) << path;
+    Run(60);
+    EXPECT_THAT(Causes(), ElementsAre("b api_path_fails PiholeApiDead")) << path;
+    EXPECT_THAT(RowOf(Card(), "b"), HasSubstr(path));
+  }
+}
+
+TEST_F(PiholeFaults, AContainerMayLackSensorsAndRoutes) {
+  for (const char* path : {"/api/info/sensors", "/api/network/gateway"}) {
+    b_.failing_path = path;
+    Run(1200);
+    EXPECT_THAT(Causes(), IsEmpty()) << path;
+  }
 }
 
 TEST_F(PiholeFaults, UnreadableListsCountWhileCachedNamesAreStillBlocked) {
