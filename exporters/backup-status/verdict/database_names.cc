@@ -65,11 +65,6 @@ void NameDatabases(Inventory& inventory, const BackupOptions& options) {
     if (name.empty()) name = options.name;
     database.names = {name, database.files.front()->name, database.files.back()->name};
     for (Item* file : database.files) file->name = name;
-    if (options.files.transient.empty()) continue;
-    const std::string& last = database.files.back()->file->name;
-    const std::string with_zone = KeysOf(options.files.names, last, FileNames::kKeepZones).name;
-    if (with_zone != KeysOf(options.files.names, last).name)
-      database.names.insert(inventory.database_names.emplace_back(with_zone));
   }
   for (const std::string& pattern : options.files.transient)
     for (const NamedDatabase* database : DatabasesMatching(pattern, databases))

@@ -717,11 +717,9 @@ TEST(SummerTime, TheStateOfAnEarlierReleaseRaisesNothing) {
 }
 
 TEST(SummerTime, ANameWithItsZoneStaysTransient) {
-  for (const char* transient : {"jobs", "jobs__UTC"}) {
-    Job job(kDaily + ("transient: " + std::string(transient) + ", "));
-    job.Nights(3, {{"shop_@_UTC.sql"}, {"jobs_@_UTC.sql"}});
-    EXPECT_EQ(job.Nights(1, {{"shop_@_UTC.sql"}, {"jobs_@_UTC.sql", 0}}), "") << transient;
-  }
+  Job job(kDaily + std::string("transient: jobs, "));
+  job.Nights(3, {{"shop_@_UTC.sql"}, {"jobs_@_UTC.sql"}});
+  EXPECT_EQ(job.Nights(1, {{"shop_@_UTC.sql"}, {"jobs_@_UTC.sql", 0}}), "");
 }
 
 TEST(DataSize, ShowsWhetherThereIsAnyRowOrKey) {
