@@ -32,6 +32,7 @@ struct WalArchive {
   std::uint64_t server_system_id = 0;     // According to the server, or 0.
   bool switches_in_time = false;          // The server is a primary whose archive_timeout is within wal.max_age.
   std::optional<double> archive_timeout;  // In seconds. Unknown unless the server is a primary.
+  bool is_only_listed = false;            // The exporter may not read its files.
 };
 
 struct WalChain {

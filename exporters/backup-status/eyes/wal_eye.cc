@@ -4,6 +4,7 @@
 #include <map>
 #include <utility>
 
+#include "common/system/errors.h"
 #include "common/text/strings.h"
 #include "exporters/backup-status/eyes/command.h"
 #include "exporters/backup-status/eyes/decoder.h"
@@ -36,6 +37,12 @@ int ClusterOf(std::string_view name, bool is_history) {
   if (dash == folder.npos || dash == 0 || folder.substr(0, dash).find_first_not_of("0123456789.") != folder.npos)
     return 0;
   return ParseExact<int>(folder.substr(dash + 1)).value_or(0);
+}
+
+// Archived files are usually private, and the manual asks only for the right to list them. A bucket reports a denied
+// object as missing, and one in an archive storage class as unimplemented.
+bool IsClosedByDesign(const absl::Status& read) {
+  return absl::IsPermissionDenied(read) || absl::IsNotFound(read) || absl::IsUnimplemented(read);
 }
 
 constexpr std::size_t kWalHeaderBytes = 40;
@@ -97,6 +104,7 @@ WalEye::Header WalEye::HeaderOf(const BackupFile& segment, const Deadline& deadl
   // Some compressions yield nothing before the end of a large block.
   for (const std::size_t bytes : {128 << 10, 4 << 20}) {
     const auto start = source_->ReadStart(segment.name, bytes, deadline);
+    read_status_.Update(start.status());
     if (!start.ok()) return {};
     auto keep = [&](std::string_view piece) { header += piece.substr(0, kWalHeaderBytes - header.size()); };
     if (const auto decoder = DecoderFor(segment.name, *start))
@@ -178,10 +186,13 @@ absl::StatusOr<WalArchive> WalEye::Read(const Deadline& deadline) {
       archive.branches.insert(*known);
     } else if (auto text = source_->ReadSmall(file.name, deadline); text.ok()) {
       if (const auto history = ParseWalHistory(*text); !history.empty()) archive.branches[timeline] = history.back();
+    } else {
+      read_status_.Update(text.status());
     }
     if (!archive.branches.contains(timeline)) archive.opaque_histories.insert(timeline);
   }
   branches_ = archive.branches;
+  archive.is_only_listed = IsClosedByDesign(read_status_);
   return archive;
 }
 
@@ -203,23 +214,27 @@ absl::StatusOr<std::uint64_t> WalEye::QueryServer(const Deadline& deadline) {
   if (hides_system_id) return *position;
   const auto id =
       RunProgram({"psql", "-XAtqw", "-d", options_.server, "-c", kSystemId}, 1000, deadline.AtMost(kQueryTimeout));
+  system_id_status_ = id.status();
   if (id.ok()) server_system_id_ = static_cast<std::uint64_t>(ParseExact<std::int64_t>(Trim(*id)).value_or(0));
   return *position;
 }
 
 Next WalEye::Look(const Deadline& deadline) {
   const Instant begin = Clock::now();
+  read_status_ = system_id_status_ = absl::OkStatus();
   // The server is queried first, so that segments archived during the listing do not count as waiting.
   absl::StatusOr<std::uint64_t> position = 0;
   if (!options_.server.empty()) position = QueryServer(deadline);
   auto archive = Read(deadline);
   WalLook look{archive.status(), nullptr, position.status()};
+  if (!IsClosedByDesign(read_status_)) look.status.Update(read_status_);
+  if (!system_id_status_.ok()) look.server_status = Named("the system identifier", system_id_status_);
   if (archive.ok() && !options_.server.empty() && position.ok()) archive->written = *position / archive->segment_bytes;
   // The first segment after an idle time may be on its way, and must be seen to arrive before BackupWalOld fires.
   const bool has_moved = archive.ok() && std::exchange(written_, archive->written) != archive->written;
   const bool has_woken = has_moved && Now::Read().unix_seconds - archive->newest > Seconds(options_.max_age);
   if (archive.ok()) look.archive = std::make_shared<const WalArchive>(*std::move(archive));
-  const absl::Status status = look.status.ok() ? position.status() : look.status;
+  const absl::Status status = look.status.ok() ? look.server_status : look.status;
   board_->Post({{"wal", begin, Clock::now()}, std::move(look)});
   return {status, begin + (has_woken ? std::min(options_.interval, kRecheckAfter) : options_.interval)};
 }

@@ -31,6 +31,8 @@ class WalEye : public Collector {
   const std::unique_ptr<Source> source_;
   std::optional<std::uint64_t> server_bytes_;  // The segment size according to the server.
   std::uint64_t server_system_id_ = 0;
+  // The errors of this poll that leave the listing and the server's position usable.
+  absl::Status read_status_, system_id_status_;
   bool switches_in_time_ = false;                      // As in WalArchive.
   std::optional<double> archive_timeout_;              // Likewise.
   std::optional<std::uint64_t> written_;               // Likewise, as of the previous poll.

@@ -105,6 +105,11 @@ std::vector<Caveat> CaveatsOf(const BackupSnapshot& backup) {
   if (NeedsUnwatchedWal(backup))
     caveats.push_back({"Not checked", "These backups restore only with the WAL archive. Configure it as `wal`.",
                        "the WAL that a backup needs is not checked"});
+  if (backup.is_wal_only_listed)
+    caveats.push_back(
+        {"Not checked",
+         "The exporter can list the WAL archive, but not read its files. So it may miss the WAL of another "
+         "cluster, or a history file that a test restore has left."});
   if (IsWalStartUnknown(backup))
     caveats.push_back({"Not checked",
                        "The WAL archive may not reach back to " + backup.last_run.value().file.file.name +

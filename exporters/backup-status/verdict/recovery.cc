@@ -209,6 +209,7 @@ void EvaluateRecovery(const std::vector<Item>& items, const NewestRun& run, cons
   if (options.wal) snapshot.wal_max_age = MaxAgeOfWal(*options.wal, sources);
   if (const auto archive = sources.wal.Current(now); archive && options.wal) {
     snapshot.archive_timeout = archive->archive_timeout;
+    snapshot.is_wal_only_listed = archive->is_only_listed;
     snapshot.wal = FollowWal(*archive, BaseBackupsOf(items, snapshot, sources, *archive), Seconds(options.wal->grace),
                              *sources.wal.read_at());
   }

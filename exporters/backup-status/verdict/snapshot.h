@@ -150,6 +150,7 @@ struct BackupSnapshot {
   std::optional<WalChain> wal;
   double wal_max_age = 0;                 // In seconds: wal.max_age, or wal.grace while a completed segment is overdue.
   std::optional<double> archive_timeout;  // As in WalArchive.
+  bool is_wal_only_listed = false;        // Likewise.
 };
 
 // The past of one backup, for the list of events and the availability history.

@@ -1,5 +1,6 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
+#include <sys/fsuid.h>
 
 #include <filesystem>
 
@@ -225,20 +226,20 @@ class WalFolderTest : public testing::Test {
     if (bytes > 0) std::filesystem::resize_file(path, bytes);  // sparse
     std::filesystem::last_write_time(path, begin_ + std::chrono::seconds(++files_));
   }
+  WalLook Poll() {
+    WalOptions options;
+    options.source.directory = directory_.path();
+    options.segment_bytes = 16 << 20;
+    options.server = server_;
+    auto recorder = std::make_shared<RecordingBoard>();
+    WalEye(recorder, options).Look(Deadline::In(std::chrono::seconds(20)));
+    return std::get<WalLook>(recorder->last->seen);
+  }
   // What a new eye sees: missing segments, the first of them, and of how many bytes each is.
   using Seen = std::tuple<std::uint64_t, std::string, std::uint64_t>;
   Seen Look() {
-    BackupOptions options;
-    options.name = "orders";
-    options.wal.emplace();
-    options.wal->source.directory = directory_.path();
-    options.wal->segment_bytes = 16 << 20;
-    options.wal->server = server_;
-    auto recorder = std::make_shared<RecordingBoard>();
-    WalEye(recorder, *options.wal).Look(Deadline::In(std::chrono::seconds(20)));
     written_.reset();
-    auto* look = recorder->last ? std::get_if<WalLook>(&recorder->last->seen) : nullptr;
-    const auto archive = look != nullptr ? look->archive : nullptr;
+    const auto archive = Poll().archive;
     auto chain = archive ? FollowWal(*archive, {}, 0, 1e12) : std::nullopt;
     EXPECT_TRUE(chain);
     if (archive) written_ = archive->written;
@@ -270,6 +271,50 @@ TEST_F(WalFolderTest, TheServersSegmentSizeTakesPrecedence) {
   EXPECT_EQ(Look(), Seen(0, "", 16 << 20));
   EXPECT_EQ(written_, std::nullopt);
   setenv("PATH", path.c_str(), 1);
+}
+
+TEST_F(WalFolderTest, AFailedQueryForTheSystemIdentifierIsReported) {
+  TemporaryDirectory programs;
+  const std::string path = getenv("PATH");
+  setenv("PATH", (programs.path() + ":" + path).c_str(), 1);
+  server_ = "host=db";
+  Put(WalName(1, 1, 16 << 20) + ".zst");
+  // A provider may have revoked the function, and the server then says so.
+  for (const std::string may_call : {"t", "f"}) {
+    WriteText(
+        programs / "psql",
+        "#!/bin/sh\ncase $* in *system_identifier*) exit 1;; esac\necho '33554432|16777216|0|" + may_call + "'\n");
+    std::filesystem::permissions(programs / "psql", std::filesystem::perms::owner_all);
+    const WalLook look = Poll();
+    EXPECT_EQ(look.server_status.ok(), may_call == "f") << look.server_status;
+    EXPECT_EQ(look.archive->written, 2u);
+  }
+  setenv("PATH", path.c_str(), 1);
+}
+
+TEST_F(WalFolderTest, AFileThatCannotBeReadIsReported) {
+  Put(WalName(1, 1, 16 << 20) + ".zst");
+  EXPECT_TRUE(Poll().status.ok());
+  Put("00000002.history", 5 << 20);  // It exceeds the limit for such a file.
+  const WalLook look = Poll();
+  EXPECT_FALSE(look.status.ok());
+  EXPECT_EQ(look.archive->segments.size(), 1u);
+}
+
+TEST_F(WalFolderTest, PrivateSegmentsAreOnlyANote) {
+  const std::string segment = WalName(1, 1, 16 << 20) + ".zst";
+  Put(segment);
+  EXPECT_FALSE(Poll().archive->is_only_listed);
+  std::filesystem::permissions(directory_.path(), std::filesystem::perms::all);
+  std::filesystem::permissions(directory_ / segment, std::filesystem::perms::none);
+  const auto user = static_cast<uid_t>(setfsuid(65534));  // This takes away the privileges of root.
+  const WalLook look = Poll();
+  setfsuid(user);
+  EXPECT_TRUE(look.status.ok()) << look.status;
+  Watched watched("backups: [{name: a, wal: {directory: /wal}}]");
+  watched.Post(1, look);
+  const std::vector<Caveat> caveats = CaveatsOf(watched.backup.Snapshot(HourNow(1)));
+  EXPECT_EQ(caveats.size(), 1u);
 }
 
 TEST_F(WalFolderTest, TheSegmentSizeIsInferredFromTheFiles) {
