@@ -109,10 +109,26 @@ const Cause kAnchorFails{"anchor_fails", "this anchor does not respond", "", "Si
 const Cause kTargetsSkipped{"targets_skipped", "a file is skipped wholly or in part, because it has errors",
                             "Correct the file. The log names each error.", "SiteNeedsAttention", FaultLevel::kDefect};
 
+constexpr char kAllowExporter[] = "Allow queries from this host at the resolver, or configure another resolver.";
+const Cause kResolverRefuses{"resolver_refuses", "refuses the queries of this exporter", kAllowExporter,
+                             "SiteNobodyLooking", FaultLevel::kDanger};
+const Cause kResolverUnwatched{"resolver_unwatched",
+                               "has begun to refuse the queries of this exporter, so its clients are not watched",
+                               kAllowExporter, "SiteNeedsAttention", FaultLevel::kDefect};
+const Cause kNeedUnwatched{
+    "need_unwatched", "its response does not report the health of one of its needs, which is therefore not watched",
+    "Compare the paths under needs with the response of the public URL.", "SiteNeedsAttention", FaultLevel::kDefect};
+const Cause kAddressUnwatched{
+    "address_unwatched", "the requests to one of its addresses are inconclusive, so that address is not watched",
+    "Let that address admit the exporter. The log has the error.", "SiteNeedsAttention", FaultLevel::kDefect};
+const Cause kAnchorUnwatched{"anchor_unwatched",
+                             "the exporter cannot send a request to this anchor, so it is not watched",
+                             "Correct the anchor, or allow the exporter to ping. The log has the error.",
+                             "SiteNeedsAttention", FaultLevel::kDefect};
+
 namespace {
 
 constexpr char kCheckRecord[] = "Check that the record still exists at your DNS provider.";
-constexpr char kAllowExporter[] = "Allow queries from this host at the resolver, or configure another resolver.";
 
 const Cause kNameGone{"name_gone", "reports that the public name does not exist", kCheckRecord, "SiteUnreachable",
                       FaultLevel::kOutage};
@@ -131,8 +147,6 @@ const Cause kResolverTimesOut{"resolver_silent", "does not respond", "", "SiteRe
 const Cause kResolverNeverResponded{"never_answered",
                                     "has never responded to this exporter, but may serve its own clients",
                                     kAllowExporter, "SiteNobodyLooking", FaultLevel::kDanger};
-const Cause kResolverRefuses{"resolver_refuses", "refuses the queries of this exporter", kAllowExporter,
-                             "SiteNobodyLooking", FaultLevel::kDanger};
 const Cause kResolverDeniesAll{"resolver_denies_all", "has no address for any name",
                                "Check that resolver and its upstreams.", "SiteClientsNotServed", FaultLevel::kOutage};
 const Cause kDestinationFails{"site_fails", "sends clients to a site that does not serve them", "", "SiteUnreachable",

@@ -16,6 +16,8 @@ const Cause& FaultOfPath(const Cause& why, bool others_serve);
 // `has_responded` is whether the resolver has ever given a conclusive response. Null if the request passed.
 const Cause* CauseOfPath(const PathLook& look, Result result, bool has_responded);
 
+// For a resolver that responds with REFUSED.
+extern const Cause kResolverRefuses;
 // For a site that is up.
 extern const Cause kAddressFails, kSomeRequestsFail, kSlow, kStandbyNotReady, kProviderCheckFails;
 // For a standby that lacks only what its promotion will provide, and for the clients that are sent there.
@@ -34,6 +36,8 @@ extern const Cause kOtherAddressFails, kOwnNetworkFails, kPagingCheckFails, kChe
     kCertificateOverdue, kCheckIsSlow;
 // For the exporter's other sources.
 extern const Cause kTunnelDown, kTunnelTooNarrow, kTunnelsUnwatched, kAnchorFails, kTargetsSkipped;
+// For a measurement that keeps failing while the others succeed.
+extern const Cause kNeedUnwatched, kAddressUnwatched, kResolverUnwatched, kAnchorUnwatched;
 // For an authoritative name server that differs from another one.
 extern const Cause kNameServerKeepsFailedSite, kNameServerLacksName, kNameServerDisagrees, kNameServerFails;
 // For each authoritative name server, while caches or other servers still serve the clients.

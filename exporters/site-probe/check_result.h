@@ -53,6 +53,7 @@ struct CheckResult {
   Duration allowance = {};       // What the distance of the server adds to the check's timeout.
   // The paths of the needed dependencies that are reported as down. The verdict decides whether that fails the check.
   std::vector<std::string> lacks = {};
+  std::vector<std::string> unreported_needs = {};  // The paths of those whose state the response does not report.
 
   bool responded() const { return status > 0 || certificate; }  // The server responded, whatever that proves.
   bool passed() const { return reason == Reason::kPassed; }

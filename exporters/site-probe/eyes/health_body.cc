@@ -137,7 +137,10 @@ HealthBody ReadHealthBody(const HttpCheck& check, const std::string& body) {
   HealthBody read;
   constexpr std::string_view kByteOrderMark = "\xEF\xBB\xBF";
   auto json = Json::Parse(body.starts_with(kByteOrderMark) ? body.substr(kByteOrderMark.size()) : body);
-  if (!json.ok()) return read;
+  if (!json.ok()) {
+    read.unreported_needs = check.needs;
+    return read;
+  }
   read.json = true;
   for (auto& expected : check.json) {
     read.differs = Difference(expected, JsonAt(json->view(), expected.path));
@@ -150,7 +153,9 @@ HealthBody ReadHealthBody(const HttpCheck& check, const std::string& body) {
     else if (read.unreported.empty())
       read.unreported = path;
   }
-  for (auto& path : check.needs)
-    if (IsHealthy(JsonAt(json->view(), path)) == false) read.lacks.push_back(path);
+  for (auto& path : check.needs) {
+    const std::optional<bool> healthy = IsHealthy(JsonAt(json->view(), path));
+    if (healthy != true) (healthy ? read.lacks : read.unreported_needs).push_back(path);
+  }
   return read;
 }

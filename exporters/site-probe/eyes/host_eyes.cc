@@ -22,7 +22,9 @@ Next AnchorEye::Look(const Deadline& due) {
   const auto [begin, deadline] = BeginPoll(*board_, eye, due);
   const CheckResult result = Try(check_, network_, deadline, nullptr, allowance_);
   allowance_ = result.allowance;
-  const PollOutcome outcome = OutcomeOf(result.reason);
+  // A name that does not exist, such as a mistyped one, has sent no request outside. A DNS anchor's reply has records.
+  const bool has_no_address = result.reason == Reason::kNameNotFound && !result.wire.records;
+  const PollOutcome outcome = has_no_address ? PollOutcome::kLocalError : OutcomeOf(result.reason);
   // An error response or a refused connection proves the network as well as a success does.
   const Tri responded = outcome == PollOutcome::kLocalError ? Tri() : Tri(outcome != PollOutcome::kSilent);
   board_->Post({{eye, begin, Clock::now()}, AnchorLook{check_.name, responded}});

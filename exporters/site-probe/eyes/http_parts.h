@@ -72,5 +72,7 @@ struct HealthBody {
   std::string unreported;  // The first dependency whose state the response does not report.
   // Those of the check's `needs` that are reported as unhealthy.
   std::vector<std::string> lacks;
+  // Those whose state is not reported.
+  std::vector<std::string> unreported_needs;
 };
 HealthBody ReadHealthBody(const HttpCheck& check, const std::string& body);

@@ -84,6 +84,7 @@ void JudgeJson(const HttpCheck& check, const HttpReply& reply, CheckResult& resu
   HealthBody health = ReadHealthBody(check, reply.body);
   result.dependencies = std::move(health.dependencies);  // A 503 response reports them, too.
   result.lacks = std::move(health.lacks);
+  result.unreported_needs = std::move(health.unreported_needs);
   if (!result.passed() || !ExpectsJson(check)) return;
   if (!health.json) {
     result.reason = reply.truncated && BeginsLikeJson(reply.body) ? Reason::kLongBody : Reason::kNotJson;

@@ -43,6 +43,8 @@ std::optional<Attempt> AddressTracker::Observe(const std::string& address, Attem
   const bool reached = result.outcome() != PollOutcome::kLocalError && result.outcome() != PollOutcome::kSilent;
   state.testable = attempt.result != Result::kVoid || (reached && !maybe_internal);
   state.has_served = state.has_served || attempt.result == Result::kOk;
+  const bool is_inconclusive = attempt.result == Result::kVoid && (state.testable || state.has_served);
+  state.inconclusive = is_inconclusive ? std::min(state.inconclusive + 1, kFailuresUntilDown) : 0;
 
   // If the address served this request before and another one still does, a rejection is not aimed at the exporter.
   // Rate limits are the exception, because each address may have its own.
@@ -80,6 +82,13 @@ std::set<std::string> AddressTracker::Broken() const {
   for (auto& [name, address] : addresses_)
     if (address.up.IsNo() && AnyUp()) broken.insert(name);
   return broken;
+}
+
+std::vector<std::string> AddressTracker::Unwatched() const {
+  std::vector<std::string> unwatched;
+  for (auto& [name, address] : addresses_)
+    if (address.up.IsUnknown() && address.inconclusive == kFailuresUntilDown && AnyUp()) unwatched.push_back(name);
+  return unwatched;
 }
 
 std::vector<std::pair<std::string, bool>> AddressTracker::States() const {

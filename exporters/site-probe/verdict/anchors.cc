@@ -63,8 +63,10 @@ bool Anchors::Isolated() const {
 
 AnchorsSnapshot Anchors::Snapshot() const {
   AnchorsSnapshot snapshot;
-  for (auto& [name, anchor] : anchors_)
+  for (auto& [name, anchor] : anchors_) {
+    if (!anchor.testable) snapshot.untestable.push_back(name);
     if (anchor.testable && !anchor.polls.empty()) snapshot.up[name] = anchor.polls.back().responded;
+  }
   if (!anchors_.empty()) snapshot.isolated = Isolated();
   return snapshot;
 }

@@ -79,8 +79,35 @@ void RecallLastFailures(std::vector<CheckSnapshot>& checks) {
       check.causes = {{.cause = &kCheckFailsOften, .wording = check.last_failure}};
 }
 
-std::vector<Found> OtherFaults(const SitesOptions& options, const SitesSnapshot& snapshot) {
+// The measurements that keep failing, and that no other fault reports.
+std::vector<Found> UnwatchedParts(const SitesOptions& options, const SitesSnapshot& snapshot) {
   std::vector<Found> faults;
+  for (auto& site : snapshot.sites) {
+    if (!site.unwatched_addresses.empty())
+      faults.push_back({.cause = &kAddressUnwatched, .who = site.name, .detail = Joined(site.unwatched_addresses)});
+    // A standby may lack its needs anyway.
+    const CheckSnapshot& check = site.public_check();
+    if (check.up.IsYes() && snapshot.ReceivesClients(site) && !check.last->unreported_needs.empty())
+      faults.push_back({.cause = &kNeedUnwatched, .who = site.name, .detail = Joined(check.last->unreported_needs)});
+  }
+  // A resolver that has always refused this exporter may be meant for the one on another site.
+  for (auto& path : snapshot.paths) {
+    const bool is_lost = path.up.IsUnknown() && path.why.cause == &kResolverRefuses && path.has_responded;
+    if (is_lost && !snapshot.all_clients_up.IsUnknown()) faults.push_back({&kResolverUnwatched, path.resolver});
+  }
+  const std::vector<std::string>& untestable = snapshot.anchors.untestable;
+  for (auto& anchor : options.anchors) {
+    // Such an anchor is there to show whether this host has IPv6.
+    const bool is_for_ipv6 = anchor.ip_version == 6 || IpVersionOf(HostOf(anchor)) == 6;
+    const bool is_excused = is_for_ipv6 && untestable.size() < options.anchors.size();
+    if (std::ranges::count(untestable, anchor.name) > 0 && !is_excused)
+      faults.push_back({&kAnchorUnwatched, anchor.name});
+  }
+  return faults;
+}
+
+std::vector<Found> OtherFaults(const SitesOptions& options, const SitesSnapshot& snapshot) {
+  std::vector<Found> faults = UnwatchedParts(options, snapshot);
   const auto add = [&](const Cause* cause, const std::string& who) { faults.push_back({cause, who}); };
   const auto add_any = [&](const std::optional<Found>& found, const std::string& who) {
     if (found) faults.push_back({found->cause, who, found->judged_as, found->wording});

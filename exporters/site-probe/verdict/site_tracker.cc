@@ -85,6 +85,7 @@ SiteSnapshot SiteTracker::Snapshot(const SiteOptions& options, const Now& now) c
   if (const std::optional<std::string>& need = needs_.awaited())
     site.awaits_promotion = {.cause = &kAwaitsPromotion, .who = name(), .wording = LackInWords(*need)};
   site.fails_users = needs_.fails_users();
+  site.unwatched_addresses = addresses_.Unwatched();
   site.is_held_out_of_dns = now.at < held_out_of_dns_until_;
   for (auto& address : addresses_.Broken()) {
     const auto own = address_failures_.find(address);

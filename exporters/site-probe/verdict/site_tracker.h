@@ -124,6 +124,9 @@ class AddressTracker {
 
   // The foreign addresses that fail, and the site's own that fail while another one is up.
   std::set<std::string> Broken() const;
+  // The site's own addresses whose requests keep proving nothing. One that this host has never reached, for example
+  // without IPv6, is not among them.
+  std::vector<std::string> Unwatched() const;
   // See SiteSnapshot::address_up.
   std::vector<std::pair<std::string, bool>> States() const;
 
@@ -131,6 +134,7 @@ class AddressTracker {
   struct Address {
     Tri up;  // Turns to no after as many consecutive failures as a site needs.
     int failures = 0;
+    int inconclusive = 0;  // Consecutive attempts that should have proven something, and did not.
     bool has_served = false;
     bool testable = true;  // A request from this host can prove something.
   };

@@ -73,6 +73,7 @@ struct SiteSnapshot {
   bool fails_users = false;  // DNS leads users to such a standby.
   // It has failed the provider's check for lack of a promotion so recently that DNS need not lead there yet.
   bool is_held_out_of_dns = false;
+  std::vector<std::string> unwatched_addresses = {};  // See AddressTracker.
 
   const CheckSnapshot& public_check() const { return checks[0]; }
   const CheckSnapshot& provider_check() const { return checks[1]; }
@@ -100,6 +101,7 @@ struct PathSnapshot {
   // Of the last request that did not pass. `who` is the standby to which it was sent, if that awaited its promotion.
   Found why = {nullptr};
   std::optional<Found> repeated_outages = {};
+  bool has_responded = false;  // The resolver has given this exporter a conclusive response, also before a restart.
 };
 
 // The timeline of the last change of the record, in Unix seconds. A phase that was not observed is absent.
@@ -121,7 +123,8 @@ struct FailoverSnapshot {
 
 struct AnchorsSnapshot {
   std::map<std::string, bool> up;
-  Tri isolated;  // Whether all anchors are unreachable. Unknown if none is configured.
+  std::vector<std::string> untestable;  // The exporter could not send its last request to these.
+  Tri isolated;                         // Whether all anchors are unreachable. Unknown if none is configured.
 };
 
 struct WireguardSnapshot {

@@ -266,6 +266,7 @@ SitesSnapshot Sites::Snapshot(const Now& now) const {
                          .timeout = options_.path.timeout,
                          .target_file_messages = options_.target_files.notes};
   for (auto& [path, error] : options_.target_files.first_errors) snapshot.target_file_messages.push_back(error);
+  for (auto& path : snapshot.paths) path.has_responded = reachability_.HasResponded(path.resolver);
   // Once the clients are affected, their own paths have the cause.
   if (snapshot.name_server_faults.empty() && snapshot.all_clients_up.IsYes())
     snapshot.name_server_faults = name_servers_.CommonFailure(routing_, now.at);

@@ -107,6 +107,18 @@ TEST(HttpCheck, NamesANeededDependencyOnlyIfItIsReportedAsDown) {
   EXPECT_EQ(lacks("ok"), "");
 }
 
+TEST(HttpCheck, NamesTheNeedsThatItsResponseDoesNotReport) {
+  for (const auto& [body, unreported] : {std::pair(R"({"database":false,"redis":"ok"})", ""),
+                                         {R"({"db":true,"redis":true})", "/database"},
+                                         {R"({"database":true,"redis":"hmm"})", "/redis"},
+                                         {"<html>", "/database and /redis"}}) {
+    Peer peer(Responds(HttpResponse(200, body)));
+    HttpCheck check = CheckAt(peer);
+    check.needs = {"/database", "/redis"};
+    EXPECT_EQ(Joined(Ask(check).unreported_needs), unreported) << body;
+  }
+}
+
 // Some servers and plugins send these values, although they are no encodings.
 TEST(HttpCheck, IgnoresAnUnknownContentEncoding) {
   auto expects = [](HttpCheck c) {

@@ -307,7 +307,9 @@ defaults: {interval: 5s, timeout: 1s}
     verdict.has_outage = verdict.has_outage || OfCauses(shown, "cause_level").contains("outage");
     const bool why =
         std::any_of(report.now.rows.begin(), report.now.rows.end(), [](auto& row) { return row.first == "Why"; });
-    verdict.explained = verdict.explained && (why || grade == Grade::kGood || world.Has(kCutOff));
+    const bool names_resolver =
+        world.Has(kRefusedByOne) && std::ranges::count(report.now.faults, "b", &CardFault::subject) > 0;
+    verdict.explained = verdict.explained && (why || names_resolver || grade == Grade::kGood || world.Has(kCutOff));
   }
   return verdict;
 }
@@ -352,7 +354,10 @@ std::string Faults(const World& world) {
          Wrong("the page", verdict.page, served, false) + (verdict.explained ? "" : "No cause is told. ") +
          verdict.wrong_grade + (verdict.has_outage && served && !partly ? "A cause is a false outage. " : "") +
          (partly && sees_home && verdict.grade == Grade::kGood ? "A part fails, and the page is green. " : "") +
-         (truth == Truth::kWell && !world.Has(kSilentToIt) && verdict.grade == Grade::kWarn
+         (world.Has(kRefusedByOne) && verdict.grade == Grade::kGood
+              ? "A resolver is not watched, and the page is green. "
+              : "") +
+         (truth == Truth::kWell && !world.Has(kSilentToIt | kRefusedByOne) && verdict.grade == Grade::kWarn
               ? "All is well, and the page warns. "
               : "");
 }
