@@ -130,6 +130,8 @@ checks(replacing ${lab} ${drop_ins} alerts tests/compatibility/drop-in
   COMMAND ${tests}/compatibility/drop-in/run ${PROJECT_BINARY_DIR} PROPERTIES COST 300 PROCESSORS ${lab_slots})
 checks(replacing_exposure ${lab} ${drop_ins} packaging/healthy tests/compatibility/drop-in
   COMMAND ${tests}/compatibility/drop-in/exposure ${PROJECT_BINARY_DIR})
+checks(replacing_blackbox ${lab} exporters/site-probe tests/compatibility/drop-in
+  COMMAND ${tests}/compatibility/drop-in/blackbox ${PROJECT_BINARY_DIR})
 checks(replacing_graphs ${lab} exporters/postgres-ha exporters/redis-sentinel tests/compatibility/drop-in
   COMMAND ${tests}/compatibility/drop-in/graphs ${PROJECT_BINARY_DIR} PROPERTIES COST 100 PROCESSORS ${lab_slots})
 checks(released_pages always COMMAND ${tests}/compatibility/pages/pages_test)

@@ -42,9 +42,13 @@ HttpResponse ProbeResponse(ProbeSet& probes, const HttpRequest& request, bool di
   const std::string target = QueryParameter(request.query, "target");
   if (target.empty()) return ErrorResponse(400, "use /probe?target=NAME: /discovery lists the targets");
   if (target.starts_with(kUsualPortOnly)) return ErrorResponse(404, "unknown target: /discovery lists the targets");
-  auto page = probes.Probe(target, deadline);
+  const auto name = probes.NameOf({.target = target,
+                                   .module = QueryParameter(request.query, "module"),
+                                   .hostname = QueryParameter(request.query, "hostname")});
+  const auto page = name.ok() ? probes.Probe(*name, deadline) : name.status();
   if (page.ok()) return PageResponse(*page);
   const std::string reason(page.status().message());
+  if (absl::IsInvalidArgument(page.status())) return ErrorResponse(400, reason);
   if (!absl::IsNotFound(page.status())) return ErrorResponse(503, reason);
   return discovering ? ErrorResponse(503, kStillDiscovering) : ErrorResponse(404, reason);
 }

@@ -74,6 +74,7 @@ void ProbeSet::Set(const std::vector<Group>& groups) {
   // This copy also ensures that no prober is destroyed under the lock.
   const Entries before = entries_.With([](Entries& entries) { return entries; });
   Entries after;
+  std::shared_ptr<const ProbeIndex> index;
   for (const Group& group : groups) {
     if (!group.probes) continue;
     for (ProbeTarget& target : group.probes()) {
@@ -82,6 +83,7 @@ void ProbeSet::Set(const std::vector<Group>& groups) {
             {{"target", target.name}, {"group", group.name}});
         continue;
       }
+      if (const auto* prober = dynamic_cast<const IndexedProber*>(target.prober.get())) index = prober->index();
       const auto old = before.find(target.name);
       const bool unchanged = old != before.end() && old->second.runner->made_from() == target.made_from;
       Entry& entry = after[target.name];
@@ -90,6 +92,15 @@ void ProbeSet::Set(const std::vector<Group>& groups) {
     }
   }
   entries_.With([&](Entries& entries) { entries = std::move(after); });
+  index_.With([&](auto& current) { current = std::move(index); });
+}
+
+absl::StatusOr<std::string> ProbeSet::NameOf(const ProbeRequest& request) const {
+  const auto index = index_.With([](auto& current) { return current; });
+  const bool is_name = request.module.empty() && request.hostname.empty() &&
+                       entries_.With([&](Entries& entries) { return entries.contains(request.target); });
+  if (is_name || !index) return request.target;
+  return index->Find(request);
 }
 
 absl::StatusOr<ProbeSet::SharedPage> ProbeSet::Probe(const std::string& name, const Deadline& deadline) {
@@ -97,7 +108,8 @@ absl::StatusOr<ProbeSet::SharedPage> ProbeSet::Probe(const std::string& name, co
     const auto entry = entries.find(name);
     return entry == entries.end() ? nullptr : entry->second.runner;
   });
-  if (!runner) return absl::NotFoundError("unknown target " + JsonQuote(name) + ": /discovery lists the targets");
+  // The name is not repeated, because a job of another exporter may send a URL with a password.
+  if (!runner) return absl::NotFoundError("unknown target: /discovery lists the targets");
   return runner->Run(deadline);
 }
 

@@ -283,6 +283,8 @@ bool SitesOptions::HasResolver(ResolverRole role) const {
 
 absl::StatusOr<SitesOptions> ReadSites(Fields& fields, const TargetFileState& before) {
   SitesOptions all;
+  if (fields.Has("modules"))
+    fields.Error("modules", "is a key of blackbox_exporter: write a check for each target, with its `module`");
   Fields times = fields.Map("defaults");
   CheckDefaults defaults;
   defaults.interval = times.Time("interval", kOwnCheckInterval, 1s, 1h);

@@ -103,6 +103,7 @@ struct CheckOptions {
   bool pages = false;
   bool adapts_interval = false;      // The user has chosen none. See CheckSchedule.
   bool allows_for_distance = false;  // The user has chosen no timeout. See common/net/distance.h.
+  std::string module = {};           // The module of blackbox_exporter that it stands for in /probe. Empty for any.
   bool operator==(const CheckOptions&) const = default;
 };
 

@@ -196,6 +196,7 @@ CheckOptions ReadCommonCheckKeys(Fields& fields, const CheckDefaults& defaults) 
   check.timeout = fields.Time("timeout", defaults.timeout, 50ms, 30s);
   check.allows_for_distance = !defaults.has_chosen_timeout && !fields.Has("timeout");
   check.pages = fields.Bool("page", false);
+  check.module = fields.String("module");
   ReadCheckLabels(fields, check);
   return check;
 }

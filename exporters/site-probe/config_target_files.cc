@@ -81,11 +81,17 @@ class EntryReader {
     const bool may_be_other_kind = !entry_.Has("kind") && std::ranges::any_of(modules_, [](auto& module) {
       return !module.empty() && module.find("http") == module.npos;
     });
-    if (modules_.size() > 1 || may_be_other_kind)
+    const auto is_other = [&](auto& module) { return !module.empty() && module != pattern_.module; };
+    const bool may_differ =
+        pattern_.module.empty() ? modules_.size() > 1 || may_be_other_kind : std::ranges::any_of(modules_, is_other);
+    if (may_differ)
       Note(
           "the labels module and __param_module are ignored, and all these targets get the same check: use one file "
           "and one entry with its kind for each module");
     if (has_parameters_) Note("the labels __param_* are ignored: set the keys of the check in this entry instead");
+    if (has_instance_) Note("the label instance is ignored: with /discovery, no series will have its values");
+    if (has_relabelled_repeat_)
+      Note("a target is listed again with other labels: with /discovery, the series with those will be missing");
   }
 
  private:
@@ -107,6 +113,7 @@ class EntryReader {
     ReadCheckLabels(group, labelled, true);
     Fields labels = group.Map("labels");
     modules_.insert(labels.String("__param_module", labels.String("module")));
+    has_instance_ = has_instance_ || labels.Has("instance");
     for (auto& name : labels.Keys())
       if (name.starts_with("__param_") && name != "__param_module" && name != "__param_target") has_parameters_ = true;
 
@@ -125,7 +132,9 @@ class EntryReader {
   }
 
   void AddTarget(Fields& group, const std::string& target, CheckOptions check) {
-    if (!targets_.insert(target).second) return;  // Generated files often repeat one.
+    const auto [first, is_new] = labels_by_target_.try_emplace(target, check.labels);
+    has_relabelled_repeat_ = has_relabelled_repeat_ || !std::ranges::is_permutation(first->second, check.labels);
+    if (!is_new) return;  // Generated files often repeat one.
     check.name = NameOf(target);
     if (taken_names_.contains(check.name))
       group.Error("targets", "there is another check '" + check.name + "': set prefix");
@@ -158,9 +167,10 @@ class EntryReader {
   SitesOptions& all_;
   CheckOptions pattern_;
   std::set<std::string> taken_names_ = {kPublicCheck, kProviderCheck};
-  std::set<std::string> targets_, modules_;
+  std::set<std::string> modules_;
+  std::map<std::string, TargetLabels> labels_by_target_;
   std::map<std::string, std::size_t> last_numbers_;  // By redacted name.
-  bool has_parameters_ = false;
+  bool has_parameters_ = false, has_instance_ = false, has_relabelled_repeat_ = false;
 };
 
 }  // namespace

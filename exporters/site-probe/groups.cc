@@ -10,6 +10,7 @@
 #include "exporters/site-probe/footprint.h"
 #include "exporters/site-probe/page/page.h"
 #include "exporters/site-probe/page/show_targets.h"
+#include "exporters/site-probe/probe/check_index.h"
 #include "exporters/site-probe/probe/prober.h"
 #include "exporters/site-probe/verdict/verdict.h"
 
@@ -98,10 +99,13 @@ std::vector<Target> TargetsOf(const std::shared_ptr<SitesBoard>& board) {
 std::vector<ProbeTarget> ProbesOf(const std::shared_ptr<SitesBoard>& board) {
   const SitesOptions all = board->With([](const Sites& sites) { return sites.options(); });
   std::vector<ProbeTarget> probes;
+  const auto index = std::make_shared<CheckIndex>();
   const auto add = [&](const std::string& name, const std::string& site, const CheckOptions& check) {
     probes.push_back({name, {{"target_site", site}, {"check", LabelOfCheck(site, check.name)}}});
     std::ranges::copy(check.labels, std::back_inserter(probes.back().labels));
-    probes.back().Make<CheckProber>(board, site, check);
+    probes.back().Make<CheckProber>(board, site, check, index);
+    // A built-in check requests the public URL at one site, which is not what a job with that URL means.
+    if (!IsBuiltInCheck(check.name)) index->Add(name, check);
   };
   for (auto& site : all.sites)
     for (auto& check : site.checks) add(site.name + "/" + check.name, site.name, check);

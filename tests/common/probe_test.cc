@@ -263,9 +263,9 @@ TEST(Probe, ExplainsAWrongRequest) {
   ASSERT_TRUE(Discovers(exporter, "a"));
   for (const char* path : {"/probe", "/probe?target=", "/probe?other=a"})
     EXPECT_EQ(Ask(exporter.port(), path).code, 400) << path;
-  const Answer unknown = Ask(exporter.port(), "/probe?target=a%0Ab");
+  const Answer unknown = Ask(exporter.port(), "/probe?target=postgres://app:hunter2@db");
   EXPECT_EQ(unknown.code, 404);
-  EXPECT_EQ(unknown.body, "unknown target \"a\\nb\": /discovery lists the targets\n");
+  EXPECT_EQ(unknown.body, "unknown target: /discovery lists the targets\n");
   EXPECT_EQ(Ask(exporter.port(), "/probe?target=a", "POST").code, 405);
 }
 

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "common/scrape/probe_page.h"
-#include "common/scrape/scrape.h"
+#include "common/scrape/probe_request.h"
 #include "exporters/site-probe/verdict/verdict.h"
 
 // Adds the latest result of a check under the metric names of blackbox_exporter. Without a recent result it adds
@@ -12,10 +12,13 @@
 void ExportAsBlackbox(const CheckOptions& options, const CheckSnapshot& check, ProbePage& out);
 
 // Serves the latest result of a check, so a scrape causes no request to the checked server.
-class CheckProber : public Prober {
+class CheckProber : public IndexedProber {
  public:
-  CheckProber(std::shared_ptr<SitesBoard> board, std::string site, CheckOptions check)
-      : board_(std::move(board)), site_(std::move(site)), check_(std::move(check)) {}
+  CheckProber(std::shared_ptr<SitesBoard> board, std::string site, CheckOptions check,
+              std::shared_ptr<const ProbeIndex> index)
+      : board_(std::move(board)), site_(std::move(site)), check_(std::move(check)), index_(std::move(index)) {}
+
+  std::shared_ptr<const ProbeIndex> index() const override { return index_; }
 
   absl::Status Probe(const Deadline&, ProbePage& out) override {
     const CheckSnapshot latest =
@@ -28,4 +31,5 @@ class CheckProber : public Prober {
   const std::shared_ptr<SitesBoard> board_;
   const std::string site_;
   const CheckOptions check_;
+  const std::shared_ptr<const ProbeIndex> index_;
 };

@@ -279,6 +279,20 @@ TEST_F(TargetFiles, LabelsThatWouldChangeTheCheckAreNamed) {
   EXPECT_TRUE(warns("__param_hostname: shop", ""));
   EXPECT_FALSE(warns("module: icmp", "module: icmp", "kind: ping"));
   EXPECT_FALSE(warns("module: http_2xx", "module: http_2xx"));
+  EXPECT_TRUE(warns("module: http_401", "module: http_401", "module: http_2xx"));
+  EXPECT_FALSE(warns("module: website", "", "module: website"));
+}
+
+TEST_F(TargetFiles, WhatWouldLoseSeriesIsNamed) {
+  const auto notes = [&](const std::string& first, const std::string& second) {
+    WriteText(folder_ / "a.yml",
+              "- {targets: [a], labels: {" + first + "}}\n- {targets: [a], labels: {" + second + "}}");
+    return Read().value().target_files.notes;
+  };
+  EXPECT_THAT(notes("job: x, team: y", "team: y, job: x"), testing::IsEmpty());
+  EXPECT_THAT(notes("job: x", "job: y"), testing::ElementsAre(testing::HasSubstr("listed again")));
+  EXPECT_THAT(notes("instance: shop", ""), testing::ElementsAre(testing::HasSubstr("label instance")));
+  EXPECT_THAT(warnings_, testing::HasSubstr("label instance"));
 }
 
 TEST_F(TargetFiles, MayRelyOnRelabelling) {

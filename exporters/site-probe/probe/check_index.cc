@@ -1,0 +1,108 @@
+#include "exporters/site-probe/probe/check_index.h"
+
+#include <algorithm>
+#include <vector>
+
+#include "absl/strings/str_cat.h"
+#include "common/text/json_writer.h"
+#include "common/text/strings.h"
+
+namespace {
+
+constexpr char kDefaultModule[] = "http_2xx";  // As in blackbox_exporter.
+constexpr int kDefaultDnsPort = 53;
+
+// The words by which the names of modules usually state their kind of check. No check sends a POST or speaks gRPC.
+constexpr std::pair<std::string_view, std::string_view> kKindsByWord[] = {
+    {"http", "url"}, {"https", "url"}, {"tcp", "tcp"}, {"icmp", "ping"}, {"ping", "ping"}, {"dns", "dns"}};
+constexpr std::string_view kUnsupportedWords[] = {"post", "grpc"};
+
+// Whether the name of a module says that it is another kind of check. This can refuse a request, but never admits one.
+bool NamesOtherKind(const std::string& module, std::string_view kind) {
+  const std::string lower = AsciiLower(module);
+  std::vector<std::string_view> kinds;
+  for (const std::string_view word : SplitWords(lower, "_-. 0123456789")) {
+    if (std::ranges::count(kUnsupportedWords, word) > 0) return true;
+    for (const auto& [known, its_kind] : kKindsByWord)
+      if (word == known) kinds.push_back(its_kind);
+  }
+  return !kinds.empty() && std::ranges::count(kinds, kind) == 0;
+}
+
+// Spells out what a URL may omit. A login stays, so that such a URL equals no check's.
+std::string KeyOfUrl(std::string url) {
+  url = url.substr(0, url.find('#'));
+  if (url.substr(0, url.find('?')).find("://") == url.npos) url = "http://" + url;
+  const std::size_t authority = url.find("://") + 3;
+  const std::size_t path = std::min(url.find_first_of("/?", authority), url.size());
+  const std::string server = AsciiLower(url.substr(0, path));
+  if (server.find('@') != server.npos) return "url " + url;
+  const std::string rest = url.substr(path);
+  return absl::StrCat("url ", server.substr(0, authority), HostPortOf(server), rest.starts_with('/') ? "" : "/", rest);
+}
+
+std::string KeyOfServer(const std::string& kind, const HostPort& server) {
+  return kind + " " + AsciiLower(ToText(server));
+}
+
+struct KeyOfCheck {
+  std::string operator()(const HttpCheck& check) const { return KeyOfUrl(check.url); }
+  std::string operator()(const TcpCheck& check) const { return KeyOfServer("tcp", check.address); }
+  std::string operator()(const PingCheck& check) const { return KeyOfServer("ping", {check.host}); }
+  std::string operator()(const DnsCheck& check) const {
+    return KeyOfServer("dns", {check.server.host, check.server.port});
+  }
+};
+
+// Only the module says how a target is meant, so there is a key for each kind of check.
+std::vector<std::string> KeysOfTarget(const std::string& target) {
+  std::vector<std::string> keys = {KeyOfUrl(target)};
+  for (const auto& [kind, default_port] : {std::pair("tcp", 0), {"ping", 0}, {"dns", kDefaultDnsPort}})
+    if (const auto server = ParseHostPort(target, default_port); server.ok())
+      keys.push_back(KeyOfServer(kind, *server));
+  return keys;
+}
+
+std::string AdviceToAdd(const std::string& module, const ProbeRequest& request) {
+  return "add `{name: NAME, url: TARGET, module: " + JsonQuote(module) +
+         (request.hostname.empty() ? "" : ", headers: {Host: HOSTNAME}") +
+         "}` to `checks`, or the same with tcp, ping or dns in place of url";
+}
+
+}  // namespace
+
+void CheckIndex::Add(const std::string& name, const CheckOptions& check) {
+  const auto* http = std::get_if<HttpCheck>(&check.what);
+  const std::string key = std::visit(KeyOfCheck(), check.what);
+  by_address_.emplace(key, Entry{.name = name,
+                                 .module = check.module,
+                                 .host_header = http != nullptr ? http->host_header : "",
+                                 .kind = key.substr(0, key.find(' '))});
+}
+
+absl::StatusOr<std::string> CheckIndex::Find(const ProbeRequest& request) const {
+  const std::string module = request.module.empty() ? kDefaultModule : request.module;
+  std::vector<std::string> at_address;
+  std::vector<const Entry*> of_module, of_kind;
+  for (const std::string& key : KeysOfTarget(request.target))
+    for (auto [found, end] = by_address_.equal_range(key); found != end; ++found) {
+      const Entry& check = found->second;
+      at_address.push_back(JsonQuote(check.name));
+      if (!request.hostname.empty() && !EqualsIgnoringCase(request.hostname, check.host_header)) continue;
+      if (check.module == module) of_module.push_back(&check);
+      if (!NamesOtherKind(module, check.kind)) of_kind.push_back(&check);
+    }
+  if (of_module.size() == 1) return of_module.front()->name;
+  // Beside another check of its kind, one without `module` would get the requests of every mistyped module.
+  if (of_module.empty() && of_kind.size() == 1 && of_kind.front()->module.empty()) return of_kind.front()->name;
+
+  if (at_address.empty())
+    return absl::NotFoundError("no check has this target: " + AdviceToAdd(module, request) +
+                               ". A login belongs in the keys user and password, and not in the target");
+  const std::string checks = "the checks of this target are " + Join(at_address, ", ");
+  if (of_module.size() > 1)
+    return absl::InvalidArgumentError(checks + ", and several have the module " + JsonQuote(module) +
+                                      ": keep `module` in only one of them");
+  return absl::InvalidArgumentError(checks + ", but none is known to fit this request: set `module: " +
+                                    JsonQuote(module) + "` in the one that does, or " + AdviceToAdd(module, request));
+}

@@ -1,0 +1,99 @@
+// Tests which check a scrape job of blackbox_exporter gets.
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "common/scrape/probe_set.h"
+#include "exporters/site-probe/groups.h"
+
+namespace check_index_test {
+
+using testing::AllOf, testing::HasSubstr, testing::Not;
+
+class BlackboxRequest : public testing::Test {
+ protected:
+  void Configure(const std::string& text) {
+    Fields fields = Fields::FromText("c.yml", text);
+    groups_ = LoadSites(fields, groups_).value();
+    probes_.Set(groups_);
+  }
+  // The name of the check, or why the request is refused.
+  std::string Found(const std::string& module, const std::string& target, const std::string& hostname = "") const {
+    const auto name = probes_.NameOf({.target = target, .module = module, .hostname = hostname});
+    return name.ok() ? *name : absl::IsNotFound(name.status()) ? "unlisted" : "refused";
+  }
+
+  std::vector<Group> groups_;
+  ProbeSet probes_;
+};
+
+TEST_F(BlackboxRequest, FindsEachKindByItsAddress) {
+  Configure(R"(checks:
+  - {name: web, url: "http://shop.example/"}
+  - {name: secure, url: "https://shop.example/Ready?a=1"}
+  - {name: port, tcp: "shop.example:80"}
+  - {name: host, ping: shop.example}
+  - {name: six, ping: "2001:db8::1"}
+  - {name: names, dns: shop.example, query: a.example})");
+  for (const char* target : {"shop.example", "shop.example:80", "HTTP://Shop.Example", "http://shop.example:80/#top"})
+    EXPECT_EQ(Found("http_2xx", target), "web") << target;
+  EXPECT_EQ(Found("", "shop.example"), "web");
+  EXPECT_EQ(Found("website", "https://shop.example:443/Ready?a=1"), "secure");
+  EXPECT_EQ(Found("tcp_connect", "shop.example:80"), "port");
+  EXPECT_EQ(Found("icmp", "shop.example"), "host");
+  EXPECT_EQ(Found("icmp6", "2001:db8::1"), "six");
+  for (const char* target : {"shop.example", "shop.example:53"}) EXPECT_EQ(Found("dns_udp", target), "names");
+  EXPECT_EQ(Found("mine", "shop.example"), "refused");
+  for (const char* target : {"https://shop.example", "https://shop.example/ready?a=1", "https://shop.example/Ready",
+                             "http://me:pw@shop.example/", "shop.example:81", "://", "?", ":"})
+    EXPECT_EQ(Found("http_2xx", target), "unlisted") << target;
+}
+
+TEST_F(BlackboxRequest, NeverGetsAnotherKindOfCheck) {
+  Configure("checks: [{name: web, url: 'http://a.example'}, {name: b.example, ping: c.example}]");
+  for (const char* module : {"icmp", "tcp_connect", "dns", "grpc", "http_post_2xx"})
+    EXPECT_EQ(Found(module, "a.example"), "refused") << module;
+  EXPECT_EQ(Found("http_2xx", "c.example"), "refused");
+  EXPECT_EQ(Found("icmp", "b.example"), "unlisted");
+  EXPECT_EQ(Found("", "b.example"), "b.example") << "/discovery sends only the name";
+}
+
+TEST_F(BlackboxRequest, TheModuleTellsTheChecksOfOneTargetApart) {
+  const auto with = [&](const std::string& first, const std::string& second) {
+    Configure("checks: [{name: a, url: 'http://x.example', " + first + "}, {name: b, url: 'http://x.example', " +
+              second + "}]");
+    return Found("one", "x.example") + " " + Found("two", "x.example") + " " + Found("three", "x.example");
+  };
+  EXPECT_EQ(with("module: one", "module: two"), "a b refused");
+  EXPECT_EQ(with("module: two", "module: one"), "b a refused");
+  EXPECT_EQ(with("module: one", "text: t"), "a refused refused");
+  EXPECT_EQ(with("module: one", "module: one"), "refused refused refused");
+  EXPECT_EQ(with("text: s", "text: t"), "refused refused refused");
+  Configure("checks: [{name: a, url: 'http://x.example', module: http_post_2xx}]");
+  EXPECT_EQ(Found("http_post_2xx", "x.example"), "a");
+  EXPECT_EQ(Found("http_2xx", "x.example"), "refused");
+}
+
+TEST_F(BlackboxRequest, TheHostnameIsTheHostHeader) {
+  Configure(R"(checks:
+  - {name: a, url: "http://10.0.0.1", headers: {Host: a.example}}
+  - {name: b, url: "http://10.0.0.1", headers: {Host: b.example}})");
+  EXPECT_EQ(Found("http_2xx", "10.0.0.1", "b.example"), "b");
+  EXPECT_EQ(Found("http_2xx", "10.0.0.1", "c.example"), "refused");
+  EXPECT_EQ(Found("http_2xx", "10.0.0.1"), "refused");
+}
+
+TEST_F(BlackboxRequest, OneSiteDoesNotStandForThePublicUrl) {
+  Configure(R"(public: {url: "http://shop.example/"}
+sites: [{name: home, addresses: 10.0.0.1, checks: [{name: db, tcp: "10.0.0.1:5432"}]}])");
+  EXPECT_EQ(Found("http_2xx", "http://shop.example/"), "unlisted");
+  EXPECT_EQ(Found("tcp_connect", "10.0.0.1:5432"), "home/db");
+}
+
+TEST_F(BlackboxRequest, ARefusalSaysWhatToAddAndRepeatsNoTarget) {
+  Configure("checks: [{name: a, url: 'http://x.example/?token=hunter2', module: other}]");
+  for (const char* target : {"x.example/?token=hunter2", "x.example/hunter2", "http://me:hunter2@x.example"})
+    EXPECT_THAT(probes_.NameOf({.target = target, .module = "mine"}).status().ToString(),
+                AllOf(HasSubstr("module: \"mine\""), Not(HasSubstr("hunter2"))));
+}
+
+}  // namespace check_index_test
