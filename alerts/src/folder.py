@@ -74,20 +74,20 @@ def _is_own(path: pathlib.Path) -> bool:
             or hashlib.sha256(text.encode()).hexdigest()[:16] in UNMARKED_RELEASES)
 
 
-def _readable_text(path: pathlib.Path) -> str:
+def readable_text(path: pathlib.Path) -> str:
     return _text(path) if path.is_file() and os.access(path, os.R_OK) else ""
 
 
 def is_other_output(path: pathlib.Path) -> bool:
     """Whether sentinel-rules wrote the file, but not as a rule file."""
-    text = _readable_text(path)
+    text = readable_text(path)
     return SIGNATURE in text and not re.search(r"(?m)^groups:", text)
 
 
 def duplicates_rules(path: pathlib.Path, folder: pathlib.Path) -> bool:
     """Whether the file records a series that the suite's rules in `folder` record. That also finds renamed and edited copies."""
     def recorded(file: pathlib.Path) -> set[str]:
-        return set(_rule_names(_readable_text(file), "record"))
+        return set(_rule_names(readable_text(file), "record"))
 
     names = recorded(path)
     return any(names & recorded(file) for file in folder.glob("*.yml"))

@@ -7,14 +7,14 @@ import difflib
 import pathlib
 import re
 from collections.abc import Sequence
-from typing import Any
+from typing import Any, Optional
 
 import yaml  # type: ignore[import]
 
 import suite
 from inhibitions import inhibit_entries
 from insertion import BEGIN, END, Keys, readable, with_entries
-from preflight import matched_files, warnings
+from preflight import beside_users_jobs, matched_files, users_jobs, warnings
 from settings import Settings, SettingsError
 from wiring import DISCARD, alertmanagers, route, scrape_jobs
 
@@ -56,13 +56,14 @@ def _prometheus_entries(config: Any, folder: pathlib.Path, settings: Settings) -
     if not all((rules / f"{name}.yml").is_file() for name in ("links", *settings.exporters)):
         raise CannotPatch(f"the rules are not in {rules}; write them first with `sentinel-rules rules`")
     loads_jobs = rules / suite.JOBS_FILE in matched_files(config, "scrape_config_files", folder)
+    jobs = users_jobs(config, folder, rules)
     for exporter in settings.targets:
-        if settings.jobs[exporter] in _names(config, "scrape_configs", "job_name"):
+        if settings.jobs[exporter] in jobs:
             raise CannotPatch(f"scrape_configs: already has the job {settings.jobs[exporter]!r}; remove it, or choose another "
                               f"name with jobs.{exporter} in the settings")
     return {("alerting", "alertmanagers"): alertmanagers(settings),
             ("rule_files",): _rule_file_entries(config, folder),
-            ("scrape_configs",): "" if loads_jobs else scrape_jobs(settings)}
+            ("scrape_configs",): "" if loads_jobs else scrape_jobs(beside_users_jobs(jobs, settings))}
 
 
 def _alertmanager_entries(config: Any, settings: Settings) -> dict[Keys, str]:
@@ -146,14 +147,28 @@ def _read(path: pathlib.Path) -> str:
     return content.decode()
 
 
-def warnings_for(path: pathlib.Path, rules: pathlib.Path, settings: Settings) -> list[str]:
-    """The warnings on a prometheus.yml. Any other file has none, and `patch_for` reports one that cannot be read."""
+def _prometheus_config(path: pathlib.Path) -> Optional[dict[str, Any]]:
+    """A prometheus.yml without the suite's entries, or None for any other file. `patch_for` reports one that cannot be read."""
     try:
         config = _load(_without_entries(_read(path).replace("\r\n", "\n"))) if path.is_file() else None
-        if not isinstance(config, dict) or "route" in config:
-            return []
-        return [f"{path}: warning: {text}" for text in warnings(config, path.parent, rules, settings)]
     except (OSError, CannotPatch, yaml.YAMLError, ValueError, RecursionError):
+        return None
+    return config if isinstance(config, dict) and "route" not in config else None
+
+
+def settings_beside(path: pathlib.Path, rules: pathlib.Path, settings: Settings) -> Settings:
+    """This prometheus.yml may load the file with the suite's jobs, and Prometheus refuses two jobs of one name."""
+    try:
+        return beside_users_jobs(users_jobs(_prometheus_config(path), path.parent, rules), settings)
+    except (OSError, ValueError, RecursionError):
+        return settings
+
+
+def warnings_for(path: pathlib.Path, rules: pathlib.Path, settings: Settings) -> list[str]:
+    config = _prometheus_config(path)
+    try:
+        return [] if config is None else [f"{path}: warning: {text}" for text in warnings(config, path.parent, rules, settings)]
+    except (OSError, ValueError, RecursionError):
         return []
 
 

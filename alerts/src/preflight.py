@@ -1,13 +1,20 @@
 """Finds what would go wrong between the suite's files and what the user's prometheus.yml already loads."""
+import contextlib
+import dataclasses
 import glob
 import pathlib
 import re
 from collections.abc import Iterator
 from typing import Any
 
+import yaml  # type: ignore[import]
+
 import folder
+from insertion import readable
 from nodes import BESIDE_PROMETHEUS
 from settings import NODE_PORT, Settings
+from suite import JOBS_FILE
+from wiring import discovery_url, usual_job
 
 
 def matched_files(config: Any, key: str, directory: pathlib.Path) -> set[pathlib.Path]:
@@ -23,6 +30,32 @@ def _values(node: Any, *keys: str) -> list[Any]:
     if not keys:
         return [] if node is None else [node]
     return _values(node.get(keys[0]), *keys[1:]) if isinstance(node, dict) else []
+
+
+def users_jobs(config: Any, directory: pathlib.Path, rules: pathlib.Path) -> dict[str, Any]:
+    """The user's own scrape jobs by their names, with those of `scrape_config_files`."""
+    files = [config]
+    for path in matched_files(config, "scrape_config_files", directory) - {(rules / JOBS_FILE).resolve()}:
+        with contextlib.suppress(yaml.YAMLError):  # Prometheus reports it.
+            files.append(yaml.safe_load(readable(folder.readable_text(path))))
+    return {str(job.get("job_name")): job for job in _values(files, "scrape_configs") if isinstance(job, dict)}
+
+
+def _is_discovered(exporter: str, jobs: dict[str, Any], settings: Settings) -> bool:
+    return discovery_url(exporter, settings) in _values(list(jobs.values()), "http_sd_configs", "url")
+
+
+def beside_users_jobs(jobs: dict[str, Any], settings: Settings) -> Settings:
+    """Leaves out each job for the usual series whose name or targets the user already has."""
+    return dataclasses.replace(settings, usual_jobs={exporter: name for exporter, name in settings.usual_jobs.items()
+                                                     if name not in jobs and not _is_discovered(exporter, jobs, settings)})
+
+
+def _kept_jobs(jobs: dict[str, Any], settings: Settings) -> Iterator[str]:
+    for exporter, name in settings.usual_jobs.items():
+        if name in jobs and not _is_discovered(exporter, jobs, settings):
+            yield (f"your job {name!r} stays as it is. To get its series from {exporter}-exporter instead, replace it with:\n"
+                   + usual_job(exporter, settings).rstrip())
 
 
 def _collisions(loaded: set[pathlib.Path], rules: pathlib.Path, settings: Settings) -> Iterator[str]:
@@ -53,6 +86,7 @@ def _lacks_nodes(config: Any, settings: Settings) -> bool:
 def warnings(config: Any, directory: pathlib.Path, rules: pathlib.Path, settings: Settings) -> Iterator[str]:
     """`config` is the prometheus.yml in `directory`, and `rules` is the folder of the suite's rule files."""
     yield from _collisions(matched_files(config, "rule_files", directory), rules.resolve(), settings)
+    yield from _kept_jobs(users_jobs(config, directory, rules), settings)
     if not settings.alertmanagers and not _has_alertmanager(config):
         yield "no Alertmanager is configured, so no alert will be sent; name yours in the setting alertmanagers"
     if _lacks_nodes(config, settings):

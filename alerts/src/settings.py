@@ -19,6 +19,8 @@ DURATION = r"(?=.)(\d{1,4}[dD])?(\d{1,6}[hH])?(\d{1,6}m)?(\d{1,6}[sS])?"  # A ca
 FIRST_PORT = 10061  # The exporters' ports follow in the order above.
 NODE_PORT, ALERTMANAGER_PORT = 9100, 9093
 NODE_JOB = "sentinel-node"  # The job of `node_targets`.
+# The jobs of `usual_series`. The chart and exporters/REPLACING.md use the same names.
+USUAL_JOBS = {"postgres-ha": "postgres", "redis-sentinel": "redis", "pihole": "pihole-servers", "site-probe": "blackbox"}
 LINKS = ("runbooks", "dashboards", "status")
 LARGEST_FILE_BYTES = 1 << 20
 MOST_VALUES = 200_000
@@ -62,6 +64,7 @@ class Settings:
     jobs: dict[str, str] = field(default_factory=lambda: {name: name for name in EXPORTERS})
     targets: dict[str, tuple[str, ...]] = field(default_factory=dict)
     only_generated_jobs: bool = False  # Prometheus scrapes the exporters with no other jobs than those written for `targets`.
+    usual_jobs: dict[str, str] = field(default_factory=dict)  # The name of the job for each exporter's /discovery.
     node_targets: tuple[str, ...] = ()
     alertmanagers: tuple[str, ...] = ()
     target_labels: dict[str, str] = field(default_factory=dict)
@@ -286,6 +289,16 @@ def _check_generated_jobs(value: _Value, settings: Settings) -> None:
                    "remove this key if you write a scrape job yourself")
 
 
+def _usual_jobs(value: _Value, settings: Settings) -> dict[str, str]:
+    """None has the name of an exporter's job, because the rules would take each server for an exporter."""
+    def unused(name: str) -> str:
+        return unused(f"{name}-servers") if name in settings.jobs.values() else name
+
+    if not settings.targets:
+        value.fail("needs the exporters' addresses in targets")
+    return {exporter: unused(name) for exporter, name in USUAL_JOBS.items() if exporter in settings.targets}
+
+
 def _target_label(name: str, value: _Value, known: Known) -> str:
     if not re.fullmatch(r"(?!__)[a-zA-Z_]\w*", name, re.ASCII):
         value.fail("is not the name of a label")
@@ -358,7 +371,7 @@ def read_settings(path: pathlib.Path, known: Known) -> Settings:
     document = _document(path)
     keys = ("selector", "node_selector", "keep_labels", "exporters", "jobs", "targets", "target_labels", "receivers", "links",
             "thresholds", "for", "leave_out", "kubernetes", "node_targets", "alertmanagers", "only_generated_jobs",
-            "prometheus_on_each_site")
+            "prometheus_on_each_site", "usual_series")
     fields: dict[str, Any] = {"file": path.resolve()}
     entries = _Value(document, str(path), "").entries(keys) if document else {}
     alerts = {*known.alerts, *MERGED_ALERTS}
@@ -373,7 +386,7 @@ def read_settings(path: pathlib.Path, known: Known) -> Settings:
             fields[key] = _jobs(value)
         elif key == "targets":
             fields[key] = _targets(value)
-        elif key in ("only_generated_jobs", "prometheus_on_each_site"):
+        elif key in ("only_generated_jobs", "prometheus_on_each_site", "usual_series"):
             fields[key] = value.text("(?i)true|false", "true or false").lower() == "true"
         elif key in ("node_targets", "alertmanagers"):
             fields[key] = _addresses(value, NODE_PORT if key == "node_targets" else ALERTMANAGER_PORT)
@@ -399,7 +412,10 @@ def read_settings(path: pathlib.Path, known: Known) -> Settings:
         fields.setdefault("node_selector", (Matcher("job", "=", f'"{NODE_JOB}"'),))
     if fields.pop("prometheus_on_each_site", False):
         fields["thresholds"] = {"site:other_prometheus_servers": 1} | fields.get("thresholds", {})
+    has_usual_series = fields.pop("usual_series", False)
     settings = Settings(**fields)
+    if has_usual_series:
+        settings = replace(settings, usual_jobs=_usual_jobs(entries["usual_series"], settings))
     for exporter in settings.targets:
         if exporter not in settings.exporters:
             entries["targets"].entries()[exporter].fail("is not in exporters, so it would have no alerts")

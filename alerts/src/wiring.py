@@ -13,15 +13,31 @@ OUTAGES = ("Site(CheckDown|ClientsNotServed|AddressDown|RequestsFail|FailoverOve
            "|Postgres(HungPostmaster|SessionsRefused)|Redis(WritesRefused|ReadOnlyErrors|ClientsRefused|CanaryFailing|AofWriteFailing)")
 
 
+def discovery_url(exporter: str, settings: Settings) -> str:
+    """Only the first exporter of a kind is used, because the samples of two would collide."""
+    return f"http://{settings.targets[exporter][0]}/discovery"
+
+
+def usual_job(exporter: str, settings: Settings) -> str:
+    """The entry of `scrape_configs` for the usual series. A label in the exporter's configuration overrides one of `target_labels`."""
+    labels = [{"source_labels": [name], "regex": "", "target_label": name, "replacement": value.replace("$", "$$")}
+              for name, value in settings.target_labels.items()]
+    relabelling = "".join(f"    - {json.dumps(one, ensure_ascii=False)}\n" for one in labels)
+    return (f"- job_name: {json.dumps(settings.usual_jobs[exporter])}\n  scrape_interval: 15s\n"
+            f"  http_sd_configs:\n    - url: {json.dumps(discovery_url(exporter, settings))}\n"
+            + (relabelling and f"  relabel_configs:\n{relabelling}"))
+
+
 def scrape_jobs(settings: Settings) -> str:
     """The entries of `scrape_configs`."""
     labels = f"      labels: {json.dumps(settings.target_labels, ensure_ascii=False)}\n" if settings.target_labels else ""
     jobs = {settings.jobs[exporter]: addresses for exporter, addresses in settings.targets.items()}
     if settings.node_targets:
         jobs[NODE_JOB] = settings.node_targets
-    return "".join(f"- job_name: {json.dumps(job, ensure_ascii=False)}\n  scrape_interval: 15s\n"
-                   f"  static_configs:\n    - targets: {json.dumps(addresses)}\n{labels}"
-                   for job, addresses in jobs.items())
+    static = "".join(f"- job_name: {json.dumps(job, ensure_ascii=False)}\n  scrape_interval: 15s\n"
+                     f"  static_configs:\n    - targets: {json.dumps(addresses)}\n{labels}"
+                     for job, addresses in jobs.items())
+    return static + "".join(usual_job(exporter, settings) for exporter in settings.usual_jobs)
 
 
 def alertmanagers(settings: Settings) -> str:
