@@ -168,8 +168,10 @@ set_tests_properties(dashboards_demo PROPERTIES RUN_SERIAL ON TIMEOUT 1800)
 checks(entry_point basic COMMAND ${tests}/packaging/entry_point_test)
 checks(install packaging CMakeLists.txt COMMAND ${tests}/packaging/install_test ${PROJECT_BINARY_DIR})
 checks(quickstart servers packaging/QUICKSTART.md alerts/src/insertion.py alerts/src/patching.py alerts/src/wiring.py
-  tests/packaging/quickstart_test
+  packaging/README.md tests/packaging/quickstart_test
   COMMAND ${tests}/packaging/quickstart_test ${PROJECT_BINARY_DIR})
+checks(planned_work servers alerts/README.md alerts/src/wiring.py tests/packaging/docs/planned_work
+  COMMAND ${tests}/packaging/docs/planned_work ${PROJECT_BINARY_DIR} PROPERTIES COST 400 PROCESSORS ${lab_slots})
 checks(demo servers packaging/demo packaging/demo.d COMMAND ${tests}/packaging/demo_test ${PROJECT_BINARY_DIR})
 checks(demo_all release COMMAND ${tests}/packaging/demo_test ${PROJECT_BINARY_DIR} --all)
 set_tests_properties(demo_all PROPERTIES RUN_SERIAL ON TIMEOUT 1800)
