@@ -1,5 +1,4 @@
 """Updates the suite's files in a folder of the user's, and leaves every other file alone."""
-import hashlib
 import json
 import os
 import pathlib
@@ -10,13 +9,6 @@ from collections.abc import Collection, Iterator, Mapping
 
 from output import SIGNATURE
 
-# The first 16 digits of the SHA-256 of the rule files that were released without a mark. Users set their thresholds in
-# those files, so only an unchanged one may be replaced.
-UNMARKED_RELEASES = {
-    "1bee3ced19e42063", "37491baacdca4a0b", "3c3819f229b37894", "3eaf92b35b332914", "42fed254c70a1e9c", "4659730c03ca35c0",
-    "4b9fdbce7265f6a6", "79313456d5af323a", "7c632cf8ec4d1f1d", "88f8d137b1ae7fcb", "8a6cdbefb19e4dcb", "8ab4d3a8ecf30951",
-    "8bd068b123eb03b9", "9bc8ddd6b46f8785", "b88a7739c2a456ea", "c1ee41362aa57492", "c43db0151ef3699e", "e41081b5d37b26b4",
-}
 LARGEST_FILE_BYTES = 16 << 20
 RUNBOOKS = pathlib.Path(__file__).resolve().parents[1] / "runbooks"
 
@@ -48,13 +40,6 @@ def _has_added_alert(text: str) -> bool:
     return RUNBOOKS.is_dir() and not all((RUNBOOKS / f"{name}.md").exists() for name in _rule_names(text, "alert"))
 
 
-def _is_unmarked_object(text: str) -> bool:
-    """Recognises a PrometheusRule of version 0.2.0 by its alerts, which all link to a dashboard of the suite."""
-    alerts = len(re.findall(r"^ +- alert: ", text, re.M))
-    links = len(re.findall(r"^ +dashboard_url: (?:>-\s+)?.*/d/sentinel-", text, re.M))
-    return text.startswith("apiVersion: monitoring.coreos.com/v1\nkind: PrometheusRule\n") and alerts == links > 0
-
-
 def _text(path: pathlib.Path) -> str:
     with path.open("rb") as file:
         return file.read(LARGEST_FILE_BYTES).decode(errors="replace").replace("\r\n", "\n")
@@ -68,10 +53,7 @@ def _is_own(path: pathlib.Path) -> bool:
         return _is_own_dashboard(path.name, text)
     if path.name == "links.yml":
         return _is_own_links(text)
-    if _has_added_alert(text):
-        return False
-    return (f"\n# {SIGNATURE}" in f"\n{text}" or _is_unmarked_object(text)
-            or hashlib.sha256(text.encode()).hexdigest()[:16] in UNMARKED_RELEASES)
+    return f"\n# {SIGNATURE}" in f"\n{text}" and not _has_added_alert(text)
 
 
 def readable_text(path: pathlib.Path) -> str:
