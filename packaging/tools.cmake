@@ -35,10 +35,7 @@ set(CPACK_DEBIAN_SENTINELCTL_PACKAGE_CONTROL_EXTRA ${packages}/deb/sentinelctl/p
 # The restore drill uses these programs.
 set(CPACK_DEBIAN_SENTINELCTL_PACKAGE_RECOMMENDS bubblewrap)
 set(CPACK_DEBIAN_SENTINELCTL_PACKAGE_SUGGESTS "postgresql, pgbackrest, bzip2, lz4, pigz, xz-utils, zstd")
-# Up to 0.2.0, these files were in the package of backup-status. That package depends on this one, because a recommendation
-# would let an upgrade remove sentinel-backup-run from under the backup jobs.
-set(CPACK_DEBIAN_SENTINELCTL_PACKAGE_BREAKS "backup-status-exporter (<< 0.3.0~)")
-set(CPACK_DEBIAN_SENTINELCTL_PACKAGE_REPLACES ${CPACK_DEBIAN_SENTINELCTL_PACKAGE_BREAKS})
+# A mere recommendation would let apt remove sentinel-backup-run from under the backup jobs.
 if(TARGET backup-status-exporter)
   add_dependencies(backup-status-exporter sentinelctl-exporter)
   set(CPACK_DEBIAN_BACKUP-STATUS_PACKAGE_DEPENDS "adduser, sentinelctl")
