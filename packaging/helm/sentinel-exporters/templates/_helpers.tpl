@@ -1,5 +1,3 @@
-{{/* `helm upgrade --reuse-values` keeps the defaults of the old chart, so every template must work without newer keys. */}}
-
 {{/* The enabled exporters as YAML: a map from each name to its values, with defaults, port and object name. */}}
 {{- define "sentinel.exporters" -}}
 {{- $enabled := dict -}}
@@ -61,7 +59,7 @@ http://{{ $exporter.fullname }}.{{ (index . 0).Release.Namespace }}.svc:{{ $expo
 {{/* The exporters that the rules of this release expect to exist, as a JSON list. */}}
 {{- define "sentinel.expectedExporters" -}}
 {{- $own := include "sentinel.exporters" . | fromYaml | keys -}}
-{{- $names := concat $own (.Values.prometheusRule.exporters | default list) | uniq | sortAlpha -}}
+{{- $names := concat $own .Values.prometheusRule.exporters | uniq | sortAlpha -}}
 {{- .Values.prometheusRule.enabled | ternary $names list | toJson -}}
 {{- end -}}
 

@@ -1,5 +1,5 @@
 {{- /* alertmanager/ links to the generated file. */}}
-{{- $values := .Values.alertmanagerConfig | default dict }}
+{{- $values := .Values.alertmanagerConfig }}
 {{- if $values.enabled }}
 {{- $config := $values.file | default (.Files.Get "alertmanager/alertmanager-config.yml") | fromYaml }}
 {{- if not $config.spec }}{{ fail "alertmanagerConfig.file is not an AlertmanagerConfig" }}{{ end }}
