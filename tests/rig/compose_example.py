@@ -82,9 +82,9 @@ class Example:
                               capture_output=True, text=True, timeout=60)
 
     def _include(self) -> dict[str, Any]:
-        """The file with the services, and those with further variables. Version 0.4.0 includes nothing."""
+        """The file with the services, and those with further variables."""
         project = yaml.safe_load((self.folder / "compose.yml").read_text())
-        return dict(project.get("include", [{"path": "compose.yml", "env_file": []}])[0])
+        return dict(project["include"][0])
 
     def _services(self) -> dict[str, Any]:
         return dict(yaml.safe_load((self.folder / self._include()["path"]).read_text())["services"])

@@ -41,10 +41,6 @@ class Env:
     def has_line(self, name: str) -> bool:
         return any(line.name == name for line in self.lines)
 
-    def is_older(self) -> bool:
-        """Whether the file was written for version 0.4.0, whose users have changed their project by hand."""
-        return self.has_line("LISTEN_ADDRESS") and not self.has_line("PROJECT_DIRECTORY")
-
     def message(self, name: str, text: str) -> str:
         """A message that begins with the line of that variable. It has no value, which could be a secret."""
         numbers = [line.number for line in self.lines if line.name == name]

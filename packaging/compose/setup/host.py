@@ -79,8 +79,7 @@ def _backups(env: Env) -> Mistakes:
 
 
 def _folders(env: Env) -> Mistakes:
-    # Only a file of version 0.4.0 can have a relative path, which Compose resolves.
-    for name in [name for name in ("PROJECT_DIRECTORY", "BACKUP_DIRECTORY", "PROMETHEUS_DIRECTORY") if env[name].startswith("/")]:
+    for name in [name for name in ("PROJECT_DIRECTORY", "BACKUP_DIRECTORY", "PROMETHEUS_DIRECTORY") if env[name]]:
         if not on_host(env[name]).is_dir():
             yield name, f"this host has no folder {env[name]}"
         elif name == "BACKUP_DIRECTORY":

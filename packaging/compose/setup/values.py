@@ -67,13 +67,11 @@ HOST_ADDRESSES = {"on-premise": ["ON_PREMISE_ADDRESS", "ON_PREMISE_LAN_ADDRESS",
                   "cloud": ["CLOUD_ADDRESS", "CLOUD_PUBLIC_ADDRESS"]}
 
 
-def unusable_values(env: Env) -> Mistakes:
-    """No version of the example has started with these."""
+def _required_values(env: Env) -> Mistakes:
     own_address = SITE_ADDRESSES.get(env["SITE"], "ON_PREMISE_ADDRESS")
     for name in dict.fromkeys(["SITE", "ON_PREMISE_ADDRESS", own_address, "NETWORK", "PAGE_URL", "TICKET_URL"]):
         if not env[name]:
             yield name, "needs a value"
-    yield from ((name, text) for name, text in _wrong_forms(env) if name in ("SITE", "PAGE_URL", "TICKET_URL", "ADMITTED_ADDRESSES"))
     if env["SITE"] in SITE_ADDRESSES and env["LISTEN_ADDRESS"] != env[own_address]:
         yield "LISTEN_ADDRESS", f"differs from {own_address}; delete this line, because SITE chooses the address"
 
@@ -147,5 +145,5 @@ def _misspellings(env: Env) -> Mistakes:
 
 
 def wrong_values(env: Env) -> Mistakes:
-    for find in (_wrong_forms, _missing_values, _contradictions, misread_lines, _misspellings):
+    for find in (_required_values, _wrong_forms, _missing_values, _contradictions, misread_lines, _misspellings):
         yield from find(env)
