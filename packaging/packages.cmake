@@ -135,7 +135,7 @@ if(EXISTS ${PROJECT_SOURCE_DIR}/alerts/src)  # The image is built without the ru
     ${PROJECT_SOURCE_DIR} WORKING_DIRECTORY ${PROJECT_BINARY_DIR})
   install(FILES ${PROJECT_BINARY_DIR}/sentinel-rules.1.gz DESTINATION ${CMAKE_INSTALL_MANDIR}/man1 COMPONENT rules)
 endif()
-# The superseded Compose example works only in a clone, where its user also keeps secrets.
+# In a clone, that folder may also hold the user's own Compose files and secrets.
 install(DIRECTORY ${packages}/examples DESTINATION ${doc}/sentinel-exporters-rules COMPONENT rules
   REGEX "/packaging/examples/(compose[^/]*|secrets|[.]env|README[.]md)$" EXCLUDE)
 debian_package(rules sentinel-exporters-rules "python3 (>= 3.9), python3-yaml"

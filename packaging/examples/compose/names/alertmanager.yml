@@ -1,1 +1,0 @@
-- targets: ["alertmanager:9093"]
