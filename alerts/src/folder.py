@@ -36,7 +36,7 @@ def _is_own_links(text: str) -> bool:
 
 
 def _has_added_alert(text: str) -> bool:
-    """Every alert that the suite ever had keeps its runbook."""
+    """Each alert of the suite has a runbook."""
     return RUNBOOKS.is_dir() and not all((RUNBOOKS / f"{name}.md").exists() for name in _rule_names(text, "alert"))
 
 

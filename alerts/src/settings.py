@@ -42,8 +42,6 @@ RESERVED_BY = {
     "pihole": "enabled pihole reason reference settings state status",
     "backup-status": "backup drill place state target_site",
     "site-probe": "address anchor check dependency master_name node peer pg_cluster reason record resolver role state target_site"}
-# Alerts that released settings may name, each with the one that replaces it.
-MERGED_ALERTS = {"PostgresTimelineWentBack": "PostgresDataLost"}
 KUBERNETES_NAME = r"[a-zA-Z0-9]([\w.-]{0,61}[a-zA-Z0-9])?"
 # What no message repeats: the user and password of a URL, a query, and whatever follows "password=" or "Bearer".
 CREDENTIALS = (r"(?<=://)[^\s:/]*:.*(?=@)|(?<=://)[^\s/]+(?=@)", r"(?<=')[\w.@-]*:(?!//).*(?=@)", r"(?<=\?)[^\s']*=[^\s']*",
@@ -240,13 +238,6 @@ def _threshold(value: _Value, most: float) -> float:
     return number
 
 
-def _is_merged(alert: str, value: _Value) -> bool:
-    """Warns if so. The setting does not pass to the successor, whose other pages it would silence or delay."""
-    if alert in MERGED_ALERTS:
-        print(value.message(f"warning: this has no effect, because {alert} is part of {MERGED_ALERTS[alert]}"), file=sys.stderr)
-    return alert in MERGED_ALERTS
-
-
 def _link(name: str, value: _Value) -> str:
     address = value.text(r"""(https?://[^\s"'`{}\\]+)?""", "an address that begins with http:// or https://").rstrip("/")
     address, logins = re.subn(r"(?<=://)(?:[^/]*|[^/:\[]*:(?!\d+/).*)@", "", address, count=1)
@@ -374,7 +365,6 @@ def read_settings(path: pathlib.Path, known: Known) -> Settings:
             "prometheus_on_each_site", "usual_series")
     fields: dict[str, Any] = {"file": path.resolve()}
     entries = _Value(document, str(path), "").entries(keys) if document else {}
-    alerts = {*known.alerts, *MERGED_ALERTS}
     for key, value in entries.items():
         if key in ("selector", "node_selector"):
             fields[key] = _selector(value)
@@ -401,9 +391,9 @@ def read_settings(path: pathlib.Path, known: Known) -> Settings:
                            for name, one in value.entries(known.thresholds, "threshold").items()}
         elif key == "for":
             fields["for_"] = {name: one.text(DURATION, "a duration such as 90s or 5m").lower()
-                              for name, one in value.entries(alerts, "alert").items() if not _is_merged(name, one)}
+                              for name, one in value.entries(known.alerts, "alert").items()}
         elif key == "leave_out":
-            fields[key] = tuple(one.text() for one in value.items() if not _is_merged(one.one_of(alerts, "alert"), one))
+            fields[key] = tuple(one.one_of(known.alerts, "alert") for one in value.items())
         else:
             fields |= _kubernetes(value)
     if fields.get("targets"):

@@ -24,6 +24,11 @@ const std::vector<std::vector<std::string>> kExporterSigns = {
      R"(backup_deadline_timestamp_seconds{backup!=""})", R"(backup_drill_age_objective_seconds{drill!=""})",
      R"(backup_drill_restore_seconds{drill!=""})"}};
 
+// These alerts no longer exist, but Prometheus may have recorded them.
+const std::set<std::string> kFormerAlerts = {"PiholeGravityCountDiffers", "PostgresRpoMissed",
+                                             "PostgresTimelineWentBack",  "RedisCanaryLostWrites",
+                                             "RedisFailoverNotTested",    "RedisRpoMissed"};
+
 // Returns a quoted regular expression that matches exactly these values.
 std::string AnyOf(const std::set<std::string>& values) {
   std::vector<std::string> patterns;
@@ -73,7 +78,7 @@ std::string OwnTargets::Matchers() const {
 
 bool OwnTargets::IsOwnAlert(const Labels& labels) const {
   const std::string name = LabelOf(labels, "alertname");
-  if (Runbook(name).empty()) return false;  // Alerts of earlier versions keep their runbooks.
+  if (Runbook(name).empty() && !kFormerAlerts.contains(name)) return false;
   if (!labels.contains("job") || jobs_.empty() || MayNameAnyJob(name)) return HasSuiteLabels(name, labels);
   if (!jobs_.contains(labels.at("job"))) return false;
   // A user's own rule on the suite's series names an exporter too, so the target decides only if the labels do not.

@@ -2,6 +2,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "exporters/sentinelctl/ownership.h"
 #include "exporters/sentinelctl/reports/alerts.h"
 #include "exporters/sentinelctl/reports/incident.h"
 #include "tests/support/peer.h"
@@ -59,6 +60,14 @@ TEST(ServerRules, ARecordingHasOnlyTheMetricsThatARuleNames) {
   const auto files = RecordingOf(ClientOf(server, {}), 1000, 1060, 1000);
   ASSERT_TRUE(files.ok()) << files.status();
   EXPECT_THAT(*files, testing::ElementsAre(testing::Pair("postgres-ha.txt", "at 0.0\nlag_seconds 1\n")));
+}
+
+TEST(ServerRules, ARecordedAlertRemainsTheSuitesAfterItsRuleIsGone) {
+  Labels labels = {{"component", "postgres"}, {"priority", "P1"}, {"severity", "critical"}};
+  labels["alertname"] = "PostgresRpoMissed";
+  EXPECT_TRUE(OwnTargets().IsOwnAlert(labels));
+  labels["alertname"] = "PostgresRuleOfTheUser";
+  EXPECT_FALSE(OwnTargets().IsOwnAlert(labels));
 }
 
 }  // namespace sentinelctl::server_rules_test
