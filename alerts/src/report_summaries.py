@@ -14,7 +14,6 @@ class Row(NamedTuple):
     alert: str
     text: str
     value: str = "kAny"  # An AlertValue of exporters/sentinelctl/reports/summary.cc.
-    kind: str = ""  # The alert's label of that name, or empty for any.
 
 
 # The value of these alerts is how long the fault had lasted when the alert began, which misleads in a later report.
@@ -36,13 +35,13 @@ INSTEAD_OF_AGE = (
     Row("SiteDown", "the site is down"),
     Row("SiteMetricsStale", "{{$labels.site}}: no metrics arrive"))
 
-# The summary of these alerts has a condition before its first clause ends, or had one in an earlier release.
+# The summary of these alerts has a condition before its first clause ends.
 WITH_CONDITIONS = (
-    "BackupCopiesLate", "BackupDrillObjective", "BackupPlaceUnreadable", "BackupWalGap", "MonthBudgetBurning", "NeedsAttention",
+    "BackupCopiesLate", "BackupPlaceUnreadable", "BackupWalGap", "MonthBudgetBurning", "NeedsAttention",
     "PiholeApiDead", "PiholeListFailing", "PostgresDataLost", "PostgresDcsMemberDown", "PostgresFailover",
-    "PostgresNoFailoverCandidate", "PostgresSlotRetention", "PostgresStandbyMissing",
+    "PostgresNoFailoverCandidate", "PostgresStandbyMissing",
     "RedisClientsNearLimit", "RedisFailover", "RedisFailoverAborted", "RedisFailoverNotPossible",
-    "RedisGhostSentinel", "RedisReplicaListWrong", "RedisReplicaMissing", "RedisSentinelMissing", "ReloadFailed",
+    "RedisGhostSentinel", "RedisReplicaListWrong", "RedisReplicaMissing", "RedisSentinelMissing",
     "ServerCertificateExpiring", "SiteCertificateExpiring", "SiteCheckDown", "SiteCheckFailsOften", "SiteCheckUnknown",
     "SiteDependencyDown", "SiteFailoverUnexpected", "SiteProviderCheckMisleads", "SiteResolverDown", "SiteSlow",
     "SiteStandbyNotReady", "SiteUnreachable", "SiteVpnDown", "SitesDisagreeOnLeader", "SitesDown")
@@ -65,18 +64,6 @@ INSTEAD_OF_CONDITIONS = (
     Row("SiteSlow", "{{$labels.check}} is slow", "kZero"),
     Row("SiteSlow", "responses are slow", "kUnknown"),
     Row("Weakened", "would no longer survive a single failure"))
-# Prometheus may still have the rules of an earlier release, which have further names, or report further faults under these.
-OF_EARLIER_RULES = (
-    Row("BackupDrillObjective", "the last drill did not measure its RTO or RPO", "kZero"),
-    Row("BackupDrillObjective", "the last drill exceeded its RTO or RPO, or did not measure them", "kUnknown"),
-    Row("PostgresFailover", "the leader crashed {{$value}} times within an hour", kind="in_place_recovery"),
-    Row("PostgresSlotRetention", "slot {{$labels.slot}} is lost", "kZero"),
-    Row("PostgresSlotRetention", "slot {{$labels.slot}} holds back WAL, or is lost", "kUnknown"),
-    Row("PostgresTimelineWentBack", "an older timeline became the leader again"),
-    Row("RedisFailover", "{{$labels.node}} restarted {{$value}} times within an hour", kind="restart"),
-    Row("ReloadFailed", "{{$labels.instance}}: the exporter has internal errors", "kNegative"),
-    Row("ReloadFailed", "{{$labels.instance}}: the exporter drops samples that exceed its limit", "kPositive"),
-    Row("ReloadFailed", "{{$labels.instance}}: the exporter rejected its configuration, has errors or drops samples", "kUnknown"))
 
 # The conditions on the value that a row can express.
 _CONDITIONS = {"kNegative": "if lt $value 0.0", "kOne": "if eq $value 1.0", "kPositive": "if gt $value 0.0"}
@@ -116,7 +103,7 @@ def _derived(name: str, alerts: Sequence[Alert]) -> list[Row]:
 
 
 def _array(name: str, rows: Sequence[Row]) -> str:
-    lines = [f'    {{"{row.alert}", {json.dumps(row.text)}, AlertValue::{row.value}, "{row.kind}"}},\n' for row in rows]
+    lines = [f'    {{"{row.alert}", {json.dumps(row.text)}, AlertValue::{row.value}}},\n' for row in rows]
     return f"constexpr PlainSummary {name}[] = {{\n{''.join(lines)}}};\n"
 
 
@@ -126,4 +113,4 @@ def table(alerts: Sequence[Alert]) -> str:
     plain = [row for name in WITH_CONDITIONS for row in _derived(name, alerts)]
     return ("// Written by alerts/src/generate. Change the alert's summary or alerts/src/report_summaries.py instead.\n"
             + _array("kSummariesWithoutAge", [*INSTEAD_OF_AGE, *ageless])
-            + _array("kPlainSummaries", [*OF_EARLIER_RULES, *INSTEAD_OF_CONDITIONS, *plain]))
+            + _array("kPlainSummaries", [*INSTEAD_OF_CONDITIONS, *plain]))

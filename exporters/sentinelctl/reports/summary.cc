@@ -16,7 +16,6 @@ struct PlainSummary {
   std::string_view alert;  // The end of its name.
   std::string_view text;   // It follows the alert's subject.
   AlertValue value = AlertValue::kAny;
-  std::string_view kind = {};  // The alert's label of that name. Empty for any.
 };
 
 // Defines kSummariesWithoutAge, and kPlainSummaries for the summaries that have no plain beginning.
@@ -35,8 +34,7 @@ bool FitsValue(AlertValue expected, std::optional<double> value) {
 }
 
 bool Fits(const PlainSummary& row, const Alert& alert, std::optional<double> value) {
-  return alert.name.ends_with(row.alert) && FitsValue(row.value, value) &&
-         (row.kind.empty() || row.kind == LabelOf(alert.labels, "kind"));
+  return alert.name.ends_with(row.alert) && FitsValue(row.value, value);
 }
 
 const PlainSummary* RowFor(std::span<const PlainSummary> table, const Alert& alert, std::optional<double> value) {

@@ -59,20 +59,11 @@ TEST(Summary, OneThatEndsWithItsSiteNeedsNoPlainOne) {
             "orders: etcd is full (target_site=cloud)");
 }
 
-TEST(Summary, TheValueAndTheKindSelectAmongPlainSummaries) {
-  const auto reload = [](std::optional<double> value) {
-    return Worded("RedisReloadFailed", {{"instance", "a"}}, "{{ if }}", value);
-  };
-  EXPECT_EQ(reload(0), "a: the exporter rejected its new configuration");
-  EXPECT_EQ(reload(-1), "a: the exporter has internal errors");
-  EXPECT_EQ(reload(7), "a: the exporter drops samples that exceed its limit");
-  EXPECT_EQ(reload({}), "a: the exporter rejected its configuration, has errors or drops samples");
+TEST(Summary, TheValueSelectsAmongPlainSummaries) {
   EXPECT_EQ(Worded("SiteCertificateExpiring", {{"target_site", "home"}}, "{{ if }}", 65),
             "home: a certificate expires in 1 min 5 s");
   EXPECT_EQ(Worded("SiteCertificateExpiring", {}, "{{ if }}", -1), "a certificate has expired");
   EXPECT_EQ(Worded("SiteCertificateExpiring", {}, "{{ if }}"), "a certificate expires soon, or has expired");
-  EXPECT_EQ(Worded("RedisFailover", {{"scope", "jobs"}, {"node", "r1"}, {"kind", "restart"}}, "{{ if }}", 3),
-            "jobs: r1 restarted 3 times within an hour (kind=restart)");
   EXPECT_EQ(
       Worded("RedisFailover", {{"scope", "jobs"}, {"from", "r1"}, {"to", "r2"}, {"kind", "failover"}}, "{{ if }}"),
       "jobs: r2 took over from r1 (failover)");
