@@ -1,4 +1,4 @@
-# The copies that the cloud has fetched. They have a name of their own, because a good copy would otherwise hide a failed backup.
+# The copies that the cloud has fetched. They have a name of their own, because they are late by design.
 include: shared.yml
 backups:
   - name: postgres-copy
