@@ -378,9 +378,7 @@ absl::StatusOr<std::vector<DataSetOptions>> ReadConfig(Fields& fields) {
     if (fields.Has("forget_after")) set.forget_standby_after = forget_after;
     if (!watch.Has("interval")) set.lone_interval = 1s;
     set.anchors = anchors;
-    // A direct probe must fail where postgres_exporter does.
-    for (auto& site : set.sites)
-      site.connection.may_fall_back = !site.probe.direct && site.connection.database != kFallbackDatabase;
+    for (auto& site : set.sites) site.connection.may_fall_back = site.connection.database != kFallbackDatabase;
   }
   if (all.empty()) fields.Error("clusters", "needs at least one cluster");
   auto read = fields.Finish();

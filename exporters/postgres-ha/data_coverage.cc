@@ -144,10 +144,6 @@ void AddSessionsInTheWay(const Leader& leader, std::vector<CoverageGap>& gaps) {
       "The exporter keeps a session in database " + login.database + " of " + leader.options.name +
       ". So DROP DATABASE, pg_restore --clean --create, renaming it and using it as a template fail. "
       "Stop the exporter before them";
-  if (leader.site.probe.direct) {
-    gaps.push_back({.why = harm + ", as with postgres_exporter."});
-    return;
-  }
   std::vector<std::pair<MemberAddress, bool>> addresses = {{leader.address, false}};
   for (const RouteOptions& route : leader.site.routes)
     if (route.kind == RouteKind::kReadWrite) addresses.push_back({{route.host, route.port}, true});

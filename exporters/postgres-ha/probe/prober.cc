@@ -34,6 +34,7 @@ constexpr Duration kLongestProbeThroughProxy = kLongestProxiedSession * 2 / 3;  
 constexpr Duration kTablesBudget = std::chrono::seconds(2);  // No further database is begun after this.
 // The server keeps a few kilobytes for each table and index that a session has measured.
 constexpr std::size_t kMostTablesOfKeptSession = 1000;
+constexpr Duration kLongestVisitLogin = std::chrono::seconds(4);
 constexpr std::size_t kMostAbandonedLogins = 2;  // One locked database must not cost the others their series.
 
 // A database in SQL_ASCII refuses to send names that are not UTF-8, unless the client's encoding is SQL_ASCII, too.
@@ -48,15 +49,34 @@ constexpr Statement kProbeContext = {"probe_context",
 constexpr Statement kTransactionTimeouts = {
     "probe_timeouts", "select set_config('statement_timeout', '2s', true), set_config('lock_timeout', '200ms', true)"};
 
-// Runs groups of one statement each. Behind a pooler the session has no timeouts, so each transaction sets its own.
-absl::StatusOr<Responses> RunWithTimeouts(Connection& connection, StatementGroups groups, const Deadline& deadline) {
-  if (!connection.shares_session()) return connection.Run(groups, deadline);
-  for (auto& group : groups) group.insert(group.begin(), kTransactionTimeouts);
+// Extensions are wherever the role's own search_path leads. The server may be behind a pooler, so nothing lasts.
+constexpr Statement kDatabaseSetup = {
+    "database_setup",
+    "select pg_catalog.set_config('search_path', null, true), pg_catalog.set_config('statement_timeout', '2s', true),"
+    " pg_catalog.set_config('lock_timeout', '200ms', true), case when pg_catalog.getdatabaseencoding() = 'SQL_ASCII'"
+    " then pg_catalog.set_config('client_encoding', 'SQL_ASCII', true) end"};
+
+// Runs groups of one statement each, and begins each transaction with `setup`.
+absl::StatusOr<Responses> RunAfter(const Statement& setup, Connection& connection, StatementGroups groups,
+                                   const Deadline& deadline) {
+  for (auto& group : groups) group.insert(group.begin(), setup);
   auto answers = connection.Run(groups, deadline);
   if (!answers.ok()) return answers;
   Responses wanted;
   for (std::size_t i = 1; i < answers->size(); i += 2) wanted.push_back(std::move(answers->at(i)));
   return wanted;
+}
+
+// Behind a pooler the session has no timeouts, so each transaction sets its own.
+absl::StatusOr<Responses> RunWithTimeouts(Connection& connection, const StatementGroups& groups,
+                                          const Deadline& deadline) {
+  return connection.shares_session() ? RunAfter(kTransactionTimeouts, connection, groups, deadline)
+                                     : connection.Run(groups, deadline);
+}
+
+// Whether only this session may be slow, or have found no place.
+bool MayAffectOnlyThisSession(Answer answer) {
+  return IsTimeout(answer) || answer == Answer::kAnswered || answer == Answer::kFull || answer == Answer::kLimited;
 }
 
 // The name of a database is in the last column.
@@ -69,7 +89,8 @@ Rows WithoutDatabases(Rows list, const std::vector<std::string>& names) {
 // session is opened at the first request. Unless the probe is direct, that happens only while the polls find the server
 // up.
 //
-// All statistics take one round trip. A second one follows when database sizes are due.
+// The server's statistics take one round trip. A second one follows when database sizes are due. What only another
+// database shows is read in a visit: a short login, because a lasting session there would make a restore fail.
 class PostgresProber : public Prober {
  public:
   PostgresProber(std::shared_ptr<DataSetBoard> board, MemberId member, ConnectionOptions options,
@@ -92,6 +113,7 @@ class PostgresProber : public Prober {
     double server_unix_seconds = 0;
     int version = 0;
     absl::StatusOr<Rows> databases;
+    absl::StatusOr<Rows> readable_databases;
     std::map<const StatisticsQuery*, absl::StatusOr<Rows>> statistics;
   };
 
@@ -100,6 +122,8 @@ class PostgresProber : public Prober {
   bool Serves(std::string_view collector) const {
     return std::ranges::count(probe_.skipped_collectors, collector) == 0;
   }
+  // A database may have settings of its own.
+  bool NeedsDatabase(const StatisticsQuery& query) const { return probe_.direct && query.collector == "settings"; }
   std::vector<const StatisticsQuery*> ServedQueries(int version) const;
   Polled ReadPolls() const;
   absl::Status MayLogIn() const;
@@ -108,11 +132,15 @@ class PostgresProber : public Prober {
   absl::StatusOr<Results> QueryPolledServer(const Polled& polled, const Deadline& deadline);
   absl::StatusOr<Results> QueryDirectly(const Polled& polled, const Deadline& deadline);
   bool MayBeUpDespite(const absl::Status& failure) const;
-  absl::Status AddSizes(const Results& results, const Deadline& deadline, ProbePage& out);
+  absl::StatusOr<Connection*> Visit(const std::string& database, const Deadline& deadline);
+  absl::StatusOr<Connection*> SessionIn(const std::string& database, const Deadline& deadline);
+  void EndVisit(const Deadline& deadline);
+  absl::Status QueryDatabase(Results& results, const Deadline& deadline);
+  absl::Status MeasureSizes(const Results& results, const Deadline& deadline);
   void CountRows(Connection& connection, const Deadline& deadline);
   void ReadTablesOf(const TableStatistics::Reading& reading, Instant begin, const Deadline& deadline);
-  absl::Status AddTables(const Deadline& deadline, ProbePage& out);
-  Collectors AddResults(const Results& results, const Deadline& deadline, ProbePage& out);
+  absl::Status AddTables(const Results& results, const Deadline& deadline, ProbePage& out);
+  absl::StatusOr<Collectors> AddResults(Results results, const Deadline& deadline, ProbePage& out);
 
   const std::shared_ptr<DataSetBoard> board_;
   const MemberId member_;
@@ -123,10 +151,13 @@ class PostgresProber : public Prober {
   TableStatistics tables_;
   std::unique_ptr<Connection> connection_;  // Between requests it is in `parked_`.
   ParkedConnection parked_;
-  std::map<std::string, Connection> table_logins_;  // By database. Between requests it has only abandoned ones.
-  bool may_list_wal_ = false;                       // As of the last request.
-  bool has_failing_query_ = false;                  // Likewise.
-  double start_unix_seconds_ = 0;                   // Identifies the server that `sizes_` and `tables_` describe.
+  std::map<std::string, Connection> visits_;  // By database. Between requests it has only abandoned logins.
+  Connection* visit_ = nullptr;               // The one that is under way.
+  bool is_in_the_way_ = false;                // `connection_` is in the application's database, and must not stay.
+  bool lacks_slot_for_visit_ = false;         // A direct probe then reads everything through one short login.
+  bool may_list_wal_ = false;                 // As of the last request.
+  bool has_failing_query_ = false;            // Likewise.
+  double start_unix_seconds_ = 0;             // Identifies the server that `sizes_` and `tables_` describe.
   DatabaseSizes sizes_;
   double polled_start_unix_seconds_ = 0;  // As of the last direct request.
   double requests_ = 0;
@@ -196,12 +227,14 @@ absl::StatusOr<PostgresProber::Results> PostgresProber::Query(int version, const
     if (auto opened = connection_->Open(deadline); !opened.ok()) return opened;
   }
   std::vector<const StatisticsQuery*> queries = ServedQueries(version);
+  std::erase_if(queries, [&](auto* query) { return NeedsDatabase(*query); });
   // A query that is certain to be denied would only fill the server's log.
   if (!may_list_wal_) std::erase_if(queries, [](auto* query) { return query->lists_wal_files; });
   // Each statement is a group of its own, so that an error affects no other one.
   StatementGroups groups;
   for (auto* query : queries) groups.push_back({query->statement});
   groups.push_back({DatabaseSizes::kList});
+  if (tables_.enabled()) groups.push_back({TableStatistics::kList});
   groups.push_back({kProbeContext});
   // Behind a pooler the settings would remain on server sessions that other clients use.
   const bool sets_up = !connection_->shares_session();
@@ -213,6 +246,7 @@ absl::StatusOr<PostgresProber::Results> PostgresProber::Query(int version, const
   Results results;
   for (auto* query : queries) results.statistics.emplace(query, std::move(*answer++));
   results.databases = std::move(*answer++);
+  if (tables_.enabled()) results.readable_databases = std::move(*answer++);
   const absl::StatusOr<Rows>& context = *answer;
   if (!context.ok()) return context.status();
   if (context->rows.size() != 1 || context->rows[0].size() != 4)
@@ -257,27 +291,85 @@ absl::StatusOr<PostgresProber::Results> PostgresProber::QueryDirectly(const Poll
   return has_lost_session ? QueryPolledServer(any_server, deadline) : results;
 }
 
-// Whether only this session may be slow, or have found no place. The polls then decide whether the server is up.
+// If so, the polls decide whether the server is up.
 bool PostgresProber::MayBeUpDespite(const absl::Status& failure) const {
-  const Answer answer = connection_->answer();
-  return !probe_.direct || absl::IsResourceExhausted(failure) || IsTimeout(answer) || answer == Answer::kAnswered ||
-         answer == Answer::kFull || answer == Answer::kLimited;
+  return !probe_.direct || absl::IsResourceExhausted(failure) || MayAffectOnlyThisSession(connection_->answer());
 }
 
-absl::Status PostgresProber::AddSizes(const Results& results, const Deadline& deadline, ProbePage& out) {
-  absl::Status status = results.databases.status();
-  if (status.ok()) sizes_.SetDatabases(WithoutDatabases(*results.databases, probe_.skipped_databases));
-  const auto due = sizes_.DueQueries(Clock::now(), results.server_unix_seconds);
-  if (status.ok() && !due.empty()) {
-    StatementGroups groups;
-    groups.reserve(due.size());
-    for (auto& query : due) groups.push_back({{.name = "size", .text = query.text.c_str(), .prepare = false}});
-    const auto answers = RunWithTimeouts(*connection_, groups, deadline);
-    status = answers.status();
-    for (std::size_t i = 0; answers.ok() && i < due.size(); ++i) sizes_.Record(due[i], answers->at(i), Clock::now());
+// Continues the visit to this database, or ends the one to another database. The caller logs in.
+absl::StatusOr<Connection*> PostgresProber::Visit(const std::string& database, const Deadline& deadline) {
+  if (visit_ != nullptr && visit_->database() == database) return visit_;
+  EndVisit(deadline);
+  // The pool may have no second session.
+  if (connection_->shares_session()) connection_->EndLogin(is_in_the_way_, deadline);
+  std::erase_if(visits_, [](auto& item) { return !item.second.HasAbandonedLogin(); });
+  if (visits_.contains(database) || visits_.size() >= kMostAbandonedLogins)
+    return absl::DeadlineExceededError(address_ + ": an earlier login still waits at the server");
+  if (auto allowed = MayLogIn(); !allowed.ok()) return allowed;
+  ConnectionOptions login = options_;
+  login.database = database;
+  login.may_fall_back = false;
+  login.session_settings = !connection_->shares_session();  // PgBouncer would log a refused connection each time.
+  visit_ = &visits_.try_emplace(database, std::move(login)).first->second;
+  const bool is_barred = connection_->uses_fallback() && !connection_->stands_in();
+  if (!is_barred) visit_->Imitate(*connection_);  // The name may have several addresses.
+  visit_->NoteStall(LoginStall::kAtServer);
+  return visit_;
+}
+
+// The database of the statistics' session needs no further login, which would cost the server more than the queries do.
+absl::StatusOr<Connection*> PostgresProber::SessionIn(const std::string& database, const Deadline& deadline) {
+  if (database != connection_->database()) return Visit(database, deadline);
+  EndVisit(deadline);
+  return connection_.get();
+}
+
+// A pooler may have lent its session in the configured database from the application.
+void PostgresProber::EndVisit(const Deadline& deadline) {
+  if (visit_ == nullptr) return;
+  if (visit_->database() == options_.database) visit_->EndLogin(/*spares_database=*/true, deadline);
+  std::exchange(visit_, nullptr)->CloseAtServer();
+}
+
+// Adds what only the configured database shows. For a direct probe, it fails if that database is gone or closed.
+absl::Status PostgresProber::QueryDatabase(Results& results, const Deadline& deadline) {
+  std::vector<const StatisticsQuery*> queries = ServedQueries(results.version);
+  std::erase_if(queries, [&](auto* query) { return !NeedsDatabase(*query); });
+  if (queries.empty() && !probe_.direct) return absl::OkStatus();
+  StatementGroups groups;
+  for (auto* query : queries) groups.push_back({query->statement});
+  if (groups.empty()) groups.push_back({{"probe_login", "select"}});  // A pooler admits a login by itself.
+
+  const auto session = SessionIn(options_.database, deadline);
+  const absl::Status opened = session.ok() ? (*session)->Open(deadline.AtMost(kLongestVisitLogin)) : session.status();
+  auto answers = opened.ok() ? RunAfter(kDatabaseSetup, **session, groups, deadline) : opened;
+  if (probe_.direct && session.ok()) {
+    if (!MayAffectOnlyThisSession((*session)->answer())) return answers.status();
+    lacks_slot_for_visit_ |= (*session)->answer() == Answer::kLimited;
   }
-  status.Update(sizes_.AddTo(out, Clock::now()));
-  return status;
+  for (std::size_t i = 0; i < queries.size(); ++i) {
+    absl::StatusOr<Rows> rows = answers.ok() ? std::move(answers->at(i)) : answers.status();
+    // The usual alerts on a full server need max_connections.
+    if (!answers.ok() && queries[i]->collector == "settings" && connection_->open() && !deadline.Over()) {
+      if (auto of_server = RunWithTimeouts(*connection_, {groups[i]}, deadline); of_server.ok())
+        rows = std::move(of_server->at(0));
+    }
+    results.statistics.emplace(queries[i], std::move(rows));
+  }
+  return absl::OkStatus();
+}
+
+absl::Status PostgresProber::MeasureSizes(const Results& results, const Deadline& deadline) {
+  if (!results.databases.ok()) return results.databases.status();
+  sizes_.SetDatabases(WithoutDatabases(*results.databases, probe_.skipped_databases));
+  const auto due = sizes_.DueQueries(Clock::now(), results.server_unix_seconds);
+  if (due.empty()) return absl::OkStatus();
+  StatementGroups groups;
+  groups.reserve(due.size());
+  for (auto& query : due) groups.push_back({{.name = "size", .text = query.text.c_str(), .prepare = false}});
+  const auto answers = RunWithTimeouts(*connection_, groups, deadline);
+  for (std::size_t i = 0; answers.ok() && i < due.size(); ++i) sizes_.Record(due[i], answers->at(i), Clock::now());
+  return answers.status();
 }
 
 void PostgresProber::CountRows(Connection& connection, const Deadline& deadline) {
@@ -290,43 +382,27 @@ void PostgresProber::CountRows(Connection& connection, const Deadline& deadline)
     board_->Post({{"rows", begin, Clock::now()}, {}, *std::move(measured)});
 }
 
-// The database of the lasting session needs no further login, which would cost the server more than the queries do.
 void PostgresProber::ReadTablesOf(const TableStatistics::Reading& reading, Instant begin, const Deadline& deadline) {
-  if (reading.database == connection_->database() && connection_->owns_session()) {
-    tables_.Record(reading, ReadTables(*connection_, reading, probe_.skipped_collectors, deadline), begin);
-    if (tables_.TablesOf(reading.database) > kMostTablesOfKeptSession) connection_->Close();
-    return;
-  }
-  ConnectionOptions login = options_;
-  login.database = reading.database;
-  login.may_fall_back = false;
-  login.session_settings = !connection_->shares_session();  // PgBouncer would log a refused connection each time.
-  std::erase_if(table_logins_, [](auto& item) { return !item.second.HasAbandonedLogin(); });
-  absl::Status allowed = MayLogIn();
-  if (table_logins_.contains(reading.database) || table_logins_.size() >= kMostAbandonedLogins)
-    allowed = absl::DeadlineExceededError(address_ + ": an earlier login still waits at the server");
-  if (!allowed.ok()) return tables_.Record(reading, allowed, begin);
-  Connection& connection = table_logins_.try_emplace(reading.database, std::move(login)).first->second;
-  connection.NoteStall(LoginStall::kAtServer);
-  const TableStatistics::Results results = ReadTables(connection, reading, probe_.skipped_collectors, deadline);
-  if (results.ok()) CountRows(connection, deadline);
-  connection.CloseAtServer();
+  const auto session = SessionIn(reading.database, deadline);
+  if (!session.ok()) return tables_.Record(reading, session.status(), begin);
+  const TableStatistics::Results results = ReadTables(**session, reading, probe_.skipped_collectors, deadline);
   tables_.Record(reading, results, begin);
+  const bool may_last = *session == connection_.get() && connection_->owns_session();
+  if (results.ok() && !may_last) CountRows(**session, deadline);
+  if (may_last && tables_.TablesOf(reading.database) > kMostTablesOfKeptSession) connection_->Close();
 }
 
-absl::Status PostgresProber::AddTables(const Deadline& deadline, ProbePage& out) {
-  const auto answers = RunWithTimeouts(*connection_, {{TableStatistics::kList}}, deadline);
-  absl::Status status = answers.ok() ? answers->at(0).status() : answers.status();
+absl::Status PostgresProber::AddTables(const Results& results, const Deadline& deadline, ProbePage& out) {
+  absl::Status status = results.readable_databases.status();
   if (status.ok()) {
     const Instant begin = Clock::now();
     std::vector<std::string> skipped = probe_.skipped_databases;
     for (const std::string& named : table_databases_) std::erase(skipped, named);
-    status = tables_.SetDatabases(WithoutDatabases(*answers->at(0), skipped), begin);
+    status = tables_.SetDatabases(WithoutDatabases(*results.readable_databases, skipped), begin);
     board_->With([&](const DataSet& d) {
       if (d.data().IsOnServer(start_unix_seconds_))
         tables_.Hasten([&](const std::string& name) { return d.data().NeedsCountNow(name); }, begin);
     });
-    if (connection_->shares_session()) connection_->Close();  // The pool may have no second session.
     for (auto due = tables_.Due(begin); due; due = tables_.Due(begin)) {
       if (Clock::now() - begin > kTablesBudget || deadline.Over()) break;
       ReadTablesOf(*due, begin, deadline);
@@ -336,14 +412,18 @@ absl::Status PostgresProber::AddTables(const Deadline& deadline, ProbePage& out)
   return status;
 }
 
-PostgresProber::Collectors PostgresProber::AddResults(const Results& results, const Deadline& deadline,
-                                                      ProbePage& out) {
+// Adds nothing if it fails.
+absl::StatusOr<PostgresProber::Collectors> PostgresProber::AddResults(Results results, const Deadline& deadline,
+                                                                      ProbePage& out) {
   if (std::exchange(start_unix_seconds_, results.start_unix_seconds) != results.start_unix_seconds) {
     sizes_ = {};
     tables_.Clear();
-    table_logins_.clear();
+    visits_.clear();
   }
   Collectors collectors;
+  if (Serves("database")) collectors["database"] = MeasureSizes(results, deadline);
+  if (auto admitted = QueryDatabase(results, deadline); !admitted.ok()) return admitted;
+  collectors["database"].Update(sizes_.AddTo(out, Clock::now()));
   for (auto* query : ServedQueries(results.version)) {
     absl::Status& status = collectors[query->collector];
     const auto rows = results.statistics.find(query);
@@ -352,9 +432,8 @@ PostgresProber::Collectors PostgresProber::AddResults(const Results& results, co
     else
       status.Update(rows->second.ok() ? AddStatistics(*query, *rows->second, address_, out) : rows->second.status());
   }
-  if (Serves("database")) collectors["database"].Update(AddSizes(results, deadline, out));
   if (tables_.enabled() && (Serves("stat_user_tables") || Serves("statio_user_tables")))
-    collectors["stat_user_tables"] = collectors["statio_user_tables"] = AddTables(deadline, out);
+    collectors["stat_user_tables"] = collectors["statio_user_tables"] = AddTables(results, deadline, out);
   std::erase_if(collectors, [&](auto& collector) { return !Serves(collector.first); });
   return collectors;
 }
@@ -369,30 +448,33 @@ absl::Status PostgresProber::Probe(const Deadline& deadline, ProbePage& out) {
     if (!probe_.direct) connection_->WaitOnlyWhile([this] { return ReadPolls().status.ok(); });
   }
   const Polled polled = ReadPolls();
-  connection_->UseFallback(polled.uses_fallback);
+  connection_->UseFallback(polled.uses_fallback && !lacks_slot_for_visit_);
   const Deadline limit = deadline.AtMost(polled.is_member || probe_.direct ? kLongestProbe : kSilenceUntilDown);
-  const auto results = probe_.direct ? QueryDirectly(polled, limit) : QueryPolledServer(polled, limit);
-  absl::Status error = results.status();
+  auto results = probe_.direct ? QueryDirectly(polled, limit) : QueryPolledServer(polled, limit);
+  is_in_the_way_ = connection_->may_use_fallback() && (probe_.direct || (!polled.is_confined && !polled.uses_fallback));
+  const bool may_be_up = !results.ok() && polled.version != 0 && MayBeUpDespite(results.status());
+  const auto collectors = results.ok() ? AddResults(*std::move(results), limit, out) : results.status();
+  absl::Status error = collectors.status();
   absl::Status denial;
-  for (auto& [collector, status] : results.ok() ? AddResults(*results, limit, out) : Collectors()) {
+  for (auto& [collector, status] : collectors.value_or(Collectors())) {
     out.Add(kCollectorSuccess, {{"collector", collector}}, status.ok());
     if (collector == "wal" && !may_list_wal_) continue;  // The status page reports a role without pg_monitor.
     (absl::IsPermissionDenied(status) ? denial : error).Update(status);
   }
+  EndVisit(limit);
 
   // The server is also up if it responds to the polls, and only this session is slow, lost or was not admitted.
   const bool polls_succeed = polled.status.ok() && ReadPolls().status.ok();
-  out.Add(kPgUp, results.ok() || (polls_succeed && polled.version != 0 && MayBeUpDespite(results.status())));
-  const bool is_in_the_way = connection_->may_use_fallback() && !polled.is_confined && !polled.uses_fallback;
+  out.Add(kPgUp, collectors.ok() || (polls_succeed && may_be_up));
   const bool holds_up_proxy = connection_->is_proxied() && connection_->age() >= kLongestProbeThroughProxy;
   // The polls may need this session's place: under the role's connection limit, or in a pooler's pool.
-  if (!polls_succeed || connection_->shares_session() || is_in_the_way || holds_up_proxy)
-    connection_->EndLogin(is_in_the_way, limit);
+  if (!polls_succeed || connection_->shares_session() || is_in_the_way_ || holds_up_proxy)
+    connection_->EndLogin(is_in_the_way_, limit);
   parked_.Park(std::move(connection_),
                polled.start_unix_seconds != 0 ? polled.start_unix_seconds : start_unix_seconds_);
 
   // postgres_exporter reports a collector that fails only in pg_scrape_collector_success.
-  out.Add(kProbeError, probe_.direct ? !results.ok() : !error.ok());
+  out.Add(kProbeError, probe_.direct ? !collectors.ok() : !error.ok());
   out.Add(kProbeRequests, ++requests_);
   out.Add(kProbeDuration, Seconds(Clock::now() - begin));
   // A limit or a lack of rights is only logged. Common rules page for an error, and these may never go away.

@@ -25,8 +25,8 @@ std::vector<StatisticsQuery> ServerQueries() {
       // reset_val, but what it sets during the login hides that value.
       {.collector = "settings",
        .statement = {"probe_settings",
-                     "select name, case source when 'session' then reset_val else setting end, unit from pg_settings"
-                     " where vartype not in ('string', 'enum') and source <> 'client'"},
+                     "select name, case source when 'session' then reset_val else setting end, unit"
+                     " from pg_catalog.pg_settings where vartype not in ('string', 'enum') and source <> 'client'"},
        .add_row = AddSetting},
       {.collector = "roles",
        .statement = {"probe_roles", "select rolname, rolconnlimit from pg_roles"},

@@ -99,7 +99,8 @@ TEST_F(PostgresDropIn, MonitorsTheServerOfTheConnectionString) {
                                                 .sslrootcert = "",
                                                 .sslcert = "",
                                                 .sslkey = "",
-                                                .is_application_database = true}));
+                                                .is_application_database = true,
+                                                .may_fall_back = true}));
   EXPECT_THAT(site.patroni, IsEmpty());
   EXPECT_TRUE(site.probe.direct);
   EXPECT_THAT(sets_[0].table_databases, ElementsAre("shop"));

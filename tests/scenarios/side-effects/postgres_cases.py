@@ -187,14 +187,19 @@ def only_shop_admitted(trial: Trial, admit) -> None:
     trial.compare("dropdb --force as a superuser", lambda: shop.tool("dropdb", "--force", "--if-exists", "shop"))
 
 
-@case({"variables": DROP_IN, "direct-probe": Setup({"database": "shop", "probe": {"direct": True}})})
+@case({"variables": DROP_IN, "direct-probe": Setup({"database": "shop", "probe": {"direct": True}})}, quick=["variables"])
 def drop_in(trial: Trial, setup: Setup) -> None:
-    """It keeps a session in the database of its connection string, as postgres_exporter does."""
+    """If the database cannot be dropped, psql goes on, and loads the rows a second time."""
     shop = Shop(trial)
+    shop.tool("pg_dump", "--clean", "--create", "--file=shop.sql", "shop")
     shop.watch(setup)
-    trial.compare("logins to other databases", lambda: shop.logged("user=exporter database=(?!shop)"))
-    trial.compare("dropdb", lambda: succeeds(lambda: shop.tool("dropdb", "shop")), unavoidable=False)
-    trial.compare("dropdb --force as a superuser", lambda: shop.tool("dropdb", "--force", "--if-exists", "shop"))
+    shop.tool("psql", "--quiet", "--file=shop.sql", "postgres")
+    trial.compare("rows after the restore", lambda: shop.sql(ROWS))
+    trial.confirm_healthy()
+    trial.compare("createdb --template", lambda: shop.tool("createdb", "--template=shop", "copy"))
+    trial.compare("RENAME", lambda: shop.server.sql("alter database shop rename to old", "alter database old rename to shop"))
+    trial.confirm_healthy()
+    trial.compare("dropdb", lambda: shop.tool("dropdb", "shop"))
 
 
 @case({"route": False, "member": True})
