@@ -132,6 +132,8 @@ checks(replacing_exposure ${lab} ${drop_ins} packaging/healthy tests/compatibili
   COMMAND ${tests}/compatibility/drop-in/exposure ${PROJECT_BINARY_DIR})
 checks(replacing_blackbox ${lab} exporters/site-probe tests/compatibility/drop-in
   COMMAND ${tests}/compatibility/drop-in/blackbox ${PROJECT_BINARY_DIR})
+checks(replacing_queries ${lab} exporters/postgres-ha tests/compatibility/drop-in
+  COMMAND ${tests}/compatibility/drop-in/queries ${PROJECT_BINARY_DIR} PROPERTIES COST 100)
 checks(replacing_graphs ${lab} exporters/postgres-ha exporters/redis-sentinel tests/compatibility/drop-in
   COMMAND ${tests}/compatibility/drop-in/graphs ${PROJECT_BINARY_DIR} PROPERTIES COST 100 PROCESSORS ${lab_slots})
 checks(released_pages always COMMAND ${tests}/compatibility/pages/pages_test)

@@ -161,6 +161,7 @@ absl::StatusOr<UsualConfiguration> ReadUsualSettings(const Exporter& exporter, c
                       const WebConfig& usual_web) {
   PrepareProcess();
   for (auto& warning : drop_in.warnings) Log(Level::kWarn, warning);
+  for (auto& error : drop_in.errors) Log(Level::kError, error);
   const bool is_drop_in = !drop_in.yaml.empty();
   if (exporter.replaces && !is_drop_in && Value(flags, "config.file").empty() && !HasOwnVariables(exporter))
     Log(Level::kInfo, "to replace " + std::string(exporter.replaces->name) + ", name the server in " +
@@ -233,6 +234,8 @@ int Main(const Exporter& exporter, int argc, char** argv) {
     if (auto names = UnusedProxyVariables(); !names.empty())
       std::fprintf(stderr, "warning: %s (%s)\n", kProxyVariablesIgnored, names.c_str());
     for (auto& warning : drop_in->warnings) std::fprintf(stderr, "warning: %s\n", warning.c_str());
+    for (auto& error : drop_in->errors) std::fprintf(stderr, "%s\n", error.c_str());
+    if (!drop_in->errors.empty()) return 1;
     const bool connect = Value(flags, "check-config") == "connect";
     int code = 1;
     Contain("checking the configuration", [&] { code = CheckConfig(exporter, Value(flags, "config.file"), drop_in->yaml, connect); })

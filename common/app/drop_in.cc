@@ -216,7 +216,9 @@ void IgnoreUsualConfigFile(const Exporter& exporter, std::vector<Flag>& flags, S
   const bool has_usual_name = std::filesystem::path(file).stem() == exporter.replaces->name;
   const bool is_usual_file = keys.empty() ? is_empty || has_usual_name : std::ranges::all_of(keys, is_usual);
   if (!is_usual_file) return;
-  arguments.flag_warnings.push_back(IgnoredText(*exporter.replaces, "--config.file", {UsualSetting::kIgnored}));
+  const UsualSetting setting{.use = UsualSetting::kIgnored,
+                             .text = "the series of the servers that a scrape names in ?target= will be missing"};
+  arguments.flag_warnings.push_back(IgnoredText(*exporter.replaces, "--config.file", setting));
   file.clear();
 }
 

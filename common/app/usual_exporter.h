@@ -45,6 +45,7 @@ struct UsualConfiguration {
   std::string yaml;
   std::vector<std::string> targets;        // The targets of /probe whose series the usual port serves as one page.
   std::vector<std::string> warnings = {};  // One for each part of a value that is not obeyed. None repeats a secret.
+  std::vector<std::string> errors = {};    // They fail --check-config, but the drop-in runs without what they concern.
 };
 
 struct UsualExporter {

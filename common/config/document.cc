@@ -73,6 +73,7 @@ class YamlBuilder : public YAML::EventHandler {
     if (++documents_ > lines_.size()) Refuse(mark, "one document per file");
   }
   void OnDocumentEnd() override {
+    if (document_.is_foreign) return anchors_.clear();
     for (const auto& [id, node] : anchors_)
       if (node->kind == ConfigNode::kScalar && !node->has_alias)
         document_.warnings.push_back({node->line, node->column, "warning: an anchor is never used (a value that begins with & needs quotes)"});
@@ -98,15 +99,16 @@ class YamlBuilder : public YAML::EventHandler {
     if (!IsUtf8(value))
       document_.Add(mark.line + 1, mark.column + 1, "not UTF-8: save the file in that encoding");
     const bool in_brackets = !open_.empty() && open_.back().in_brackets;
-    if (tag == "!" && !in_brackets && config_internal::HasOpenQuote(lines_, mark.line + 1, mark.column))
+    if (tag == "!" && !in_brackets && !document_.is_foreign && config_internal::HasOpenQuote(lines_, mark.line + 1, mark.column))
       Refuse(mark, "illegal value");
-    if (tag == "?" && IsInTypographicQuotes(value))
+    if (tag == "?" && !document_.is_foreign && IsInTypographicQuotes(value))
       document_.warnings.push_back({mark.line + 1, mark.column + 1, "warning: typographic quotes are part of the value: write \" or ' instead"});
     if (KeyExpected()) return Key(mark, value);
     if (tag.ends_with(":null")) return Put(NewNode(mark, ConfigNode::kNull, tag, anchor));
     if (BeginsBlock(mark) && value.ends_with('\n') && value.find('\n') == value.size() - 1) value.pop_back();
     auto node = NewNode(mark, ConfigNode::kScalar, tag, anchor);
-    SetValue(*node, value);
+    if (document_.is_foreign) node->value = value;
+    else SetValue(*node, value);
     Put(node);
   }
 
@@ -217,7 +219,9 @@ class YamlBuilder : public YAML::EventHandler {
       level.entry = &level.merged.emplace_back(entry);
       return;
     }
-    auto [at, added] = level.node->entries.try_emplace(Redacted(key), entry);
+    if (document_.is_foreign && level.node->entries.erase(key) > 0)
+      document_.warnings.push_back({entry.line, entry.column, "key " + config_internal::ShownKey(key) + " is given twice, and only the last counts"});
+    auto [at, added] = level.node->entries.try_emplace(document_.is_foreign ? key : Redacted(key), entry);
     if (!added) document_.Add(entry.line, entry.column, "key " + config_internal::ShownKey(key) + " is given twice");
     level.entry = added ? &at->second : nullptr;
   }
@@ -243,8 +247,9 @@ class YamlBuilder : public YAML::EventHandler {
 
   void Put(std::shared_ptr<ConfigNode> node) {
     if (open_.empty()) {
-      if (document_.root->kind != ConfigNode::kNull) Refuse(document_start_, "one document per file");
-      document_.root = std::move(node);
+      if (document_.root->kind == ConfigNode::kNull) document_.root = std::move(node);
+      else if (document_.is_foreign) document_.warnings.push_back({document_start_.line + 1, 1, "only the first document counts"});
+      else Refuse(document_start_, "one document per file");
     } else if (Level& level = open_.back(); level.node->kind == ConfigNode::kList) {
       level.node->items.push_back(std::move(node));
       DropIncompleteItem();
@@ -311,10 +316,9 @@ std::string Message(const YAML::Exception& e, const std::vector<std::string_view
   return config_internal::Printable(e.msg) + Hint(lines, e.mark.line + 1);
 }
 
-}  // namespace
-
-std::shared_ptr<ConfigDocument> ParseConfig(const std::string& file, std::string_view saved, std::string_view list_key) {
+std::shared_ptr<ConfigDocument> ParseYaml(const std::string& file, std::string_view saved, std::string_view list_key, bool is_foreign) {
   auto document = std::make_shared<ConfigDocument>();
+  document->is_foreign = is_foreign;
   document->file = file;
   if (saved.size() > kMaxFileBytes) {
     Break(*document, 0, 0, "larger than " + std::to_string(kMaxFileBytes) + " bytes");
@@ -332,7 +336,7 @@ std::shared_ptr<ConfigDocument> ParseConfig(const std::string& file, std::string
     Break(*document, e.mark.line + 1, e.mark.column + 1, e.msg);
   } catch (const YAML::Exception& e) {
     if (e.msg.starts_with(YAML::ErrorMsg::INVALID_UNICODE))
-      if (const std::string joined = WithJoinedSurrogates(text); joined != text) return ParseConfig(file, joined, list_key);
+      if (const std::string joined = WithJoinedSurrogates(text); joined != text) return ParseYaml(file, joined, list_key, is_foreign);
     Break(*document, e.mark.line + 1, e.mark.column + 1, Message(e, lines));
   } catch (const std::exception& e) {
     Break(*document, 0, 0, e.what());
@@ -351,4 +355,14 @@ std::shared_ptr<ConfigDocument> ParseConfig(const std::string& file, std::string
   }
   config_internal::CollectOmissions(*document);
   return document;
+}
+
+}  // namespace
+
+std::shared_ptr<ConfigDocument> ParseConfig(const std::string& file, std::string_view text, std::string_view list_key) {
+  return ParseYaml(file, text, list_key, /*is_foreign=*/false);
+}
+
+std::shared_ptr<ConfigDocument> ParseForeignYaml(const std::string& file, std::string_view text) {
+  return ParseYaml(file, text, "", /*is_foreign=*/true);
 }

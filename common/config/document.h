@@ -10,7 +10,7 @@
 #include "absl/status/statusor.h"
 #include "common/deadline.h"
 
-// What config.cc makes of YAML and Fields reads: a tree with positions. Internal to config*.cc.
+// What config.cc makes of YAML and Fields reads: a tree with positions. Other code reads only foreign files with it.
 
 // A list item or a key that is left out, because its ${?NAME} has no value.
 struct ConfigOmission {
@@ -64,6 +64,7 @@ struct ConfigDocument {
   std::map<std::string, std::vector<std::string>> redacted_names;  // what was written, by key and redacted name
   std::string file;
   bool is_file = false;  // not the text that stands for "no file given"
+  bool is_foreign = false;  // See ParseForeignYaml().
   std::shared_ptr<ConfigNode> root = std::make_shared<ConfigNode>();
   std::shared_ptr<ConfigDocument> included;  // See Fields::Include().
   std::vector<Error> errors, warnings;
@@ -77,6 +78,9 @@ struct ConfigDocument {
 
 // Parses `text` into a document named `file`. Nothing is thrown. For `list_key`, see Fields::FromText().
 std::shared_ptr<ConfigDocument> ParseConfig(const std::string& file, std::string_view text, std::string_view list_key = "");
+// Parses another program's file as Go's YAML library does: values are taken as they are written, the last of two equal
+// keys counts, and so does only the first document. Its errors and warnings are complete, and need no Fields.
+std::shared_ptr<ConfigDocument> ParseForeignYaml(const std::string& file, std::string_view text);
 
 namespace config_internal {
 

@@ -11,13 +11,6 @@ namespace {
 
 constexpr std::string_view kProbeTypeNames[] = {"gauge", "counter", "untyped", "summary", "histogram"};
 
-std::string ValidMetricName(std::string_view name) {
-  std::string valid(name);
-  for (char& c : valid)
-    if (!absl::ascii_isalnum(c)) c = '_';
-  return valid.empty() || absl::ascii_isdigit(valid.front()) ? "_" + valid : valid;
-}
-
 std::string FamilyHead(const std::string& name, const ProbeMetric& metric) {
   std::string head = "# HELP " + name + " ";
   AppendHelp(head, metric.help, Format::kText);
@@ -42,6 +35,13 @@ void AppendLabels(std::string& series, std::span<const ProbeLabel> labels) {
 
 }  // namespace
 
+std::string ValidProbeName(std::string_view name) {
+  std::string valid(name);
+  for (char& c : valid)
+    if (!absl::ascii_isalnum(c)) c = '_';
+  return valid.empty() || absl::ascii_isdigit(valid.front()) ? "_" + valid : valid;
+}
+
 void ProbeTable::AddRow(std::span<const ProbeLabel> labels, std::vector<double> values) {
   std::string text;
   AppendLabels(text, labels);
@@ -59,16 +59,32 @@ ProbePage::Family& ProbePage::FamilyOf(const std::string& name, const ProbeMetri
 void ProbePage::AddTable(const std::shared_ptr<const ProbeTable>& table) {
   if (table->rows_.empty()) return;
   for (std::size_t i = 0; i < table->metrics_.size(); ++i)
-    FamilyOf(ValidMetricName(table->metrics_[i].name), table->metrics_[i]).columns.push_back({table, i});
+    FamilyOf(ValidProbeName(table->metrics_[i].name), table->metrics_[i]).columns.push_back({table, i});
 }
 
 void ProbePage::AddSample(const ProbeMetric& metric, std::string_view suffix, std::span<const ProbeLabel> labels,
                           double value) {
-  if (series_.size() >= kMaxSamples) {
+  if (series_.size() >= kMaxSamples)
     truncated_ = true;
-    return;
-  }
-  const std::string name = ValidMetricName(metric.name);
+  else
+    Append(metric, suffix, labels, value);
+}
+
+void ProbePage::Erase(std::string_view name) {
+  const auto family = families_.extract(ValidProbeName(name));
+  if (!family) return;
+  for (const std::string_view line : SplitWords(family.mapped().lines, "\n"))
+    series_.erase(std::string(line.substr(0, line.rfind(' '))));
+}
+
+void ProbePage::Set(const ProbeMetric& metric, std::initializer_list<ProbeLabel> labels, double value) {
+  Erase(metric.name);
+  Append(metric, "", labels, value);
+}
+
+void ProbePage::Append(const ProbeMetric& metric, std::string_view suffix, std::span<const ProbeLabel> labels,
+                       double value) {
+  const std::string name = ValidProbeName(metric.name);
   std::string series = name;
   series += suffix;
   AppendLabels(series, labels);

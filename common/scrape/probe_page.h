@@ -22,6 +22,9 @@ struct ProbeMetric {
 
 using ProbeLabel = std::pair<std::string_view, std::string_view>;
 
+// Replaces the characters that the name of a metric or label cannot have by '_'.
+std::string ValidProbeName(std::string_view name);
+
 // The samples of many things that have the same metrics, such as a database's tables. It takes a tenth of the memory of
 // their text, so a prober can cache it.
 class ProbeTable {
@@ -62,6 +65,13 @@ class ProbePage {
                double value) {
     AddSample(metric, suffix, labels, value);
   }
+  void AddPart(const ProbeMetric& metric, std::string_view suffix, std::span<const ProbeLabel> labels, double value) {
+    AddSample(metric, suffix, labels, value);
+  }
+  // Removes the metric of this name, with its samples.
+  void Erase(std::string_view name);
+  // Makes this the only sample of its metric, even on a full page. It is for the few that describe the probe itself.
+  void Set(const ProbeMetric& metric, std::initializer_list<ProbeLabel> labels, double value);
   // Shares the table, and renders it only while the page is written. Its samples do not count towards kMaxSamples, so
   // the caller must bound them, and must not add a series twice.
   void AddTable(const std::shared_ptr<const ProbeTable>& table);
@@ -89,6 +99,7 @@ class ProbePage {
   };
   Family& FamilyOf(const std::string& name, const ProbeMetric& metric);
   void AddSample(const ProbeMetric& metric, std::string_view suffix, std::span<const ProbeLabel> labels, double value);
+  void Append(const ProbeMetric& metric, std::string_view suffix, std::span<const ProbeLabel> labels, double value);
 
   std::vector<std::pair<std::string, std::string>> common_labels_;
   std::string comment_line_;

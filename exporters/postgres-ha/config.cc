@@ -27,7 +27,10 @@ void ReadConnection(Fields& fields, ConnectionOptions& c) {
   c.user = fields.String("user", c.user);
   const Secret password = fields.Secret("password");
   if (!password.empty()) c.password = password;
-  c.database = BareValue(fields.String("database", c.database));
+  if (fields.Strings("database").size() > 1)
+    fields.Error("database", "must be a single value: list the other databases in the cluster's 'table_statistics'");
+  else
+    c.database = BareValue(fields.String("database", c.database));
   if (fields.Has("database")) c.is_default_database = false;
   c.sslmode = fields.String("sslmode", c.sslmode);
   if (!c.sslmode.empty())  // else libpq's default
@@ -241,14 +244,43 @@ ApplicationOptions ReadApplication(Fields fields, const ConnectionOptions& expor
 
 const std::vector<std::string_view> kLabelsOfTables = {"datname", "schemaname", "relname"};
 
-ProbeOptions ReadProbe(Fields fields) {
+std::vector<std::string> ReadCollectors(Fields& fields, std::string_view key, const std::string& example) {
+  std::vector<std::string> collectors = fields.Strings(key);
+  for (auto& name : collectors)
+    if (std::ranges::count(kProbeCollectors, name) + std::ranges::count(kOptionalCollectors, name) == 0)
+      fields.Error(key, "not a collector: '" + name + "' (like " + example + ")");
+  return collectors;
+}
+
+StatementOptions ReadStatements(Fields fields) {
+  const StatementOptions defaults;
+  return {.limit = fields.Integer("limit", defaults.limit, 1, 1'000'000'000),
+          .shows_texts = fields.Bool("texts", false),
+          .text_length = fields.Integer("text_length", defaults.text_length, 1, 1'000'000'000),
+          .skipped_databases = BareValues(fields.Strings("skip_databases")),
+          .skipped_users = BareValues(fields.Strings("skip_users"))};
+}
+
+// A further site has the collectors and queries of the first, unless it names its own.
+ProbeOptions ReadProbe(Fields& cluster, const ProbeOptions& first) {
+  Fields fields = cluster.Map("probe");
   ProbeOptions probe{.direct = fields.Bool("direct", false),
-                     .skipped_collectors = fields.Strings("skip_collectors"),
-                     .skipped_databases = BareValues(fields.Strings("skip_databases"))};
+                     .skipped_collectors = ReadCollectors(fields, "skip_collectors", "stat_user_tables"),
+                     .skipped_databases = BareValues(fields.Strings("skip_databases")),
+                     .added_collectors = first.added_collectors,
+                     .statements = fields.Has("statements") ? ReadStatements(fields.Map("statements")) : first.statements,
+                     .queries = first.queries,
+                     .master_databases = BareValues(fields.Strings("master_databases")),
+                     .query_databases = BareValues(fields.Strings("query_databases"))};
   ReadTargetLabels(fields, kLabelsOfTables, probe.labels);
-  for (auto& collector : probe.skipped_collectors)
-    if (std::ranges::count(kProbeCollectors, collector) == 0)
-      fields.Error("skip_collectors", "not a collector: '" + collector + "' (like stat_user_tables)");
+  if (cluster.Has("collectors")) probe.added_collectors = ReadCollectors(cluster, "collectors", "stat_statements");
+  const bool tolerates_errors = fields.Bool("tolerate_broken_queries", false);
+  const std::string file(BareValue(cluster.String("queries_file")));
+  if (file.empty()) return probe;
+  probe.queries = ReadQueryFile(file);
+  for (auto& warning : probe.queries.warnings) cluster.Warn("queries_file", warning);
+  if (tolerates_errors) return probe;
+  for (auto& error : probe.queries.errors) cluster.Error("queries_file", error);
   return probe;
 }
 
@@ -285,7 +317,7 @@ void ReadCluster(Fields& fields, const SiteOptions& defaults, std::vector<DataSe
   ReadPoolers(fields, site);
   if (!set.sites.empty()) site.labels = set.sites.front().labels;
   ReadTargetLabels(fields, {"pg_cluster", "target_site", "member"}, site.labels);
-  site.probe = ReadProbe(fields.Map("probe"));
+  site.probe = ReadProbe(fields, set.sites.empty() ? ProbeOptions() : set.sites.front().probe);
   for (auto& database : BareValues(fields.Strings("table_statistics"))) set.table_databases.push_back(database);
   for (auto& pattern : ReadTransient(fields)) set.transient.push_back(pattern);
   set.loss_accepted_unix_seconds = std::max(set.loss_accepted_unix_seconds, ReadMoment(fields, "accept_data_loss"));

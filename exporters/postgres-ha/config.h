@@ -11,6 +11,7 @@
 #include "common/endpoint/tls_options.h"
 #include "exporters/postgres-ha/connection_options.h"
 #include "exporters/postgres-ha/evidence.h"
+#include "exporters/postgres-ha/query_file.h"
 
 // What the configuration says. A data set is one PostgreSQL history: the entries of `clusters` with
 // the same name, one for each site. The first is the one that leads while all is well.
@@ -73,12 +74,31 @@ constexpr std::string_view kProbeCollectors[] = {
     "stat_activity", "stat_archiver", "stat_bgwriter", "stat_checkpointer", "stat_database", "stat_replication",
     "stat_user_tables", "statio_user_tables", "wal"};
 
+// Those that it serves only on request.
+constexpr std::string_view kOptionalCollectors[] = {
+    "buffercache_summary", "long_running_transactions", "process_idle", "stat_activity_autovacuum",
+    "stat_progress_vacuum", "stat_statements", "stat_wal_receiver", "statio_user_indexes"};
+
+// What the collector stat_statements serves.
+struct StatementOptions {
+  int limit = 100;
+  bool shows_texts = false;
+  int text_length = 120;
+  std::vector<std::string> skipped_databases = {}, skipped_users = {};
+  bool operator==(const StatementOptions&) const = default;
+};
+
 // How /probe serves the members of a site.
 struct ProbeOptions {
   bool direct = false;  // Each scrape tries the server itself, as postgres_exporter does, whatever the polls find.
   TargetLabels labels = {};  // For every series.
   std::vector<std::string> skipped_collectors = {};
   std::vector<std::string> skipped_databases = {};  // They have no size, and "*" does not stand for them.
+  std::vector<std::string> added_collectors = {};
+  StatementOptions statements = {};
+  QueryFile queries = {};
+  // Besides `database`, all custom queries run in the first, and those without `master` in the second, which may be "*".
+  std::vector<std::string> master_databases = {}, query_databases = {};
   bool operator==(const ProbeOptions&) const = default;
 };
 

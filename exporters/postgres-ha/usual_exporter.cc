@@ -24,6 +24,8 @@ using Warnings = std::vector<std::string>;
 
 constexpr int kDefaultPostgresPort = 5432;
 constexpr std::size_t kMaxSettingFileBytes = 64 << 10;
+constexpr std::string_view kSetForRole =
+    "custom queries that need this setting lose their series, unless you give it with ALTER ROLE ... SET";
 constexpr const char* kPartsOfDataSource[] = {"DATA_SOURCE_URI",       "DATA_SOURCE_URI_FILE", "DATA_SOURCE_USER",
                                               "DATA_SOURCE_USER_FILE", "DATA_SOURCE_PASS",     "DATA_SOURCE_PASS_FILE"};
 
@@ -105,7 +107,9 @@ std::string IgnoredParameterWarning(const std::string& variable, const std::stri
   static constexpr std::pair<std::string_view, std::string_view> kEquivalents[] = {
       {"application_name", "the exporter's sessions are called sentinel_exporter"},
       {"connect_timeout", "a scrape waits for at most 8 s"},
-      {"passfile", "set PGPASSFILE"}};
+      {"options", kSetForRole},
+      {"passfile", "set PGPASSFILE"},
+      {"search_path", kSetForRole}};
   if (parameter.empty())
     return variable + ": an unknown parameter is ignored; if it is part of the password, escape or quote that";
   const std::string ignored = variable + ": the parameter " + parameter + " is ignored";
@@ -172,15 +176,44 @@ std::vector<std::string> ConstantLabels(Warnings& warnings) {
   return entries;
 }
 
-std::string ProbeYaml(Warnings& warnings) {
+// postgres_exporter takes 0 for the default.
+std::string GivenUnlessZero(const std::string& key, const std::string& variable) {
+  return VariableText(variable) == "0" ? "" : Given(key, variable);
+}
+
+std::string StatementsYaml() {
+  const std::string prefix = CollectorVariable("stat_statements");
+  return MapOf("statements", {GivenUnlessZero("limit", prefix + "_LIMIT"),
+                              SwitchVariable(prefix + "_INCLUDE_QUERY") == true ? "texts: true" : "",
+                              GivenUnlessZero("text_length", prefix + "_QUERY_LENGTH"),
+                              "skip_databases: " + QuotedList(ListVariable(prefix + "_EXCLUDE_DATABASES")),
+                              "skip_users: " + QuotedList(ListVariable(prefix + "_EXCLUDE_USERS"))});
+}
+
+// The entries of `probe` that all servers share.
+std::vector<std::string> ProbeEntries(Warnings& warnings) {
   std::vector<std::string> skipped;
   for (std::string_view collector : kProbeCollectors)
     if (SwitchVariable(CollectorVariable(collector)) == false) skipped.emplace_back(collector);
   if (SwitchVariable("PG_EXPORTER_DISABLE_SETTINGS_METRICS") == true) skipped.emplace_back("settings");
-  return MapOf("probe",
-               {"direct: true", MapOf("labels", ConstantLabels(warnings)), "skip_collectors: " + QuotedList(skipped),
-                "skip_databases: " + QuotedList(ListVariable("PG_EXPORTER_EXCLUDE_DATABASES"))});
+  return {"direct: true",
+          "tolerate_broken_queries: true",
+          MapOf("labels", ConstantLabels(warnings)),
+          "skip_collectors: " + QuotedList(skipped),
+          "skip_databases: " + QuotedList(ListVariable("PG_EXPORTER_EXCLUDE_DATABASES")),
+          StatementsYaml()};
 }
+
+std::vector<std::string> AddedCollectors() {
+  std::vector<std::string> added;
+  for (std::string_view collector : kOptionalCollectors) {
+    const bool is_default = collector == "stat_progress_vacuum";
+    if (SwitchVariable(CollectorVariable(collector)).value_or(is_default)) added.emplace_back(collector);
+  }
+  return added;
+}
+
+std::string QueryFilePath() { return std::string(Trim(VariableText("PG_EXPORTER_EXTEND_QUERY_PATH"), " \"'")); }
 
 std::vector<std::string> DiscoveredDatabases() {
   if (SwitchVariable("PG_EXPORTER_AUTO_DISCOVER_DATABASES") != true) return {};
@@ -199,25 +232,27 @@ struct UsualServer {
   std::string member() const { return ToText({login.host, login.port}); }
 };
 
-absl::StatusOr<std::vector<UsualServer>> GroupByServer(const std::vector<DataSource>& sources) {
+absl::StatusOr<std::vector<UsualServer>> GroupByServer(const std::vector<DataSource>& sources, Warnings& warnings) {
   const auto protection = [](const DataSource& s) { return std::tie(s.sslmode, s.sslrootcert, s.safeguards); };
   std::vector<UsualServer> servers;
   for (const DataSource& given : sources) {
     const DataSource source = WithDefaults(given);
     auto server =
         std::ranges::find_if(servers, [&](const UsualServer& known) { return known.cluster == ClusterNameOf(source); });
-    if (server == servers.end())
-      server = servers.insert(server, {source, ClusterNameOf(source), DiscoveredDatabases()});
+    if (server == servers.end()) server = servers.insert(server, {source, ClusterNameOf(source), {}});
     if (protection(source) != protection(server->login))
       return absl::InvalidArgumentError("DATA_SOURCE_NAME: the connection strings for " + server->member() +
                                         " share one login, so give them the same sslmode and other TLS parameters");
+    if (source.user != server->login.user)
+      warnings.push_back("DATA_SOURCE_NAME: the database " + source.database + " is read as " + server->login.user +
+                         ", so its tables and custom queries have no series unless that role may read them");
     server->databases.push_back(source.database);
   }
   if (IsSet("PATRONI_SCOPE")) servers.at(0).cluster = VariableText("PATRONI_SCOPE");
   return servers;
 }
 
-std::string ClusterYaml(const UsualServer& server, const std::string& password_file, const std::string& probe) {
+std::string ClusterYaml(const UsualServer& server, const std::string& password_file, std::vector<std::string> probe) {
   const auto entry = [](const std::string& key, const std::string& value) {
     return value.empty() ? "" : key + ": " + Quoted(value);
   };
@@ -227,6 +262,10 @@ std::string ClusterYaml(const UsualServer& server, const std::string& password_f
   if (password.empty()) password = GivenSecret("password", "PGPASSWORD");
   const std::string member =
       MapOf({entry("name", server.member()), entry("host", login.host), "port: " + std::to_string(login.port)});
+  std::vector<std::string> databases = DiscoveredDatabases();
+  probe.push_back("query_databases: " + QuotedList(databases));
+  probe.push_back("master_databases: " + QuotedList(server.databases));
+  databases.insert(databases.end(), server.databases.begin(), server.databases.end());
   // Nothing tells how far away the server is, so the polls wait as long as for another site.
   std::vector<std::string> entries = {entry("name", server.cluster),
                                       ListOf("members", {member}),
@@ -241,8 +280,10 @@ std::string ClusterYaml(const UsualServer& server, const std::string& password_f
                                       GivenKey("accept_data_loss"),
                                       GivenKey("transient"),
                                       GivenKey("expected_members"),
-                                      "table_statistics: " + QuotedList(server.databases),
-                                      probe};
+                                      "table_statistics: " + QuotedList(databases),
+                                      "collectors: " + QuotedList(AddedCollectors()),
+                                      entry("queries_file", QueryFilePath()),
+                                      MapOf("probe", probe)};
   for (const auto& [key, value] : login.safeguards) entries.push_back(entry(key, value));
   return MapOf(entries);
 }
@@ -255,9 +296,9 @@ absl::StatusOr<UsualConfiguration> ReadUsualConfiguration() {
     for (const std::string& parameter : source.other_parameters)
       warnings.push_back(IgnoredParameterWarning(given->variable, parameter));
 
-  const auto servers = GroupByServer(given->sources);
+  const auto servers = GroupByServer(given->sources, warnings);
   if (!servers.ok()) return servers.status();
-  const std::string probe = ProbeYaml(warnings);
+  const std::vector<std::string> probe = ProbeEntries(warnings);
   std::vector<std::string> clusters;
   std::vector<std::string> targets;
   for (const UsualServer& server : *servers) {
@@ -272,7 +313,10 @@ absl::StatusOr<UsualConfiguration> ReadUsualConfiguration() {
   }
   // Each poll counts as a commit in the user's graphs, and each test of the disk as a temporary file.
   const std::string watch = MapOf("watch", {"interval: 1s", "disk_test: false"});
-  return UsualConfiguration{WithAdvisedKeys({ListOf("clusters", clusters), watch}), targets, warnings};
+  return UsualConfiguration{.yaml = WithAdvisedKeys({ListOf("clusters", clusters), watch}),
+                            .targets = targets,
+                            .warnings = warnings,
+                            .errors = QueryFilePath().empty() ? Warnings() : ReadQueryFile(QueryFilePath()).errors};
 }
 
 // The texts live as long as the program.
@@ -280,6 +324,8 @@ std::vector<UsualSetting> CollectorSettings() {
   static const auto* const kNames = [] {
     auto* names = new std::map<std::string, std::string>();
     for (std::string_view collector : kProbeCollectors)
+      names->emplace(CollectorVariable(collector), "collector." + std::string(collector));
+    for (std::string_view collector : kOptionalCollectors)
       names->emplace(CollectorVariable(collector), "collector." + std::string(collector));
     return names;
   }();
@@ -300,8 +346,7 @@ std::string WithAdvisedKeys(std::vector<std::string> entries) {
 
 UsualExporter PostgresExporter() {
   using enum UsualSetting::Use;
-  constexpr std::string_view kUseSqlExporter = "run such queries with sql_exporter";
-  constexpr std::string_view kOwnSession = "the exporter sets up its sessions itself";
+  constexpr std::string_view kOwnTimeouts = "the statistics may take 8 s, and custom queries as long as the scrape";
   std::vector<UsualSetting> settings = CollectorSettings();
   settings.insert(
       settings.end(),
@@ -321,18 +366,29 @@ UsualExporter PostgresExporter() {
        {kObeyed, "PG_EXPORTER_EXCLUDE_DATABASES", "exclude-databases"},
        {kObeyed, "PG_EXPORTER_CONSTANT_LABELS", "constantLabels"},
        {kObeyed, "PG_EXPORTER_DISABLE_SETTINGS_METRICS", "disable-settings-metrics", "", true},
-       {kIgnored, "PG_EXPORTER_EXTEND_QUERY_PATH", "extend.query-path", kUseSqlExporter},
-       {kIgnored, "PG_EXPORTER_DISABLE_DEFAULT_METRICS", "disable-default-metrics", "use --no-collector.NAME", true},
-       {kIgnored, "PG_EXPORTER_METRIC_PREFIX", "metric-prefix", "rename the series with metric_relabel_configs"},
-       {kIgnored, "PG_EXPORTER_COLLECTION_TIMEOUT", "collection-timeout", "a scrape waits for at most 8 s"},
-       {kIgnored, "", "collector.replication_slot", "it is called collector.replication_slots", true},
-       {kIgnored, "", "collector.stat_statements.include_query", kUseSqlExporter, true},
-       {kIgnored, "", "collector.stat_statements.*", kUseSqlExporter},
-       {kIgnored, "", "collector.*", kUseSqlExporter, true},
+       {kObeyed, "PG_EXPORTER_EXTEND_QUERY_PATH", "extend.query-path"},
+       {kObeyed, "PG_EXPORTER_COLLECTOR_STAT_STATEMENTS_LIMIT", "collector.stat_statements.limit"},
+       {kObeyed, "PG_EXPORTER_COLLECTOR_STAT_STATEMENTS_INCLUDE_QUERY", "collector.stat_statements.include_query", "",
+        true},
+       {kObeyed, "PG_EXPORTER_COLLECTOR_STAT_STATEMENTS_QUERY_LENGTH", "collector.stat_statements.query_length"},
+       {kObeyed, "PG_EXPORTER_COLLECTOR_STAT_STATEMENTS_EXCLUDE_DATABASES",
+        "collector.stat_statements.exclude_databases"},
+       {kObeyed, "PG_EXPORTER_COLLECTOR_STAT_STATEMENTS_EXCLUDE_USERS", "collector.stat_statements.exclude_users"},
+       {kIgnored, "PG_EXPORTER_DISABLE_DEFAULT_METRICS", "disable-default-metrics",
+        "no series is lost; to serve fewer, use --no-collector.NAME", true},
+       {kIgnored, "PG_EXPORTER_METRIC_PREFIX", "metric-prefix",
+        "the series with any prefix but pg will be missing; rename those of pg with metric_relabel_configs"},
+       {kIgnored, "PG_EXPORTER_COLLECTION_TIMEOUT", "collection-timeout", kOwnTimeouts},
+       {kIgnored, "", "collector.replication_slot",
+        "pg_replication_slot_* will be missing, because they are called pg_replication_slots_* now", true},
+       {kIgnored, "", "collector.xlog_location",
+        "pg_xlog_location_bytes will be missing, which only servers before version 10 have", true},
+       {kIgnored, "", "collector.*",
+        "postgres_exporter 0.20 has no such flag, and the series that it adds will be missing", true},
        {kIgnored, "", "web.systemd-socket", "disable the socket unit, and use --web.listen-address", true},
        {kIgnored, "", "dumpmaps", "", true},
-       {kIgnored, "PGOPTIONS", "", kOwnSession},
-       {kIgnored, "PGAPPNAME", "", kOwnSession},
+       {kIgnored, "PGOPTIONS", "", kSetForRole},
+       {kIgnored, "PGAPPNAME", "", "the exporter's sessions are called sentinel_exporter"},
        {kIgnored, "PGCONNECT_TIMEOUT", "", "a scrape waits for at most 8 s"},
        {kIgnored, "PG_EXPORTER_*"},
        {kIgnored, "DATA_SOURCE_*"}});

@@ -67,6 +67,9 @@ absl::Status CheckServerCertificate(const ConnectionOptions& options, const Dead
 // A standby refuses every query of a serializable transaction, which may be the role's default.
 constexpr Statement kReadCommitted = {"isolation", "set transaction_isolation = 'read committed'"};
 
+// A script may end the transaction in which it began.
+constexpr Statement kReadOnlySession = {"read_only_session", "set default_transaction_read_only = on", false};
+
 constexpr Statement kBackendAge = {"backend_age",
                                    "select extract(epoch from pg_catalog.clock_timestamp() - backend_start)"
                                    " from pg_catalog.pg_stat_get_activity(pg_catalog.pg_backend_pid())"};
@@ -84,14 +87,24 @@ struct FreeResult {
 };
 using Reply = std::unique_ptr<PGresult, FreeResult>;
 
+Row ToRow(const PGresult* r, int i) {
+  Row row(static_cast<std::size_t>(PQnfields(r)));
+  for (int j = 0; j < PQnfields(r); ++j)
+    if (!PQgetisnull(r, i, j)) row[static_cast<std::size_t>(j)] = PQgetvalue(r, i, j);
+  return row;
+}
+
+void DescribeColumns(const PGresult* r, Rows& out) {
+  for (int j = 0; j < PQnfields(r); ++j) {
+    out.columns.emplace_back(PQfname(r, j));
+    out.types.push_back(PQftype(r, j));
+  }
+}
+
 Rows ToRows(const PGresult* r, bool with_columns) {
   Rows out;
-  for (int j = 0; with_columns && j < PQnfields(r); ++j) out.columns.emplace_back(PQfname(r, j));
-  out.rows.resize(static_cast<std::size_t>(PQntuples(r)));
-  for (int i = 0; i < PQntuples(r); ++i)
-    for (int j = 0; j < PQnfields(r); ++j)
-      out.rows[static_cast<std::size_t>(i)].push_back(
-          PQgetisnull(r, i, j) ? std::optional<std::string>() : PQgetvalue(r, i, j));
+  if (with_columns) DescribeColumns(r, out);
+  for (int i = 0; i < PQntuples(r); ++i) out.rows.push_back(ToRow(r, i));
   return out;
 }
 
@@ -129,6 +142,7 @@ struct Connection::Libpq {
   PostgresPollingStatusType poll = PGRES_POLLING_WRITING;
   int syncs_due = 0;                // groups of an earlier call that are not answered yet
   bool owned = false, proxied = false;
+  bool is_read_only = false;        // kReadOnlySession has run
   bool has_response = false;        // to the login
   Instant begun_at = Clock::now(), ready_at;
   std::set<std::string> prepared;   // also those whose response is still due
@@ -633,5 +647,72 @@ absl::StatusOr<Rows> Connection::RunSimple(const Statement& statement, const Dea
   if (!answer.ok()) return Fail(patience_.NoteResult(answer.status(), deadline));
   if (!answer->ok()) return Fail(answer->status());
   if (!PQenterPipelineMode(pq_->conn)) return Lost("cannot enter pipeline mode");
+  return *std::move(answer);
+}
+
+// Like Receive(), but row by row, so that the memory is bounded. Results without columns are not counted as skipped.
+absl::StatusOr<absl::StatusOr<Rows>> Connection::ReceiveBounded(int skipped_results, std::size_t max_rows,
+                                                                const Deadline& deadline) {
+  constexpr std::size_t kMaxResultBytes = 64 << 20;
+  PQsetSingleRowMode(pq_->conn);
+  Rows rows;
+  absl::Status error;
+  std::size_t bytes = 0;
+  while (true) {
+    if (auto ready = AwaitResult(deadline); !ready.ok()) return ready;
+    const Reply r(PQgetResult(pq_->conn));
+    if (r) pq_->NoteFatal(r.get());
+    if (PQstatus(pq_->conn) != CONNECTION_OK || pq_->fatal) return Lost("connection lost");
+    if (!r) break;
+    const ExecStatusType status = PQresultStatus(r.get());
+    if (status == PGRES_COPY_IN || status == PGRES_COPY_OUT) return absl::InvalidArgumentError("COPY is not a query");
+    if (status == PGRES_FATAL_ERROR) error.Update(StatementError({"query", ""}, r.get()));
+    if (status != PGRES_SINGLE_TUPLE && status != PGRES_TUPLES_OK) continue;
+    const bool is_wanted = skipped_results == 0;
+    if (status == PGRES_TUPLES_OK) --skipped_results;
+    if (is_wanted && rows.columns.empty()) DescribeColumns(r.get(), rows);
+    for (int i = 0; is_wanted && i < PQntuples(r.get()); ++i)
+      for (auto& field : rows.rows.emplace_back(ToRow(r.get(), i))) bytes += sizeof field + (field ? field->size() : 0);
+    if (rows.rows.size() > max_rows || bytes > kMaxResultBytes)
+      return absl::ResourceExhaustedError("the result has more than " + std::to_string(max_rows) + " rows or 64 MiB");
+    if (deadline.Over()) return absl::DeadlineExceededError("the result takes too long to arrive");
+  }
+  return absl::StatusOr<absl::StatusOr<Rows>>(absl::in_place, error.ok() ? absl::StatusOr<Rows>(std::move(rows)) : error);
+}
+
+// The extended protocol takes only one statement, so the text cannot leave the transaction.
+absl::StatusOr<absl::StatusOr<Rows>> Connection::RunInPipeline(const Statement& setup, const std::string& text,
+                                                               std::size_t max_rows, const Deadline& deadline) {
+  absl::Status sent = Ask({{setup, {"query", text.c_str()}}});
+  if (sent.ok()) sent = Flush(deadline);
+  if (!sent.ok()) return sent;
+  auto prepared = Receive(setup, deadline);
+  if (!prepared.ok() || !prepared->ok()) return prepared.ok() ? prepared->status() : prepared.status();
+  auto answer = ReceiveBounded(0, max_rows, deadline);
+  if (auto end = answer.ok() ? ReceiveSync(deadline) : absl::OkStatus(); !end.ok()) return end;
+  return answer;
+}
+
+absl::StatusOr<absl::StatusOr<Rows>> Connection::RunScript(const Statement& setup, const std::string& text,
+                                                           std::size_t max_rows, const Deadline& deadline) {
+  if (!std::exchange(pq_->is_read_only, true)) {
+    const auto set = Run({{kReadOnlySession}}, deadline);
+    if (!set.ok() || !set->at(0).ok()) return set.ok() ? set->at(0).status() : set.status();
+  }
+  const std::string script = setup.text + (";\n" + text);
+  if (!PQexitPipelineMode(pq_->conn) || !PQsendQuery(pq_->conn, script.c_str())) return Lost("cannot send the query");
+  if (auto sent = Flush(deadline); !sent.ok()) return sent;
+  auto answer = ReceiveBounded(1, max_rows, deadline);
+  // A script may leave a transaction open.
+  if (answer.ok() && (PQtransactionStatus(pq_->conn) != PQTRANS_IDLE || !PQenterPipelineMode(pq_->conn))) Close();
+  return answer;
+}
+
+absl::StatusOr<Rows> Connection::RunReadOnly(const Statement& setup, const std::string& text, std::size_t max_rows,
+                                             const Deadline& deadline) {
+  // This finds out whose session it is, and awaits the responses that are overdue.
+  if (auto ready = Run({}, deadline); !ready.ok()) return ready.status();
+  auto answer = pq_->owned ? RunScript(setup, text, max_rows, deadline) : RunInPipeline(setup, text, max_rows, deadline);
+  if (!answer.ok()) return Fail(answer.status());
   return *std::move(answer);
 }

@@ -25,7 +25,8 @@ constexpr Duration kLongestProxiedSession = std::chrono::minutes(1);
 using Row = std::vector<std::optional<std::string>>;
 struct Rows {
   std::vector<Row> rows;
-  std::vector<std::string> columns = {};  // Only of RunSimple().
+  std::vector<std::string> columns = {};  // Only of RunSimple() and RunReadOnly().
+  std::vector<unsigned> types = {};       // Likewise. These are their OIDs.
 };
 
 // A statement is prepared once, by its name, in a session that the exporter owns.
@@ -68,6 +69,12 @@ class Connection {
 
   // Runs one command by the simple protocol, the only one that PgBouncer's console speaks. An error closes the session.
   absl::StatusOr<Rows> RunSimple(const Statement& statement, const Deadline& deadline);
+
+  // Runs a user's query in the transaction that `setup` has made read-only. `setup` must be a SELECT. Unless the session
+  // is shared, the text may have several statements, and the first that returns columns counts. A result that is larger
+  // than `max_rows` or 64 MiB is an error. The session may keep the text's settings, so it must not serve the polls.
+  absl::StatusOr<Rows> RunReadOnly(const Statement& setup, const std::string& text, std::size_t max_rows,
+                                   const Deadline& deadline);
 
   // Makes every wait end early, as at its deadline, once `wanted` returns false. It is called every 100 ms.
   void WaitOnlyWhile(std::function<bool()> wanted) { wanted_ = std::move(wanted); }
@@ -163,6 +170,11 @@ class Connection {
   absl::Status Flush(const Deadline& deadline);
   absl::Status AwaitResult(const Deadline& deadline);
   absl::StatusOr<absl::StatusOr<Rows>> Receive(const Statement& statement, const Deadline& deadline);
+  absl::StatusOr<absl::StatusOr<Rows>> ReceiveBounded(int skipped_results, std::size_t max_rows, const Deadline& deadline);
+  absl::StatusOr<absl::StatusOr<Rows>> RunInPipeline(const Statement& setup, const std::string& text, std::size_t max_rows,
+                                                     const Deadline& deadline);
+  absl::StatusOr<absl::StatusOr<Rows>> RunScript(const Statement& setup, const std::string& text, std::size_t max_rows,
+                                                 const Deadline& deadline);
   absl::Status ReceiveSync(const Deadline& deadline);
   absl::Status Lost(const std::string& what);
   absl::Status Silent(const std::string& what);

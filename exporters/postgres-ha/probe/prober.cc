@@ -5,11 +5,14 @@
 #include <set>
 #include <string>
 
+#include "absl/strings/str_replace.h"
 #include "common/endpoint/host_port.h"
+#include "common/text/strings.h"
 #include "exporters/postgres-ha/eyes/connection.h"
 #include "exporters/postgres-ha/eyes/shutdowns.h"
 #include "exporters/postgres-ha/eyes/size_survey.h"
 #include "exporters/postgres-ha/groups.h"
+#include "exporters/postgres-ha/probe/custom_queries.h"
 #include "exporters/postgres-ha/probe/database_sizes.h"
 #include "exporters/postgres-ha/probe/standard_series.h"
 #include "exporters/postgres-ha/probe/table_statistics.h"
@@ -26,6 +29,8 @@ constexpr ProbeMetric kProbeRequests{"pg_exporter_scrapes_total", ProbeType::kCo
                                      "How often these series were collected."};
 constexpr ProbeMetric kCollectorSuccess{"pg_scrape_collector_success", ProbeType::kGauge,
                                         "Whether all queries for this group of series succeeded."};
+constexpr ProbeMetric kQueryFileError{"pg_exporter_user_queries_load_error", ProbeType::kGauge,
+                                      "Whether the file of custom queries is unreadable or has an error."};
 
 // A busy server may miss one poll. It is reported as down only after it has been silent for this long.
 constexpr Duration kSilenceUntilDown = std::chrono::seconds(2);
@@ -79,6 +84,18 @@ bool MayAffectOnlyThisSession(Answer answer) {
   return IsTimeout(answer) || answer == Answer::kAnswered || answer == Answer::kFull || answer == Answer::kLimited;
 }
 
+std::string SqlNames(std::vector<std::string> names) {
+  for (std::string& name : names) name = SqlLiteral(name);
+  return "array[" + Join(names, ", ") + "]::name[]";
+}
+
+std::string WithStatementOptions(const char* text, const StatementOptions& options) {
+  return absl::StrReplaceAll(text, {{"$limit", std::to_string(options.limit)},
+                                    {"$text_length", std::to_string(options.text_length)},
+                                    {"$skipped_databases", SqlNames(options.skipped_databases)},
+                                    {"$skipped_users", SqlNames(options.skipped_users)}});
+}
+
 // The name of a database is in the last column.
 Rows WithoutDatabases(Rows list, const std::vector<std::string>& names) {
   std::erase_if(list.rows, [&](const Row& row) { return !row.empty() && std::ranges::count(names, row.back()) > 0; });
@@ -119,11 +136,13 @@ class PostgresProber : public Prober {
 
   using Collectors = std::map<std::string_view, absl::Status>;
 
-  bool Serves(std::string_view collector) const {
-    return std::ranges::count(probe_.skipped_collectors, collector) == 0;
-  }
+  bool Serves(std::string_view collector) const;
   // A database may have settings of its own.
-  bool NeedsDatabase(const StatisticsQuery& query) const { return probe_.direct && query.collector == "settings"; }
+  bool NeedsDatabase(const StatisticsQuery& query) const {
+    return query.needs_database || (probe_.direct && query.collector == "settings");
+  }
+  bool ListsDatabases() const { return tables_.enabled() || !probe_.query_databases.empty(); }
+  std::string_view ServerLabel() const;
   std::vector<const StatisticsQuery*> ServedQueries(int version) const;
   Polled ReadPolls() const;
   absl::Status MayLogIn() const;
@@ -140,7 +159,9 @@ class PostgresProber : public Prober {
   void CountRows(Connection& connection, const Deadline& deadline);
   void ReadTablesOf(const TableStatistics::Reading& reading, Instant begin, const Deadline& deadline);
   absl::Status AddTables(const Results& results, const Deadline& deadline, ProbePage& out);
-  absl::StatusOr<Collectors> AddResults(Results results, const Deadline& deadline, ProbePage& out);
+  absl::StatusOr<Collectors> AddResults(Results& results, const Deadline& deadline, ProbePage& out);
+  absl::StatusOr<Connection*> OpenShortLogin(const std::string& database, const Deadline& deadline);
+  absl::Status AddCustomSeries(const Results& results, const Deadline& deadline, ProbePage& out);
 
   const std::shared_ptr<DataSetBoard> board_;
   const MemberId member_;
@@ -149,6 +170,7 @@ class PostgresProber : public Prober {
   const ProbeOptions probe_;
   const std::vector<std::string> table_databases_;
   TableStatistics tables_;
+  CustomQueries custom_;
   std::unique_ptr<Connection> connection_;  // Between requests it is in `parked_`.
   ParkedConnection parked_;
   std::map<std::string, Connection> visits_;  // By database. Between requests it has only abandoned logins.
@@ -171,11 +193,25 @@ PostgresProber::PostgresProber(std::shared_ptr<DataSetBoard> board, MemberId mem
       options_(std::move(options)),
       probe_(std::move(probe)),
       table_databases_(std::move(table_databases)),
-      tables_(table_databases_) {}
+      tables_(table_databases_),
+      custom_(probe_.queries, address_) {}
+
+bool PostgresProber::Serves(std::string_view collector) const {
+  const bool is_wanted = std::ranges::count(kOptionalCollectors, collector) == 0 ||
+                         std::ranges::count(probe_.added_collectors, collector) > 0;
+  return is_wanted && std::ranges::count(probe_.skipped_collectors, collector) == 0;
+}
+
+std::string_view PostgresProber::ServerLabel() const {
+  for (const auto& [name, value] : probe_.labels)
+    if (name == "server") return value;
+  return address_;
+}
 
 std::vector<const StatisticsQuery*> PostgresProber::ServedQueries(int version) const {
   std::vector<const StatisticsQuery*> queries = StatisticsQueries(version);
   std::erase_if(queries, [&](auto* query) { return !Serves(query->collector); });
+  if (!probe_.statements.shows_texts) std::erase_if(queries, [](auto* query) { return query->shows_texts; });
   return queries;
 }
 
@@ -234,7 +270,7 @@ absl::StatusOr<PostgresProber::Results> PostgresProber::Query(int version, const
   StatementGroups groups;
   for (auto* query : queries) groups.push_back({query->statement});
   groups.push_back({DatabaseSizes::kList});
-  if (tables_.enabled()) groups.push_back({TableStatistics::kList});
+  if (ListsDatabases()) groups.push_back({TableStatistics::kList});
   groups.push_back({kProbeContext});
   // Behind a pooler the settings would remain on server sessions that other clients use.
   const bool sets_up = !connection_->shares_session();
@@ -246,7 +282,7 @@ absl::StatusOr<PostgresProber::Results> PostgresProber::Query(int version, const
   Results results;
   for (auto* query : queries) results.statistics.emplace(query, std::move(*answer++));
   results.databases = std::move(*answer++);
-  if (tables_.enabled()) results.readable_databases = std::move(*answer++);
+  if (ListsDatabases()) results.readable_databases = std::move(*answer++);
   const absl::StatusOr<Rows>& context = *answer;
   if (!context.ok()) return context.status();
   if (context->rows.size() != 1 || context->rows[0].size() != 4)
@@ -336,8 +372,10 @@ absl::Status PostgresProber::QueryDatabase(Results& results, const Deadline& dea
   std::vector<const StatisticsQuery*> queries = ServedQueries(results.version);
   std::erase_if(queries, [&](auto* query) { return !NeedsDatabase(*query); });
   if (queries.empty() && !probe_.direct) return absl::OkStatus();
+  std::vector<std::string> texts;
+  for (auto* query : queries) texts.push_back(WithStatementOptions(query->statement.text, probe_.statements));
   StatementGroups groups;
-  for (auto* query : queries) groups.push_back({query->statement});
+  for (std::size_t i = 0; i < queries.size(); ++i) groups.push_back({{queries[i]->statement.name, texts[i].c_str()}});
   if (groups.empty()) groups.push_back({{"probe_login", "select"}});  // A pooler admits a login by itself.
 
   const auto session = SessionIn(options_.database, deadline);
@@ -413,11 +451,12 @@ absl::Status PostgresProber::AddTables(const Results& results, const Deadline& d
 }
 
 // Adds nothing if it fails.
-absl::StatusOr<PostgresProber::Collectors> PostgresProber::AddResults(Results results, const Deadline& deadline,
+absl::StatusOr<PostgresProber::Collectors> PostgresProber::AddResults(Results& results, const Deadline& deadline,
                                                                       ProbePage& out) {
   if (std::exchange(start_unix_seconds_, results.start_unix_seconds) != results.start_unix_seconds) {
     sizes_ = {};
     tables_.Clear();
+    custom_.Expire();
     visits_.clear();
   }
   Collectors collectors;
@@ -430,12 +469,45 @@ absl::StatusOr<PostgresProber::Collectors> PostgresProber::AddResults(Results re
     if (rows == results.statistics.end())
       status.Update(absl::PermissionDeniedError("the WAL files are hidden: grant pg_monitor"));
     else
-      status.Update(rows->second.ok() ? AddStatistics(*query, *rows->second, address_, out) : rows->second.status());
+      status.Update(rows->second.ok() ? AddStatistics(*query, *rows->second, ServerLabel(), out)
+                                      : rows->second.status());
   }
   if (tables_.enabled() && (Serves("stat_user_tables") || Serves("statio_user_tables")))
     collectors["stat_user_tables"] = collectors["statio_user_tables"] = AddTables(results, deadline, out);
   std::erase_if(collectors, [&](auto& collector) { return !Serves(collector.first); });
   return collectors;
+}
+
+// A custom query may leave settings or locks in its session, so it gets none that lasts.
+absl::StatusOr<Connection*> PostgresProber::OpenShortLogin(const std::string& database, const Deadline& deadline) {
+  const bool ends_anyway = is_in_the_way_ || connection_->shares_session() || lacks_slot_for_visit_;
+  const auto session = ends_anyway ? SessionIn(database, deadline) : Visit(database, deadline);
+  if (!session.ok()) return session;
+  const absl::Status opened = (*session)->Open(deadline.AtMost(kLongestVisitLogin));
+  if (opened.ok()) return session;
+  lacks_slot_for_visit_ |= probe_.direct && (*session)->answer() == Answer::kLimited;
+  return opened;
+}
+
+absl::Status PostgresProber::AddCustomSeries(const Results& results, const Deadline& deadline, ProbePage& out) {
+  if (probe_.queries.path.empty()) return absl::OkStatus();
+  std::vector<CustomQueries::Database> databases;
+  const auto add = [&](const std::string& name, bool is_master) {
+    if (std::ranges::count(databases, name, &CustomQueries::Database::name) == 0)
+      databases.push_back({name, is_master});
+  };
+  add(options_.database, true);
+  for (const std::string& name : probe_.master_databases) add(name, true);
+  const auto is_listed = [&](const std::string& name) { return std::ranges::count(probe_.query_databases, name) > 0; };
+  absl::Status status = probe_.query_databases.empty() ? absl::OkStatus() : results.readable_databases.status();
+  for (const Row& row : WithoutDatabases(results.readable_databases.value_or(Rows()), probe_.skipped_databases).rows)
+    if (const std::string name = row.at(0).value_or(""); is_listed(name) || is_listed("*")) add(name, false);
+  custom_.Run(
+      databases, [&](const std::string& database) { return OpenShortLogin(database, deadline); }, deadline);
+  EndVisit(deadline);
+  if (is_in_the_way_ || lacks_slot_for_visit_) connection_->EndLogin(is_in_the_way_, deadline);
+  status.Update(custom_.AddTo(ServerLabel(), out));
+  return status;
 }
 
 absl::Status PostgresProber::Probe(const Deadline& deadline, ProbePage& out) {
@@ -453,7 +525,7 @@ absl::Status PostgresProber::Probe(const Deadline& deadline, ProbePage& out) {
   auto results = probe_.direct ? QueryDirectly(polled, limit) : QueryPolledServer(polled, limit);
   is_in_the_way_ = connection_->may_use_fallback() && (probe_.direct || (!polled.is_confined && !polled.uses_fallback));
   const bool may_be_up = !results.ok() && polled.version != 0 && MayBeUpDespite(results.status());
-  const auto collectors = results.ok() ? AddResults(*std::move(results), limit, out) : results.status();
+  const auto collectors = results.ok() ? AddResults(*results, limit, out) : results.status();
   absl::Status error = collectors.status();
   absl::Status denial;
   for (auto& [collector, status] : collectors.value_or(Collectors())) {
@@ -461,11 +533,13 @@ absl::Status PostgresProber::Probe(const Deadline& deadline, ProbePage& out) {
     if (collector == "wal" && !may_list_wal_) continue;  // The status page reports a role without pg_monitor.
     (absl::IsPermissionDenied(status) ? denial : error).Update(status);
   }
+  const absl::Status custom = collectors.ok() ? AddCustomSeries(*results, deadline, out) : absl::OkStatus();
+  error.Update(custom);
   EndVisit(limit);
 
   // The server is also up if it responds to the polls, and only this session is slow, lost or was not admitted.
   const bool polls_succeed = polled.status.ok() && ReadPolls().status.ok();
-  out.Add(kPgUp, collectors.ok() || (polls_succeed && may_be_up));
+  out.Set(kPgUp, {}, collectors.ok() || (polls_succeed && may_be_up));
   const bool holds_up_proxy = connection_->is_proxied() && connection_->age() >= kLongestProbeThroughProxy;
   // The polls may need this session's place: under the role's connection limit, or in a pooler's pool.
   if (!polls_succeed || connection_->shares_session() || is_in_the_way_ || holds_up_proxy)
@@ -474,9 +548,12 @@ absl::Status PostgresProber::Probe(const Deadline& deadline, ProbePage& out) {
                polled.start_unix_seconds != 0 ? polled.start_unix_seconds : start_unix_seconds_);
 
   // postgres_exporter reports a collector that fails only in pg_scrape_collector_success.
-  out.Add(kProbeError, probe_.direct ? !collectors.ok() : !error.ok());
-  out.Add(kProbeRequests, ++requests_);
-  out.Add(kProbeDuration, Seconds(Clock::now() - begin));
+  const bool has_error = probe_.direct ? !collectors.ok() || !custom.ok() : !error.ok();
+  out.Set(kProbeError, {}, has_error || out.truncated());
+  out.Set(kProbeRequests, {}, ++requests_);
+  out.Set(kProbeDuration, {}, Seconds(Clock::now() - begin));
+  if (const QueryFile& file = probe_.queries; !file.path.empty())
+    out.Set(kQueryFileError, {{"filename", file.path}, {"hashsum", file.sha256}}, !file.errors.empty());
   // A limit or a lack of rights is only logged. Common rules page for an error, and these may never go away.
   error.Update(tables_.CheckLimits(Clock::now()));
   error.Update(denial);

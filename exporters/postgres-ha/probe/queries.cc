@@ -238,6 +238,163 @@ std::vector<StatisticsQuery> SlotQueries() {
   };
 }
 
+// These and all below run only if the user asks for them.
+std::vector<StatisticsQuery> OptionalServerQueries() {
+  return {
+      {.collector = "long_running_transactions",
+       .statement = {"probe_transactions",
+                     "select count(xact_start), coalesce(extract(epoch from clock_timestamp() - min(xact_start)), 0)"
+                     " from pg_stat_activity where backend_type <> 'autovacuum worker'"
+                     " and application_name <> 'sentinel_exporter' and pid <> pg_backend_pid()"},
+       .metrics = {Gauge("pg_long_running_transactions", "Open transactions, whatever their age."),
+                   Gauge("pg_long_running_transactions_oldest_timestamp_seconds",
+                         "Age of the oldest open transaction, or 0. Despite its name, this is a duration.")}},
+      {.collector = "process_idle",
+       .statement = {"probe_idle",
+                     "select state, application_name, bounds, array(select (select count(*) from unnest(ages) as age"
+                     "   where age <= bound) from unnest(bounds) as bound), total, cardinality(ages)"
+                     " from (select state, application_name, array_agg(age) as ages, sum(round(age)) as total"
+                     "   from pg_stat_activity, extract(epoch from now() - state_change) as age"
+                     "   where starts_with(state, 'idle') group by 1, 2) as idle,"
+                     " cast('{1,2,5,15,30,60,90,120,300}' as int[]) as bounds"},
+       .labels = {"state", "application_name"},
+       .metrics = {{"pg_process_idle_seconds", ProbeType::kHistogram, "For how long the idle sessions have waited."}},
+       .from_version = 110000},
+      {.collector = "stat_activity_autovacuum",
+       .statement = {"probe_autovacuum",
+                     "select substring(query from '[.]([^.]*)'), extract(epoch from xact_start) from pg_stat_activity"
+                     " where backend_type = 'autovacuum worker' and query <> ''"},
+       .labels = {"relname"},
+       .metrics = {Gauge("pg_stat_activity_autovacuum_timestamp_seconds", "When autovacuum began with the table.")}},
+      // The rest of conninfo stays on the server.
+      {.collector = "stat_wal_receiver",
+       .statement = {"probe_receiver",
+                     "select substring(conninfo from '(?:^| )host=''?([^ '']*)'), slot_name, status,"
+                     " receive_start_lsn - '0/0', flushed_lsn - '0/0', latest_end_lsn - '0/0', receive_start_tli,"
+                     " received_tli, date_part('epoch', last_msg_send_time), date_part('epoch', last_msg_receipt_time),"
+                     " date_part('epoch', latest_end_time), substring(slot_name from '^repmgr_slot_([0-9]+)')"
+                     " from pg_stat_wal_receiver"},
+       .labels = {"upstream_host", "slot_name", "status"},
+       .metrics = {Counter("pg_stat_wal_receiver_receive_start_lsn", "The position at which streaming began."),
+                   Counter("pg_stat_wal_receiver_flushed_lsn",
+                           "The position up to which WAL is on this server's disk."),
+                   Counter("pg_stat_wal_receiver_latest_end_lsn", "The end of the sender's WAL, as last reported."),
+                   Gauge("pg_stat_wal_receiver_receive_start_tli", "The timeline on which streaming began."),
+                   Gauge("pg_stat_wal_receiver_received_tli", "The timeline that is being received."),
+                   Counter("pg_stat_wal_receiver_last_msg_send_time", "When the sender sent its last message."),
+                   Counter("pg_stat_wal_receiver_last_msg_receipt_time", "When that message arrived."),
+                   Counter("pg_stat_wal_receiver_latest_end_time", "When the sender reported the end of its WAL."),
+                   Gauge("pg_stat_wal_receiver_upstream_node", "The number in the name of a slot of repmgr.")},
+       .from_version = 130000},
+  };
+}
+
+// Only a session in its database knows the name of a table. The view's columns have changed, but not the function's.
+#define VACUUMED_TABLE                                                                                  \
+  "select datname, case when relid is null then 'unknown' when datname = pg_catalog.current_database()" \
+  " then relid::regclass::text else relid::text end,"
+#define VACUUMS " from pg_catalog.pg_stat_get_progress_info('VACUUM') join pg_catalog.pg_database as d on d.oid = datid"
+
+std::vector<StatisticsQuery> OptionalDatabaseQueries() {
+  return {
+      {.collector = "stat_progress_vacuum",
+       .statement = {"probe_vacuums",
+                     VACUUMED_TABLE " coalesce(param2, 0), coalesce(param3, 0), coalesce(param4, 0),"
+                                    " coalesce(param5, 0), coalesce(param6, 0), coalesce(param7, 0)" VACUUMS},
+       .labels = {"datname", "relname"},
+       .metrics = {Gauge("pg_stat_progress_vacuum_heap_blks", "Blocks of the table."),
+                   Gauge("pg_stat_progress_vacuum_heap_blks_scanned", "Blocks that this VACUUM has read or skipped."),
+                   Gauge("pg_stat_progress_vacuum_heap_blks_vacuumed", "Blocks that it has cleaned or skipped."),
+                   Gauge("pg_stat_progress_vacuum_index_vacuums", "Its passes over the indexes."),
+                   Gauge("pg_stat_progress_vacuum_max_dead_tuples",
+                         "Dead rows that one pass can remove. From version 17 on, these are bytes."),
+                   Gauge("pg_stat_progress_vacuum_num_dead_tuples",
+                         "Dead rows that wait for the next pass. From version 17 on, these are bytes.")},
+       .needs_database = true},
+      {.collector = "stat_progress_vacuum",
+       .statement = {"probe_vacuum_phases",
+                     VACUUMED_TABLE " phase, (param1 is not distinct from number - 1)::int" VACUUMS
+                                    ", pg_catalog.unnest(array['initializing', 'scanning heap', 'vacuuming indexes',"
+                                    " 'vacuuming heap', 'cleaning up indexes', 'truncating heap',"
+                                    " 'performing final cleanup']) with ordinality as phases(phase, number)"},
+       .labels = {"datname", "relname", "phase"},
+       .metrics = {Gauge("pg_stat_progress_vacuum_phase", "Whether the VACUUM is in this phase.")},
+       .needs_database = true},
+      {.collector = "statio_user_indexes",
+       .statement = {"probe_indexes",
+                     "select schemaname, relname, indexrelname, idx_blks_read, idx_blks_hit"
+                     " from pg_catalog.pg_statio_user_indexes limit 100000"},
+       .labels = {"schemaname", "relname", "indexrelname"},
+       .metrics = {Counter("pg_statio_user_indexes_idx_blks_read_total", "Blocks of the index that were read."),
+                   Counter("pg_statio_user_indexes_idx_blks_hit_total", "Blocks of the index that were cached.")},
+       .needs_database = true},
+      {.collector = "buffercache_summary",
+       .statement = {"probe_buffers",
+                     "select buffers_used, buffers_unused, buffers_dirty, buffers_pinned, coalesce(usagecount_avg, 0)"
+                     " from pg_buffercache_summary()"},
+       .metrics = {Gauge("pg_buffercache_summary_buffers_used", "Shared buffers that hold a block."),
+                   Gauge("pg_buffercache_summary_buffers_unused", "Shared buffers that are free."),
+                   Gauge("pg_buffercache_summary_buffers_dirty", "Shared buffers with changes that are not written."),
+                   Gauge("pg_buffercache_summary_buffers_pinned", "Shared buffers that a process is using."),
+                   Gauge("pg_buffercache_summary_usagecount_avg", "The mean usage count of those that hold a block.")},
+       .from_version = 160000,
+       .needs_database = true},
+  };
+}
+
+// The statements that have taken the most time. postgres_exporter never serves the cheapest tenth. The words that begin
+// with $ stand for the fields of StatementOptions.
+#define SLOWEST_STATEMENTS(WITH_TEXTS)                                                     \
+  " from (select *, pg_catalog.percent_rank() over (order by total_exec_time) as standing" \
+  "   from pg_stat_statements(" WITH_TEXTS                                                 \
+  ")) as s join pg_catalog.pg_database as d on d.oid = dbid"                               \
+  " where standing > 0.1 and datname <> all ($skipped_databases)"                          \
+  " and pg_catalog.pg_get_userbyid(userid) <> all ($skipped_users) order by total_exec_time desc limit $limit"
+// Without pg_monitor, the server hides the IDs of other roles' statements.
+#define STATEMENT_ID " coalesce(queryid::text, 'unknown') as id,"
+#define STATEMENT_COUNTERS \
+  "select pg_catalog.pg_get_userbyid(userid), datname," STATEMENT_ID " calls, rows, total_exec_time / 1000,"
+
+std::vector<StatisticsQuery> StatementQueries() {
+  const auto counters = [](const char* text, int from_version, int before_version) -> StatisticsQuery {
+    return {.collector = "stat_statements",
+            .statement = {"probe_statements", text},
+            .labels = {"user", "datname", "queryid"},
+            .metrics = {Counter("pg_stat_statements_calls_total", "Runs of the statement."),
+                        Counter("pg_stat_statements_rows_total", "Rows that they returned or changed."),
+                        Counter("pg_stat_statements_seconds_total", "Time that they took."),
+                        Counter("pg_stat_statements_block_read_seconds_total",
+                                "Time that they waited for reads. Needs track_io_timing."),
+                        Counter("pg_stat_statements_block_write_seconds_total",
+                                "Time that they waited for writes. Needs track_io_timing.")},
+            .from_version = from_version,
+            .before_version = before_version,
+            .needs_database = true};
+  };
+  return {
+      counters(STATEMENT_COUNTERS " blk_read_time / 1000, blk_write_time / 1000" SLOWEST_STATEMENTS("false"), 130000,
+               170000),
+      counters(STATEMENT_COUNTERS
+               " shared_blk_read_time / 1000, shared_blk_write_time / 1000" SLOWEST_STATEMENTS("false"),
+               170000, 0),
+      {.collector = "stat_statements",
+       .statement = {"probe_statement_texts",
+                     "select distinct on (id) id, beginning, 1 from (select" STATEMENT_ID
+                     " coalesce(pg_catalog.left(query, $text_length), 'unknown') as beginning, "
+                     "total_exec_time" SLOWEST_STATEMENTS("true") ") as slowest order by id, total_exec_time desc"},
+       .labels = {"queryid", "query"},
+       .metrics = {Counter("pg_stat_statements_query_id", "The beginning of the statement's text, in the labels.")},
+       .from_version = 130000,
+       .needs_database = true,
+       .shows_texts = true},
+  };
+}
+
+#undef STATEMENT_COUNTERS
+#undef STATEMENT_ID
+#undef SLOWEST_STATEMENTS
+#undef VACUUMS
+#undef VACUUMED_TABLE
 #undef STATS_RESET
 #undef WAL_END
 
@@ -245,7 +402,8 @@ std::vector<StatisticsQuery> SlotQueries() {
 
 std::vector<const StatisticsQuery*> StatisticsQueries(int version) {
   static const auto* const kTopics = new std::vector<std::vector<StatisticsQuery>>{
-      ServerQueries(), DatabaseQueries(), SessionQueries(), BufferQueries(), WalQueries(), SlotQueries()};
+      ServerQueries(), DatabaseQueries(),       SessionQueries(),          BufferQueries(),   WalQueries(),
+      SlotQueries(),   OptionalServerQueries(), OptionalDatabaseQueries(), StatementQueries()};
   std::vector<const StatisticsQuery*> queries;
   for (const auto& topic : *kTopics) {
     for (const StatisticsQuery& query : topic) {

@@ -173,7 +173,10 @@ TEST_F(PostgresDropIn, ObeysWhatShapesTheUsualSeries) {
   const ProbeOptions expected{.direct = true,
                               .labels = {{"env", "prod"}, {"on", "1"}},
                               .skipped_collectors = {"locks", "wal", "settings"},
-                              .skipped_databases = {"a", "b"}};
+                              .skipped_databases = {"a", "b"},
+                              .added_collectors = {"stat_progress_vacuum"},
+                              .master_databases = {"shop"},
+                              .query_databases = {"*"}};
   EXPECT_EQ(Configure({{"DATA_SOURCE_NAME", "dbname=shop"}}).probe, expected);
   EXPECT_EQ(usual_.warnings.size(), 2u);
   EXPECT_THAT(sets_[0].table_databases, ElementsAre("*", "shop"));
@@ -181,11 +184,12 @@ TEST_F(PostgresDropIn, ObeysWhatShapesTheUsualSeries) {
   EXPECT_THAT(sets_[0].table_databases, ElementsAre("c", "shop"));
 }
 
-TEST_F(PostgresDropIn, NamesWhatItDoesNotServe) {
-  const auto warnings = WarningsOfFlags({"--extend.query-path", "/q.yaml", "--collector.stat_statements",
-                                         "--collector.stat_statements.limit", "5", "--no-collector.process_idle"});
-  const auto has_equivalent = HasSubstr("sql_exporter");
-  EXPECT_THAT(warnings, ElementsAre(has_equivalent, has_equivalent, has_equivalent, testing::EndsWith("is ignored")));
+TEST_F(PostgresDropIn, NamesTheSeriesThatWillBeMissing) {
+  EXPECT_THAT(WarningsOfFlags({"--metric-prefix", "db", "--collector.xlog_location", "--collector.replication_slot",
+                               "--collector.future"}),
+              testing::AllOf(testing::SizeIs(4), testing::Each(HasSubstr("will be missing"))));
+  Configure({{"DATA_SOURCE_NAME", "postgres://one@db/a?search_path=sales,postgres://two@db/b"}});
+  EXPECT_THAT(usual_.warnings, ElementsAre(HasSubstr("lose their series"), HasSubstr("have no series")));
 }
 
 TEST_F(PostgresDropIn, TheClusterCanBeNamed) {
@@ -208,6 +212,7 @@ TEST(ProbeCollectors, AreThoseOfTheQueries) {
   std::set<std::string_view> served = {"stat_user_tables", "statio_user_tables"};
   for (const StatisticsQuery* query : StatisticsQueries(180000)) served.insert(query->collector);
   for (const char* without_flag : {"version", "stat_database_conflicts"}) served.erase(without_flag);
+  for (std::string_view optional : kOptionalCollectors) EXPECT_EQ(served.erase(optional), 1u) << optional;
   EXPECT_THAT(served, testing::ElementsAreArray(kProbeCollectors));
 }
 
