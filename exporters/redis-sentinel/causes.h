@@ -22,6 +22,8 @@ extern const Cause kExpiredCertificate, kNotAccepting, kApplicationRejected, kAp
 extern const Cause kNotMonitored;
 // It is unknown whether a server serves new clients.
 extern const Cause kNewClientUnchecked;
+// A server responds, but one of its measurements fails.
+extern const Cause kUnwatched;
 // The address that clients use is broken.
 extern const Cause kRouteRefused, kRouteSilent, kRouteRejects, kRouteToReplica, kRouteToOtherMaster;
 // The state of the master is unknown.

@@ -1,4 +1,5 @@
 #pragma once
+#include <map>
 #include <optional>
 #include <string>
 #include <variant>
@@ -14,6 +15,10 @@
 
 // What the eyes of a deployment post on its board. Nodes and Sentinels are named by the address
 // that they announce, "10.0.0.1:6379"; a seed by the address in the configuration until that answers.
+
+// The measurements that fail although their server responds. Each key completes "the exporter cannot watch", and its
+// value is the error.
+using FailedMeasurements = std::map<std::string, std::string>;
 
 // One look at a Redis node, by INFO.
 struct NodeLook {
@@ -32,6 +37,7 @@ struct NodeLook {
   std::optional<RejectedCalls> rejected = {}; // Read every kSettingsInterval on a master that has denied any command.
   bool is_sentinel = false;                   // Then the poll has failed.
   bool is_distant = false;                    // See Patience.
+  FailedMeasurements failed = {};
 };
 constexpr Duration kSettingsInterval = std::chrono::seconds(5);
 
@@ -67,6 +73,7 @@ struct SentinelLook {
   std::vector<std::string> asked = {};      // and of those that the exporter watches
   SentinelRights peer_rights = {};          // Whether the other Sentinels may ask it for its vote.
   bool is_node = false;                     // Then the poll has failed.
+  FailedMeasurements failed = {};
 };
 
 // What a Sentinel announced. It was said between the evidence's begin (the last ping that was

@@ -10,6 +10,23 @@ using namespace std::chrono_literals;
 namespace {
 constexpr Duration kFastInterval = 200ms;
 constexpr Duration kPingAgain = 10min;  // after it was denied
+
+// The parts of the response `text` that could not be read. An old version has no error statistics, which is no failure.
+FailedMeasurements UnreadParts(const std::string& text, const Info& info, bool watches_data) {
+  FailedMeasurements failed;
+  if (watches_data && !info.databases) failed["the loss of data"] = "INFO has no readable section Keyspace";
+  if (watches_data && !info.offset_bytes) failed["the loss of data"] = "INFO has no master_repl_offset";
+  if (info.connected_replicas && !info.replicas) failed["its replicas"] = "their list in INFO is unreadable";
+  if (!info.errors_total && text.find("# Errorstats") != text.npos)
+    failed["rejected requests"] = "it has stopped counting errors, until CONFIG RESETSTAT is run";
+  return failed;
+}
+
+// The statistics count at least the INFO that precedes them in the batch.
+absl::Status StatusOfStatistics(const absl::StatusOr<Reply>& reply) {
+  if (!reply.ok() || reply->text.find("cmdstat_") != std::string::npos) return reply.status();
+  return absl::DataLossError("the response has no statistics");
+}
 }  // namespace
 
 NodeEye::NodeEye(std::shared_ptr<EyeBoard<RedisEvidence>> board, std::string node,
@@ -23,7 +40,7 @@ NodeEye::NodeEye(std::shared_ptr<EyeBoard<RedisEvidence>> board, std::string nod
       has_sentinels_(has_sentinels),
       counts_flushes_(counts_flushes),
       is_drop_in_(is_drop_in),
-      settings_(read_settings, has_sentinels),
+      settings_(read_settings, has_sentinels, /*is_requested=*/!IsDefaultUser(options)),
       connection_(WithTimeout(std::move(options), timeout)),
       reads_cluster_state_(is_drop_in) {}
 
@@ -85,14 +102,18 @@ NodeLook NodeEye::Ask(const Deadline& due, bool is_scrape) {
     if (info.ok()) Recognise(*(look.info = *std::move(info)));
     else look.status = Named(connection_.name() + ": INFO", info.status());
     if (ping) look.ping = results->at(1).status();
-    if (reads_statistics) {
-      look.rejected = ReadRejectedCalls(results->at(1 + ping).value_or(Reply()).text);
-      statistics_after_ = begin + kSettingsInterval;
+    if (look.info) look.failed = UnreadParts(results->front()->text, *look.info, counts_flushes_);
+    if (look.info && (reads_statistics || reads_flushes)) {
+      const absl::StatusOr<Reply>& reply = results->at(1 + ping);
+      const absl::Status status = StatusOfStatistics(reply);
+      if (!status.ok()) look.failed[reads_flushes ? "flushes" : "denied writes"] = "INFO commandstats: " + std::string(status.message());
+      if (reads_statistics) look.rejected = ReadRejectedCalls(reply.value_or(Reply()).text);
+      if (reads_statistics && status.ok()) statistics_after_ = begin + kSettingsInterval;
+      if (reads_flushes && status.ok()) ReadFlushes(reply->text, *look.info);
     }
-    if (reads_flushes && look.info && results->at(1 + ping).ok())
-      ReadFlushes(results->at(1 + ping)->text, *look.info);
     look.settings = settings_.TakeFrom(*results, begin);
     if (look.info) settings_.Observe(*look.info);
+    look.failed.merge(settings_.Failures());
     if (reads_cluster_state_ && look.info && look.info->cluster_enabled == true)
       look.info->cluster_ok = ReadClusterState(deadline);
     if (look.ping && absl::IsPermissionDenied(*look.ping)) ping_after_ = begin + kPingAgain;

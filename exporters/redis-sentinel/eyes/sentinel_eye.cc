@@ -98,6 +98,7 @@ absl::StatusOr<SentinelLook> TakeSentinelAnswers(const Results& results,
     auto taken = TakeView(answers, view);
     auto quorum = ParseCkquorum(answers[2]);
     if (quorum.ok()) view.quorum = *quorum;
+    else if (taken.ok()) look.failed["its quorum check"] = std::string(quorum.status().message());
     if (look.status.ok()) look.status = taken.ok() ? quorum.status() : taken;
     if (taken.ok()) look.views.push_back(std::move(view));
   }
@@ -157,6 +158,7 @@ SentinelLook SentinelEye::Query(const Deadline& deadline) {
   look->monitored = std::move(monitored);
   look->asked = names_;
   rights_query_.Observe(*look->info);
+  look->failed.merge(rights_query_.Failures());
   if (const SentinelRights* rights = peer_rights_.At(Clock::now())) look->peer_rights = *rights;
   return *std::move(look);
 }

@@ -2,8 +2,6 @@
 
 #include <algorithm>
 
-#include "exporters/redis-sentinel/evidence.h"
-
 namespace {
 
 const Command kPromotionCommands[] = {
@@ -11,12 +9,12 @@ const Command kPromotionCommands[] = {
 
 }  // namespace
 
-SettingsQuery::SettingsQuery(bool read_settings, bool has_sentinels) : check_rights_(has_sentinels) {
+SettingsQuery::SettingsQuery(bool read_settings, bool has_sentinels, bool is_requested) : check_rights_(has_sentinels) {
   if (!read_settings) return;
-  listings_.push_back({{"CONFIG", "GET", "*"}, ReadSettings});
+  listings_.push_back({"its settings", {"CONFIG", "GET", "*"}, ReadSettings, is_requested});
   if (!has_sentinels) return;
-  listings_.push_back({{"COMMAND", "LIST"}, ReadCommands});
-  listings_.push_back({{"ACL", "LIST"}, ReadUsers});
+  listings_.push_back({"its commands", {"COMMAND", "LIST"}, ReadCommands});
+  listings_.push_back({"its users", {"ACL", "LIST"}, ReadUsers});
 }
 
 void SettingsQuery::Observe(const Info& info) {
@@ -30,8 +28,8 @@ void SettingsQuery::Observe(const Info& info) {
   const std::string before = std::exchange(run_id_, info.run_id);
   if (before.empty() || before == run_id_) return;
   next_.reset();  // The new process may have other settings.
-  rights_rejected_ = false;
-  for (Listing& listing : listings_) listing.rejected = false;
+  rights_rejection_ = {};
+  for (Listing& listing : listings_) listing.rejection = {};
 }
 
 void SettingsQuery::AddTo(Batch& batch, Instant now) {
@@ -39,11 +37,11 @@ void SettingsQuery::AddTo(Batch& batch, Instant now) {
   for (Listing& listing : listings_) listing.position.reset();
   if (now < next_) return;
   for (Listing& listing : listings_) {
-    if (listing.rejected) continue;
+    if (!listing.rejection.ok()) continue;
     listing.position = batch.size();
     batch.push_back(listing.command);
   }
-  if (request_ && !rights_rejected_) {
+  if (request_ && rights_rejection_.ok()) {
     rights_position_ = batch.size();
     std::ranges::move(RightsCommands(*request_, sentinel_users_), std::back_inserter(batch));
   }
@@ -60,18 +58,31 @@ std::optional<NodeSettings> SettingsQuery::TakeFrom(const Results& results, Inst
     if (!listing.position) continue;
     const absl::StatusOr<Reply>& reply = results.at(*listing.position);
     if (reply.ok()) listing.read(*reply, settings);
-    listing.rejected = is_rejected(reply);
+    listing.is_expected |= reply.ok();
+    if (is_rejected(reply)) listing.rejection = reply.status();
   }
   if (rights_position_) {
     const Replies replies = Replies(results).subspan(*rights_position_);
     const UserNames presumed = sentinel_users_;
     settings.rights = ParseRights(request_.value(), replies, sentinel_users_);
+    has_checked_rights_ |=
+        settings.rights.state == SentinelRights::kGranted || settings.rights.state == SentinelRights::kDenied;
     if (sentinel_users_ != presumed)
       next_.reset();
-    else if (std::ranges::any_of(replies, is_rejected))
-      rights_rejected_ = true;
+    else if (const auto rejected = std::ranges::find_if(replies, is_rejected); rejected != replies.end())
+      rights_rejection_ = rejected->status();
   }
   return settings;
+}
+
+FailedMeasurements SettingsQuery::Failures() const {
+  FailedMeasurements failed;
+  for (const Listing& listing : listings_)
+    if (listing.is_expected && !listing.rejection.ok())
+      failed[listing.subject] = std::string(listing.rejection.message());
+  if (has_checked_rights_ && request_ && !rights_rejection_.ok())
+    failed["the Sentinels' rights"] = std::string(rights_rejection_.message());
+  return failed;
 }
 
 void RenamesQuery::AddTo(Batch& batch) {

@@ -2,6 +2,7 @@
 #include <optional>
 #include <vector>
 
+#include "exporters/redis-sentinel/evidence.h"
 #include "exporters/redis-sentinel/eyes/connection.h"
 #include "exporters/redis-sentinel/info.h"
 #include "exporters/redis-sentinel/node_settings.h"
@@ -11,26 +12,32 @@
 class SettingsQuery {
  public:
   // `has_sentinels`: the node may take part in a failover, so its commands, users and rights matter.
-  SettingsQuery(bool read_settings, bool has_sentinels);
+  // `is_requested`: the operator has asked for the settings, which are otherwise optional.
+  SettingsQuery(bool read_settings, bool has_sentinels, bool is_requested = false);
 
   // Takes the server's latest INFO, because only the rights on a replica or a Sentinel matter.
   void Observe(const Info& info);
   void AddTo(Batch& batch, Instant now);
   // Returns the settings if the batch requested any.
   std::optional<NodeSettings> TakeFrom(const Results& results, Instant now);
+  // What the server rejects, although it was requested or has been read before.
+  FailedMeasurements Failures() const;
 
  private:
   struct Listing {
+    const char* subject;
     Command command;
     void (*read)(const Reply&, NodeSettings&);
-    bool rejected = false;
+    bool is_expected = false;
+    absl::Status rejection = {};
     std::optional<std::size_t> position = {};  // In the current batch.
   };
 
   std::vector<Listing> listings_;
   const bool check_rights_;
   std::string run_id_;
-  bool rights_rejected_ = false;
+  bool has_checked_rights_ = false;
+  absl::Status rights_rejection_;
   std::optional<FailoverRequest> request_;  // Absent if the rights are not checked.
   UserNames sentinel_users_ = {"default"};
   std::optional<Instant> next_;

@@ -146,6 +146,9 @@ void Availability::ObserveCanary(const RedisEvidence& e, const WriteLook& look, 
   const WatchedNode& node = members.nodes.Of(look.node);
   const PollOutcome outcome =
       look.status.ok() ? PollOutcome::kWorking : OutcomeOfError(members, look.node, look.status, e);
+  const bool is_rejected = outcome == PollOutcome::kRejectsExporter || outcome == PollOutcome::kLocalError;
+  canary_.rejection = is_rejected ? std::string(look.status.message()) : "";
+  canary_.rejected_until = e.end + canary_stale_after_;
   Attempt attempt{ClassifyPoll(members, look.node, outcome, e.end), e.begin, e.end};
   // INFO is answered while writes are blocked, so only a write proves when the master last worked.
   attempt.last_ok = canary_.succeeded.value_or(Instant::min());

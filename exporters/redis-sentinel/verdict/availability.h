@@ -126,6 +126,8 @@ class Availability {
   bool canary_fails(Instant now) const { return canary_.failed && now - *canary_.failed <= canary_stale_after_; }
   // For how long its writes have failed in the last three minutes, apart from outages.
   Duration CanaryFailedFor(Instant now) const;
+  // The error of its latest write, if that says nothing about the clients' writes.
+  std::string CanaryRejection(Instant now) const { return now < canary_.rejected_until ? canary_.rejection : ""; }
   bool path_blocked(Instant now) const { return pending_.path_blocked(now); }
   bool intermittent() const { return intermittent_; }  // Failures keep recurring between successes.
   Service& service() { return service_; }
@@ -138,6 +140,8 @@ class Availability {
     std::optional<Attempt> first_unanswered;
     std::optional<Instant> failing_until;  // Unlike `failed`, these include the failures that prove no outage.
     std::deque<std::pair<Instant, Duration>> failed_periods;  // By their ends.
+    std::string rejection;
+    Instant rejected_until{};
   };
 
   void ObserveMaster(const RedisEvidence& evidence, const NodeLook& look, PollOutcome outcome, bool same_process,

@@ -64,7 +64,8 @@ void NewClients::Record(const Look& poll, const std::string& server, const absl:
   const std::optional<Accepted> accepted = AcceptedBy(server, members);
   if (!IsUnanswered(outcome) || !accepted) return;
   const bool accepted_none = before && accepted->connections && accepted->connections == before->connections;
-  check.unanswered = accepted_none ? *before : Unanswered{poll.end, accepted->connections};
+  check.unanswered =
+      accepted_none ? *before : Unanswered{poll.end, accepted->connections, before ? before->since : poll.end};
   if (accepted_none && accepted->polled > before->at) check.cause = &kNotAccepting;
 }
 
@@ -141,6 +142,19 @@ std::vector<NewClients::Trouble> NewClients::Troubles(Instant now) const {
 bool NewClients::LeavesUnanswered(const std::string& server, Instant now) const {
   const auto check = servers_.find(server);
   return check != servers_.end() && check->second.unanswered && now - check->second.at <= stale_after_;
+}
+
+FailedMeasurements NewClients::Unmeasured(const std::string& server, Instant now) const {
+  FailedMeasurements failed;
+  for (const auto& [subject, checks] :
+       {std::pair("new connections", &servers_), {"the application's login", &applications_}}) {
+    const auto found = checks->find(server);
+    if (found == checks->end() || found->second.cause != nullptr || now - found->second.at > stale_after_) continue;
+    const Check& check = found->second;
+    if (check.unanswered && check.at - check.unanswered->since >= std::chrono::minutes(1))
+      failed[subject] = check.error;
+  }
+  return failed;
 }
 
 bool NewClients::ServesApplication(const std::string& node, Instant now) const {

@@ -44,6 +44,8 @@ class NewClients {
 
   // Whether the latest new client of a server got no response, although its regular polls do.
   bool LeavesUnanswered(const std::string& server, Instant now) const;
+  // The checks of a server that have had no response for a minute, which proves nothing about other clients.
+  FailedMeasurements Unmeasured(const std::string& server, Instant now) const;
   // Whether the application's latest login and command succeeded on this node.
   bool ServesApplication(const std::string& node, Instant now) const;
 
@@ -52,6 +54,7 @@ class NewClients {
   struct Unanswered {
     Instant at;
     Info::Number connections;
+    Instant since;  // The first of those in a row.
   };
   struct Check {
     const Cause* cause = nullptr;  // Null after a success, and while an unanswered connection proves nothing.

@@ -164,6 +164,25 @@ std::vector<Mismatch> MismatchesOf(const SetSnapshot& set) {
           {"deployment", set.has_foreign_sentinels}};
 }
 
+std::vector<Found> UnwatchedOf(const SetSnapshot& set) {
+  std::vector<Found> causes;
+  const auto add = [&](const std::string& server, FailedMeasurements failed) {
+    failed.merge(set.clients.Unmeasured(server, set.nodes.now.at));
+    if (server == set.nodes.announced && !set.canary_rejection.empty())
+      failed["writes with the canary"] = set.canary_rejection;
+    if (failed.empty()) return;
+    Found& found = causes.emplace_back(Found{&kUnwatched, server});
+    for (auto& [subject, error] : failed) {
+      found.wording += (found.wording.empty() ? "the exporter cannot watch " : ", or ") + subject;
+      found.detail += (found.detail.empty() ? "" : "; ") + error;
+    }
+  };
+  for (auto& name : MemberNodes(set))
+    if (set.nodes.Answer(name) != nullptr) add(name, set.nodes.all.at(name).last->failed);
+  for (auto* view : set.views) add(view->sentinel, view->failed);
+  return causes;
+}
+
 std::vector<Found> DegradationsOf(const SetSnapshot& set) {
   std::vector<Found> faults;
   for (auto& name : MemberNodes(set))

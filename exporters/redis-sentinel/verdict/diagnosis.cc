@@ -314,6 +314,7 @@ std::vector<Found> CausesOf(const SetSnapshot& set) {
   if (const auto twice = ListedTwice(set.views)) add(&kListedTwice, *twice);
   if (up.IsYes())
     for (auto& found : DegradationsOf(set)) add(found.cause, found.who, found.judged_as);
+  if (up.IsYes()) std::ranges::move(UnwatchedOf(set), std::back_inserter(causes));
   if (const Cause* obstacle = set.quorum ? set.quorum->obstacle : nullptr) {
     const bool is_alone = set.quorum->replicas == 0 && set.options.expected_replicas == 0 && set.node_names.size() == 1;
     // Sentinels that cannot query the master never learn of its replicas. See also the rule redis:alone.

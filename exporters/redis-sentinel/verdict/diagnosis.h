@@ -22,6 +22,8 @@ std::string TextOf(const WatchedNodes& nodes, const Found& found);
 // The address of the master that a replica names, if that is no server of this set.
 std::optional<std::string> UnknownMasterOf(const WatchedNodes& nodes, const std::string& name);
 
+// The part of CausesOf() that names the measurements which fail at servers that respond.
+std::vector<Found> UnwatchedOf(const SetSnapshot& set);
 // The part of CausesOf() that concerns working servers and the Sentinels.
 std::vector<Found> DegradationsOf(const SetSnapshot& set);
 // Whether the node's chain of masters never ends.

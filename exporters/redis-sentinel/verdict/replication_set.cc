@@ -334,6 +334,7 @@ SetSnapshot ReplicationSet::Snapshot(const Now& now) const {
       .hidden_replicas = members_.hidden.NeverPromoted(),
       .path_blocked = availability_.path_blocked(now.at),
       .canary_failed_for = availability_.CanaryFailedFor(now.at),
+      .canary_rejection = availability_.CanaryRejection(now.at),
       .blocking_clients = clients_.Blocking(members_, now.at),
       .last_failure = availability_.intermittent() ? last_failure_ : std::vector<Found>(),
       .client_troubles = clients_.Troubles(now.at),

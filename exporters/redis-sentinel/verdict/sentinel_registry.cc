@@ -92,6 +92,7 @@ const SentinelView* SentinelRegistry::Observe(const RedisEvidence& e, const Sent
   view.tilt = look.info && look.info->tilt.value_or(false);
   view.simulates_failure = look.info && look.info->simulated_failures > 0;
   view.peer_rights = look.peer_rights;
+  view.failed = look.failed;
   view.connections_total = look.info ? look.info->connections_total : std::nullopt;
   return &view;
 }

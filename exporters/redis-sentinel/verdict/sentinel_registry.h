@@ -25,6 +25,7 @@ struct SentinelView {
   bool tilt = false;
   bool simulates_failure = false;  // It would crash during a failover that it leads.
   SentinelRights peer_rights;
+  FailedMeasurements failed;
   Info::Number connections_total;
   bool reported_down_before = false;  // The previous poll had the flag s_down.
 };

@@ -47,6 +47,7 @@ struct SetSnapshot {
   std::set<std::string> hidden_replicas;  // Only those that are never promoted. See HiddenReplicas.
   bool path_blocked;                      // The master responds to its Sentinels, but not to the exporter.
   Duration canary_failed_for;             // See Availability.
+  std::string canary_rejection;           // Likewise.
 
   std::vector<Found> blocking_clients;  // See NewClients.
   std::vector<Found> last_failure;      // During an intermittent outage, the cause of its latest failure.

@@ -169,6 +169,14 @@ TEST_F(Clients, UnansweredConnectionsCountOnlyIfNoOtherClientConnects) {
   EXPECT_EQ(Causes(), k1 + " not_accepting");
 }
 
+TEST_F(Clients, AMeasurementThatFailsAtASentinelIsACause) {
+  Run(5);
+  RedisEvidence poll = SentinelEvidence(second + 0.5, second + 0.51, kS2, {ViewOf(kS2, k1)});
+  std::get<SentinelLook>(poll.seen).failed = {{"its quorum check", "NOPERM"}};
+  Step(poll);
+  EXPECT_EQ(Causes(), kS2 + " unwatched");
+}
+
 TEST_F(Clients, TheApplicationsLoginAndCommandCount) {
   Run(10, [&] { Post(ApplicationLook{"mymaster", k1, ErrorOf("WRONGPASS")}); });
   EXPECT_EQ(Causes(), k1 + " application_rejected");

@@ -94,6 +94,7 @@ TEST(SentinelAnswers, TheQuorumMayBeMissingOrDenied) {
   EXPECT_TRUE(absl::IsPermissionDenied(look->status));
   ASSERT_EQ(look->views.size(), 1u);
   EXPECT_FALSE(look->views[0].quorum);
+  EXPECT_TRUE(look->failed.contains("its quorum check"));
   results[4] = ErrorOf("NOQUORUM 1 usable Sentinels. Not enough available Sentinels to reach the "
                        "majority and authorize a failover");
   look = TakeSentinelAnswers(results, {"mymaster"});
