@@ -12,7 +12,6 @@ namespace {
 
 constexpr Duration kAwayAtMost = 2min;
 constexpr double kEmptyBaseBytes = 1024;
-constexpr std::size_t kMaxSavedDatabases = 16;  // As many as a server has by default.
 constexpr std::pair<const char*, Info::Number Info::*> kSavedNumbers[] = {
     {"offset_bytes", &Info::offset_bytes}, {"aof_size", &Info::aof_size_bytes}, {"aof_base", &Info::aof_base_bytes},
     {"flushes", &Info::flushes_total}, {"full_flushes", &Info::full_flushes_total},
@@ -27,8 +26,6 @@ bool Continues(const Dataset& before, const Info& info) {
   if (info.replication_id == before.replication_id) return info.offset_bytes >= before.offset_bytes;
   return info.second_replication_id == before.replication_id && info.second_offset_bytes > before.offset_bytes;
 }
-
-double AsDouble(Info::Number number) { return static_cast<double>(number.value_or(0)); }
 
 // An append-only file only grows until it is rewritten.
 bool HasLoadedNoSmallerFile(const Dataset& before, const Info& info) {
@@ -50,28 +47,36 @@ bool SeemsToContinueFile(const Dataset& before, const Info& info) {
   return base > 0 && ((has_same_base && HasLoadedNoSmallerFile(before, info)) || HasFileOfPolledSize(before, info));
 }
 
-// Whether all keys of the process were written by clients. Before Redis 7, it does not say what it has loaded.
-bool HasLoadedNothing(const Dataset& before, const Info& info) {
-  if (info.role != Role::kMaster || info.replication_input_bytes_total > 0) return false;
+// Before Redis 7, a server does not say what it has loaded.
+bool HasLoadedNoKeys(const Dataset& before, const Info& info) {
   if (info.aof_enabled != true) return info.loaded_keys == 0 && info.expired_keys_at_load == 0;
   // With aof-use-rdb-preamble no, a file that was never rewritten has an empty base, too.
   const bool may_be_former_file = before.aof_base_bytes <= 0 && HasLoadedNoSmallerFile(before, info);
   return info.aof_base_bytes == 0 && !may_be_former_file;
 }
 
-// A server that was prepared by copying the keys has their memory, except for that of the caches' missing keys.
-bool HoldsNoCopy(const Dataset& before, const Info& info, double cached_keys) {
-  double missing = 0;
-  for (auto& one : *before.databases) missing += std::max(0.0, AsDouble(one.keys) - CountKeys(*info.databases, {one.number}).all);
-  const double expected_bytes = before.memory_bytes * (cached_keys > 0 ? 1 - missing / cached_keys : 1);
-  const bool is_blank = (info.aof_base_bytes > 0 && info.aof_base_bytes < kEmptyBaseBytes) || HasLoadedNothing(before, info);
-  return is_blank && info.restored_keys_total <= 0 && HasShrunk(expected_bytes, MemoryBytes(info));
+// Whether all keys of the process were written by clients.
+bool HasLoadedNothing(const Dataset& before, const Info& info) {
+  return info.role == Role::kMaster && info.replication_input_bytes_total <= 0 && HasLoadedNoKeys(before, info);
 }
 
-// An ordinary restart loads what was there before.
-bool HasLoadedOtherData(const Dataset& before, const Info& info) {
-  const bool is_same_file = before.is_from_state_file ? SeemsToContinueFile(before, info) : HasFileOfPolledSize(before, info);
-  return !Continues(before, info) && !HasLoadedNothing(before, info) && !is_same_file;
+// Clients write the few keys of a queue again at once, so only the memory shows that such a server was empty.
+bool LacksMemory(const Dataset& before, const Info& info) {
+  const bool is_blank = (info.aof_base_bytes > 0 && info.aof_base_bytes < kEmptyBaseBytes) || HasLoadedNoKeys(before, info);
+  return is_blank && info.restored_keys_total <= 0 && HasShrunk(before.memory_bytes, MemoryBytes(info));
+}
+
+// Judges a master that has been running apart from the former one. It may hold a copy, which may lack the caches and
+// need less memory. `lacks_keys` counts all databases.
+std::optional<Removal> JudgeCopy(const Dataset& before, const Info& info, TransientList transient, bool lacks_keys) {
+  if (CountKeys(WithoutTransient(*before.databases, transient)).all == 0) transient.clear();
+  const double had = CountKeys(WithoutTransient(*before.databases, transient)).all;
+  const double has = CountKeys(WithoutTransient(*info.databases, transient)).all;
+  const bool lacks_memory = LacksMemory(before, info);
+  const bool lacks_most = lacks_memory && !IsBack(MemoryBytes(info), ExpectedMemoryBytes(before, info, transient));
+  const bool is_complete = !HasShrunk(had, has) && (has > kFewKeys || info.restored_keys_total > 0);
+  if (is_complete ? !lacks_most : !lacks_keys && !lacks_memory) return {};
+  return !is_complete && (lacks_most || has <= had / 2) ? Removal::kReset : Removal::kPossibleReset;
 }
 
 // A master counts the keys that expire, and since Redis 7 also those that it skips while it loads. A replica does not.
@@ -90,24 +95,9 @@ DatabaseNumbers NumbersOf(const std::vector<Database>& databases) {
   return numbers;
 }
 
-JsonValue ToJson(const DatabaseNumbers& numbers) {
-  return numbers.size() > kMaxSavedDatabases ? JsonArray() : JsonArray(numbers.begin(), numbers.end());
-}
-
-DatabaseNumbers ReadDatabaseNumbers(JsonView saved) {
-  DatabaseNumbers numbers;
-  for (JsonView number : saved.Items()) numbers.insert(static_cast<int>(number.Integer().value_or(0)));
-  return numbers;
-}
-
-std::vector<Database> WithoutTransient(std::vector<Database> databases, const std::vector<std::string>& transient) {
+std::vector<Database> WithoutTransient(std::vector<Database> databases, const TransientList& transient) {
   std::erase_if(databases, [&](const Database& one) { return IsTransient(transient, std::to_string(one.number)); });
   return databases;
-}
-
-bool IsInUse(const Database& database) {
-  constexpr long long kMaxCanaries = 2;
-  return database.keys > std::min(database.expires, kMaxCanaries);
 }
 
 KeyCount CountKeys(const std::vector<Database>& databases, const DatabaseNumbers& numbers) {
@@ -135,7 +125,6 @@ JsonValue ToJson(const Dataset& dataset) {
                    {"expiring_fields", dataset.keys_with_expiring_fields},
                    {"memory", dataset.memory_bytes},
                    {"polled", dataset.polled_unix_seconds},
-                   {"used", ToJson(dataset.used)},
                    {"removed_keys", dataset.removed_keys},
                    {"baseline", ToJson(dataset.baseline)},
                    {"databases", databases}};
@@ -154,7 +143,6 @@ std::optional<Dataset> ReadDataset(JsonView saved) {
   dataset.is_from_state_file = true;
   dataset.memory_bytes = saved["memory"].Number().value_or(0);
   dataset.polled_unix_seconds = saved["polled"].Number();
-  dataset.used = ReadDatabaseNumbers(saved["used"]);
   dataset.removed_keys = saved["removed_keys"].Number().value_or(0);
   const KeyCount size{static_cast<double>(dataset.keys), static_cast<double>(dataset.keys - dataset.expiring_keys)};
   dataset.baseline = saved["baseline"].IsObject() ? ReadKeyCount(saved["baseline"]) : size;
@@ -163,7 +151,6 @@ std::optional<Dataset> ReadDataset(JsonView saved) {
     if (databases.size() == kMaxSavedDatabases) break;
     auto field = [&](const char* key) { return std::clamp<long long>(database[key].Integer().value_or(0), 0, INT32_MAX); };
     databases.push_back({.number = static_cast<int>(field("number")), .keys = field("keys"), .expires = field("expires")});
-    if (IsInUse(databases.back())) dataset.used.insert(databases.back().number);
   }
   return dataset;
 }
@@ -173,8 +160,19 @@ bool HasStartedSince(const Dataset& before, const Info& info, double now_unix_se
          Seconds(*info.uptime) <= now_unix_seconds - *before.polled_unix_seconds + 1;
 }
 
-// An application that stops frees the buffers of all its connections at once.
-double MemoryBytes(const Info& info) { return AsDouble(CountedMemoryBytes(info)) - AsDouble(info.client_memory_bytes); }
+// An application that stops frees the buffers of all its connections at once. Only a server with replicas has a backlog.
+double MemoryBytes(const Info& info) {
+  const double backlog_bytes = AsDouble(std::min(info.backlog_bytes, info.backlog_size_bytes));
+  return AsDouble(CountedMemoryBytes(info)) - AsDouble(info.client_memory_bytes) - backlog_bytes;
+}
+
+double ExpectedMemoryBytes(const Dataset& before, const Info& info, const TransientList& transient) {
+  double share = before.objects_to_free > 0 ? 0 : 1;
+  for (const Database& database : *before.databases)
+    if (database.keys > 0 && IsTransient(transient, std::to_string(database.number)))
+      share = std::min(share, CountKeys(*info.databases, {database.number}).all / AsDouble(database.keys));
+  return before.memory_bytes * share;
+}
 
 double CountSince(const Dataset& before, const Info& info, Info::Number Info::*counter) {
   const Info::Number earlier = before.*counter, count = info.*counter;
@@ -182,25 +180,19 @@ double CountSince(const Dataset& before, const Info& info, Info::Number Info::*c
   return count < earlier ? AsDouble(count) : AsDouble(count) - AsDouble(earlier);  // CONFIG RESETSTAT starts it again.
 }
 
-double LoadedKeys(const Dataset& before, const Info& info, const DatabaseNumbers& numbers) {
-  if (!HasLoadedOtherData(before, info)) return 0;
-  double keys = CountKeys(info.databases.value(), numbers).all - CountKeys(*before.databases, numbers).all;
-  // Clients may have written further keys since a snapshot was loaded.
-  if (info.aof_enabled == false && info.loaded_keys && info.replication_input_bytes_total <= 0)
-    keys = std::min(keys, AsDouble(info.loaded_keys) - AsDouble(before.keys));
-  return std::max(0.0, keys);
+// An ordinary restart loads what was there before.
+bool HasLoadedOtherData(const Dataset& before, const Info& info) {
+  const bool is_same_file = before.is_from_state_file ? SeemsToContinueFile(before, info) : HasFileOfPolledSize(before, info);
+  return !Continues(before, info) && !HasLoadedNothing(before, info) && !is_same_file;
 }
 
-bool HasLoadedLargerData(const Dataset& before, const Info& info) {
-  return !before.is_from_state_file && HasLoadedOtherData(before, info) && HasShrunk(MemoryBytes(info), before.memory_bytes);
-}
-
-bool DatasetWatch::Step(const Info& info, bool in_use, const Now& at, const std::optional<Dataset>& last_served) {
+std::optional<Removal> DatasetWatch::Step(const Info& info, bool in_use, const Now& at,
+                                          const std::optional<Dataset>& last_served, const TransientList& transient) {
   missing_keys_ = 0;
   started_empty_ = false;
   const bool loads = info.loading == true || info.async_loading == true || info.sync_in_progress == true;
   const auto keys = KeysOf(info);
-  if (!in_use || loads || !keys || !info.offset_bytes) return false;
+  if (!in_use || loads || !keys || !info.offset_bytes) return {};
   const bool was_away = !last_ || at.at - last_at_ > kAwayAtMost;
   const std::optional<Dataset> before = was_away ? last_served : last_;
   last_ = Dataset{info, *keys, 0, 0, MemoryBytes(info), at.unix_seconds};
@@ -209,15 +201,10 @@ bool DatasetWatch::Step(const Info& info, bool in_use, const Now& at, const std:
     last_->keys_with_expiring_fields += std::min(database.with_expiring_fields, database.keys);
   }
   last_at_ = at.at;
-  if (!before || before->keys == 0 || (was_away && info.role == Role::kReplica)) return false;
-  if (Continues(*before, info) || SeemsToContinueFile(*before, info)) return false;
+  if (!before || before->keys == 0 || (was_away && info.role == Role::kReplica)) return {};
+  if (Continues(*before, info) || SeemsToContinueFile(*before, info)) return {};
   const bool is_new = HasStartedSince(*before, info, at.unix_seconds);
-  const bool may_be_copy = !is_new && info.run_id != before->run_id && info.role == Role::kMaster && info.second_replication_id.empty();
-  const double lasting = may_be_copy && last_served ? last_served->baseline.all : 0;
-  // A copy may lack the cached keys. A few lasting ones prove no copy, because producers write those at once.
-  const bool shows_copy = lasting > kFewKeys || (lasting > 0 && info.restored_keys_total > 0);
-  const double cached = shows_copy ? std::max(0.0, AsDouble(last_served->keys) - lasting) : 0;
-  started_empty_ = is_new ? HasLoadedNothing(*before, info) : may_be_copy && HoldsNoCopy(*before, info, cached);
+  started_empty_ = is_new && HasLoadedNothing(*before, info);
   // Workers may drain a queue between the restart and this poll. Of an append-only file, Redis counts only the base.
   const long long loaded = info.run_id == before->run_id || info.aof_enabled == true ? 0 : info.loaded_keys.value_or(0);
   const long long kept = started_empty_ ? 0 : std::max(*keys, loaded);
@@ -227,5 +214,11 @@ bool DatasetWatch::Step(const Info& info, bool in_use, const Now& at, const std:
   const long long expected = has_new_file ? unexpired : unexpired - std::min(unexpired, before->keys_with_expiring_fields);
   missing_keys_ = expected - std::min(expected, kept);
   // A count from the state file may be a quarter too high.
-  return expected > before->keys / 4 && AsDouble(kept) <= std::max(0.0, AsDouble(expected) - cached) / 2;
+  const bool lacks_keys = expected > before->keys / 4 && kept <= expected / 2;
+  const bool is_successor = !before->replication_id.empty() && info.second_replication_id == before->replication_id;
+  const bool is_stranger = info.run_id != before->run_id && info.role == Role::kMaster && !is_successor;
+  if (!is_stranger || (is_new && lacks_keys)) return lacks_keys ? std::optional(Removal::kReset) : std::nullopt;
+  const std::optional<Removal> removal = JudgeCopy(*before, info, is_new ? TransientList() : transient, lacks_keys);
+  started_empty_ = removal && LacksMemory(*before, info);
+  return removal;
 }

@@ -5,18 +5,12 @@
 #include <vector>
 
 #include "common/deadline.h"
-#include "common/json.h"
-#include "common/text/json_writer.h"
-#include "exporters/redis-sentinel/info.h"
+#include "exporters/redis-sentinel/verdict/durability.h"
 
 using DatabaseNumbers = std::set<int>;
 DatabaseNumbers NumbersOf(const std::vector<Database>& databases);
-JsonValue ToJson(const DatabaseNumbers& numbers);
-DatabaseNumbers ReadDatabaseNumbers(JsonView saved);
-
-std::vector<Database> WithoutTransient(std::vector<Database> databases, const std::vector<std::string>& transient);
-// Whether it holds more than the keys of canaries.
-bool IsInUse(const Database& database);
+using TransientList = std::vector<std::string>;  // The patterns of the key `transient`.
+std::vector<Database> WithoutTransient(std::vector<Database> databases, const TransientList& transient);
 
 struct KeyCount {
   double all = 0;
@@ -34,7 +28,6 @@ struct Dataset : Info {
   double memory_bytes = 0;
   std::optional<double> polled_unix_seconds = {};
   // The rest is kept only for the data that clients have.
-  DatabaseNumbers used = {};  // Those that have been seen in use since their last flush.
   bool is_from_state_file = false;  // Clients may have done anything since then.
   // Restarts and evictions have removed so many keys since the data had the size `baseline`, so that steps add up.
   double removed_keys = 0;
@@ -45,16 +38,18 @@ struct Dataset : Info {
 bool HasStartedSince(const Dataset& before, const Info& info, double now_unix_seconds);
 // The growth of a counter since `before`. Each process counts from its own start, so it is 0 for another one.
 double CountSince(const Dataset& before, const Info& info, Info::Number Info::*counter);
-// The further keys in these databases, if a file or another server has replaced the data since `before`.
-double LoadedKeys(const Dataset& before, const Info& info, const DatabaseNumbers& numbers);
-// Whether it has replaced them with much larger data. The keys of a queue may have been there, but not its jobs.
-bool HasLoadedLargerData(const Dataset& before, const Info& info);
+// Whether a file or another server has replaced the data since `before`.
+bool HasLoadedOtherData(const Dataset& before, const Info& info);
 
+inline double AsDouble(Info::Number number) { return static_cast<double>(number.value_or(0)); }
 double MemoryBytes(const Info& info);
+// The former memory, less the part that the caches' missing keys or an earlier flush may have freed.
+double ExpectedMemoryBytes(const Dataset& before, const Info& info, const TransientList& transient);
 // An empty server uses about 1 MB, so a quarter is more than the buffers of a few clients.
 constexpr bool HasShrunk(double earlier_bytes, double bytes) { return bytes < 0.75 * earlier_bytes; }
 constexpr double kFewKeys = 100;  // Clients and expiry add or remove so many keys in a moment.
 
+constexpr std::size_t kMaxSavedDatabases = 16;  // As many as a server has by default.
 JsonValue ToJson(const Dataset& dataset);
 std::optional<Dataset> ReadDataset(JsonView saved);
 
@@ -68,8 +63,9 @@ class DatasetWatch {
   // A look that answered, at `at`. Judged is only a node `in_use`: the master that clients are sent
   // to, and a replica that follows. One that is away, or loads, may be empty for the moment.
   // A master that has not been in use for two minutes is compared with `last_served`, the data that
-  // clients last had at any address. Returns whether it lost its data.
-  bool Step(const Info& info, bool in_use, const Now& at, const std::optional<Dataset>& last_served = {});
+  // clients last had at any address. Returns kReset or kPossibleReset if it lost its data.
+  std::optional<Removal> Step(const Info& info, bool in_use, const Now& at, const std::optional<Dataset>& last_served = {},
+                              const TransientList& transient = {});
   bool started_empty() const { return started_empty_; }  // In the last step.
   long long missing_keys() const { return missing_keys_; }  // Those that the last step found gone, however few.
   void CountReset() { ++resets_; }  // Only those that page are counted.

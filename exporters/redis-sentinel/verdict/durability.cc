@@ -14,10 +14,13 @@ constexpr std::pair<Durability, std::string_view> kObservedNames[] = {
 // A client asks for a flush, and the operator has allowed evictions. So these page only on the operator's word.
 constexpr RemovalRule kRemovalRules[] = {
     {Removal::kReset, "lost_data", "a restart or a change of master", &kUndeclaredLoss, &kLostData, &kLostData},
+    {Removal::kPossibleReset, "may_be_empty", "a change of server", &kUndeclaredLoss, &kUndeclaredLoss,
+     &kUndeclaredLoss},
     {Removal::kOlderData, "older_data", "a restart from an older snapshot", &kUndeclaredLoss, &kLostData, &kLostData},
     {Removal::kFlush, "data_flushed", "FLUSHDB or FLUSHALL", &kUnclearFlush, &kUnclearFlush, &kFlushed},
     {Removal::kPartialFlush, "flushed", "the flush of a database", &kUnclearFlush, &kUnclearFlush, &kUnclearFlush},
     {Removal::kMassEviction, "most_evicted", "evictions at maxmemory", &kUndeclaredLoss, &kUndeclaredLoss, &kLostData},
+    {Removal::kPossibleEviction, "may_be_evicted", "evictions", &kUndeclaredLoss, &kUndeclaredLoss, &kUndeclaredLoss},
     {Removal::kEviction, "evicted", "evictions at maxmemory", nullptr, nullptr, &kEvicted},
     {Removal::kFailover, "writes_lost", "a change of master", &kWritesLost, &kWritesLost, &kWritesLost},
     {Removal::kCanary, "canary", "a restart or a change of master", &kUndeclaredLoss, &kWritesLost, &kWritesLost}};

@@ -27,11 +27,13 @@ std::optional<Durability> ReadObservedDurability(JsonView saved);
 
 // The ways in which data vanishes.
 enum class Removal {
-  kReset,      // A restart, a full copy or a failover has left at most half of the keys.
-  kOlderData,  // A restart has lost the writes since the last snapshot.
+  kReset,          // A restart, a full copy or a failover has left at most half of the keys.
+  kPossibleReset,  // Another server may be empty, or hold a copy that needs less memory.
+  kOlderData,      // A restart has lost the writes since the last snapshot.
   kFlush,
-  kPartialFlush,  // Another database has been in use, so either may be the data.
+  kPartialFlush,  // It may have hit only a cache, or an unused database.
   kMassEviction,
+  kPossibleEviction,  // Half of the keys have gone while Redis evicted, but it may have taken only cached ones.
   kEviction,
   kFailover,  // The new master lacks writes that the former one had confirmed.
   kCanary,    // The canary's counter has gone back.

@@ -47,9 +47,7 @@ bool HasLoadedOlderSnapshot(const Dataset& before, const WriteMarks& marks, cons
   if (!was_watched || before.run_id == info.run_id || info.aof_enabled != false || !info.loaded_keys || !info.databases)
     return false;
   const long long permanent_before = before.keys - before.expiring_keys - before.keys_with_expiring_fields;
-  long long permanent = 0;
-  for (const Database& database : *info.databases)
-    permanent += database.keys - std::min(database.expires, database.keys);
+  const auto permanent = static_cast<long long>(CountKeys(*info.databases).permanent);
   // Keys may have expired just before the shutdown, and clients may have deleted some since the start.
   const long long missing = std::min(permanent_before - permanent, before.keys - *info.loaded_keys);
   return missing >= std::max(kMinMissingKeys, permanent_before / kKeysPerMissingKey) &&
@@ -101,20 +99,19 @@ bool IncidentWatch::ObserveNode(const NodeLook& look, WatchedNode& node, const M
   if (is_serving && !observed_) observed_ = observed;
 
   const bool in_use = info.role == Role::kReplica ? info.link_up == true : is_serving;
-  const bool lost_keys = node.dataset.Step(info, in_use, {at, now.Unix(at)}, served_);
+  std::optional<Removal> reset = node.dataset.Step(info, in_use, {at, now.Unix(at)}, served_, transient_);
+  const bool lost_keys = reset == Removal::kReset;
   const std::optional<Loss> lost_writes = restarted && !lost_keys ? LostInRestart(look, node) : std::nullopt;
   const bool is_older = is_serving && !has_replicas && served_ && members.nodes.stale_after() <= kLastPollWithin &&
                         HasLoadedOlderSnapshot(*served_, node.marks, info);
   // An operator who restores a snapshot returns to older data on purpose.
   const bool is_repair =
       is_serving && info.databases && served_ && losses_.DropRepaired(*served_, info, now.unix_seconds);
-  std::optional<Removal> reset;
-  if ((lost_writes || is_older) && !is_repair) reset = Removal::kOlderData;
-  if (lost_keys) reset = Removal::kReset;
+  if ((lost_writes || is_older) && !is_repair && !lost_keys) reset = Removal::kOlderData;
   const Cause* cause = reset ? CauseOfRemoval(*reset, durability()) : nullptr;
   if (cause == &kLostData) node.dataset.CountReset();
   if (cause != nullptr) {
-    incidents_.Happened(lost_keys ? "dataset_reset" : "older_data", look.node, now.Unix(at));
+    incidents_.Happened(reset == Removal::kOlderData ? "older_data" : "dataset_reset", look.node, now.Unix(at));
     if (lost_writes) incidents_.Lost("older_data", *lost_writes);
   }
   const bool has_size = is_serving && info.databases && node.dataset.last();
@@ -137,67 +134,63 @@ void IncidentWatch::CompareWithServed(const NodeLook& look, const DatasetWatch& 
   DataLoss loss{.removal = Removal::kEviction, .node = look.node, .noticed = now.unix_seconds};
   const double evicted = CountSince(before, info, &Info::evicted_keys_total);
   // Redis does not say from which database it has evicted.
-  const double transient_keys = CountKeys(*info.databases).all - CountKeys(databases).all;
-  const double former_transient_keys = CountKeys(*before.databases).all - CountKeys(former_databases).all;
-  if (evicted > std::max(transient_keys, former_transient_keys)) RecordLoss(loss, now);
-  const long long missing_keys = watch.missing_keys();
+  const double former_cached_keys = CountKeys(*before.databases).all - CountKeys(former_databases).all;
+  const double cached_keys = std::max(former_cached_keys, CountKeys(*info.databases).all - CountKeys(databases).all);
+  if (evicted > cached_keys) RecordLoss(loss, now);
+  const double missing_keys = reset == Removal::kPossibleReset ? 0 : AsDouble(watch.missing_keys());
   const double decline = before.baseline.all - (watch.started_empty() ? 0 : CountKeys(databases).all);
   // These policies evict only keys with an expiry, so they have not taken the jobs that workers drain meanwhile.
   const double lost_expiring_keys =
       std::max(0.0, CountKeys(former_databases).expiring() - CountKeys(databases).expiring());
   const double lasting_evicted =
       info.memory_policy.starts_with("volatile-") ? std::min(evicted, lost_expiring_keys) : evicted;
-  before.removed_keys = std::min(decline, before.removed_keys + static_cast<double>(missing_keys) + lasting_evicted);
-  if (missing_keys > 0 && before.removed_keys > before.baseline.all / 2) reset = Removal::kReset;
-  if (lasting_evicted > 0 && before.removed_keys > before.baseline.all * kMassEvictionShare)
+  before.removed_keys = std::min(decline, before.removed_keys + missing_keys + lasting_evicted);
+  const double half = before.baseline.all / 2;
+  const bool has_lost_half = missing_keys + lasting_evicted > 0 && before.removed_keys > half;
+  const bool has_cache = cached_keys > 0 || (before.is_from_state_file && !transient_.empty());
+  const bool may_be_cached_keys = has_cache && (evicted > 0 || before.evicted_keys_total > 0);
+  if (has_lost_half && may_be_cached_keys && missing_keys <= half)
+    reset = reset.value_or(Removal::kPossibleEviction);
+  else if (has_lost_half && missing_keys > 0)
+    reset = Removal::kReset;
+  else if (lasting_evicted > 0 && before.removed_keys > before.baseline.all * kMassEvictionShare)
     reset = Removal::kMassEviction;
 
   if (reset) {
     loss.removal = *reset;
+    loss.is_inferred = reset == Removal::kPossibleEviction;
     const bool shows_in_keys = reset != Removal::kOlderData || decline >= before.baseline.all / 10;
-    if (decline <= 0 && former_transient_keys > 0) {
+    if (decline <= 0 && former_cached_keys > 0) {
       loss.databases = NumbersOf(*before.databases);
       for (const Database& database : former_databases) loss.databases.erase(database.number);
     } else if (shows_in_keys) {
-      if (CountKeys(former_databases).all == before.baseline.all) loss.databases = NumbersOf(former_databases);
+      const bool is_one_step = CountKeys(former_databases).all == before.baseline.all;
+      if (is_one_step || loss.is_inferred) loss.databases = NumbersOf(former_databases);
       loss.had = before.baseline;
       loss.left = CountKeys(databases, loss.databases);
-      loss.is_inferred = reset == Removal::kMassEviction && former_transient_keys > 0;
       loss.memory_bytes = before.memory_bytes;
     }
     if (reset != Removal::kOlderData) before.removed_keys = 0;
-    before_freeing_.reset();
     RecordLoss(loss, now);
-  } else if (durability() != Durability::kCache) {
-    DetectFlush(look, now);
   }
   // The baseline follows a decline that is mostly the work of clients and expiry.
   if (before.removed_keys < decline / 2) before.removed_keys = 0;
+
+  const std::optional<Dataset> earlier = std::exchange(before_freeing_, std::nullopt);
+  if (!reset || loss.is_inferred) DetectFlush(earlier ? *earlier : before, look, now);
 }
 
-void IncidentWatch::DetectFlush(const NodeLook& look, const Now& now) {
-  const Dataset before = std::exchange(before_freeing_, std::nullopt).value_or(served_.value());
-  const Info& info = look.info.value();
-  Flush flush = FindFlush(before, info, transient_, now.unix_seconds);
+void IncidentWatch::DetectFlush(const Dataset& before, const NodeLook& look, const Now& now) {
+  const Flush flush = FindFlush(before, look.info.value(), transient_, now.unix_seconds);
   if (flush.may_follow) before_freeing_ = before;
-  if (flush.is_of_all)
-    for (const int known : losses_.ExtendRecentFlush(now.unix_seconds)) flush.databases.erase(known);
-  // The call may be the late count of a flush that is already known, or may have repeated it. But a mere
-  // doubt must not hide a proof.
-  if (flush.databases.empty() || (flush.is_hidden && losses_.HasRecentFlush(now.unix_seconds, flush.is_doubtful)))
-    return;
-  DatabaseNumbers& used = served_->used;
-  std::erase_if(used, [&](int number) { return flush.databases.contains(number); });
-  const bool is_other_in_use =
-      std::ranges::any_of(used, [&](int number) { return !IsTransient(transient_, std::to_string(number)); });
-  const bool may_be_cache = flush.is_doubtful || (is_other_in_use && !flush.is_of_all);
-  RecordLoss({.removal = may_be_cache ? Removal::kPartialFlush : Removal::kFlush,
+  if (flush.databases.empty() || durability() == Durability::kCache) return;
+  RecordLoss({.removal = flush.is_proven ? Removal::kFlush : Removal::kPartialFlush,
               .node = look.node,
               .noticed = now.unix_seconds,
               .databases = flush.databases,
               .had = CountKeys(*before.databases, flush.databases),
-              .left = CountKeys(info.databases.value(), flush.databases),
-              .is_inferred = flush.is_inferred || flush.is_doubtful,
+              .left = CountKeys(look.info->databases.value(), flush.databases),
+              .is_inferred = flush.is_inferred,
               .memory_bytes = before.memory_bytes},
              now);
   incidents_.Happened("flush", look.node, now.unix_seconds);
@@ -222,14 +215,12 @@ void IncidentWatch::RecordLoss(DataLoss loss, const Now& now) {
 }
 
 void IncidentWatch::RecordServed(Dataset dataset, Durability observed) {
-  if (served_) dataset.used = served_->used;
-  for (const Database& database : *dataset.databases)
-    if (IsInUse(database)) dataset.used.insert(database.number);
   dataset.removed_keys = served_ ? std::max(0.0, served_->removed_keys) : 0;
   dataset.baseline =
       dataset.removed_keys > 0 ? served_->baseline : CountKeys(WithoutTransient(*dataset.databases, transient_));
   const bool is_similar = served_ && observed_ == observed && served_->replication_id == dataset.replication_id &&
-                          served_->flushes_total == dataset.flushes_total && served_->used == dataset.used &&
+                          served_->flushes_total == dataset.flushes_total &&
+                          NumbersOf(*served_->databases) == NumbersOf(*dataset.databases) &&
                           served_->aof_base_bytes == dataset.aof_base_bytes &&
                           std::abs(dataset.keys - keys_at_revision_) <= keys_at_revision_ / 4;
   observed_ = observed;

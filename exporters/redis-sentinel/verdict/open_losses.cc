@@ -29,10 +29,6 @@ bool AwaitsReload(const DataLoss& loss, double now) {
   return !IsEvent(loss) && std::abs(now - loss.noticed) < kReloadSeconds;
 }
 
-bool IsRecentFlush(const DataLoss& loss, double now) {
-  return (loss.removal == Removal::kFlush || loss.removal == Removal::kPartialFlush) && AwaitsReload(loss, now);
-}
-
 // A cache that fills again does not replace the keys without an expiry.
 bool HasEnoughKeys(const DataLoss& loss, const std::vector<Database>& databases) {
   const KeyCount keys = CountKeys(databases, loss.databases), kept = KeptKeys(loss);
@@ -46,9 +42,15 @@ bool HasFormerSize(const DataLoss& loss, const Info& master) {
 
 // The keys that a file or another server has brought back between two polls.
 double ReturnedKeys(const DataLoss& loss, const Dataset& before, const Info& master) {
-  if (HasLoadedLargerData(before, master)) return LostKeys(loss);
-  const double loaded = HasEnoughKeys(loss, *before.databases) ? 0 : LoadedKeys(before, master, loss.databases);
-  return loaded + CountSince(before, master, &Info::restored_keys_total);
+  const double restored = CountSince(before, master, &Info::restored_keys_total);
+  if (!HasLoadedOtherData(before, master)) return restored;
+  // The keys of a queue may have been there, but not its jobs.
+  if (!before.is_from_state_file && HasShrunk(MemoryBytes(master), before.memory_bytes)) return LostKeys(loss);
+  double keys = CountKeys(*master.databases, loss.databases).all - CountKeys(*before.databases, loss.databases).all;
+  // Clients may have written further keys since a snapshot was loaded.
+  if (master.aof_enabled == false && master.loaded_keys && master.replication_input_bytes_total <= 0)
+    keys = std::min(keys, AsDouble(master.loaded_keys) - AsDouble(before.keys));
+  return restored + (HasEnoughKeys(loss, *before.databases) ? 0 : std::max(0.0, keys));
 }
 
 std::vector<std::string> NamesOf(const DatabaseNumbers& numbers) {
@@ -58,11 +60,17 @@ std::vector<std::string> NamesOf(const DatabaseNumbers& numbers) {
 }
 
 // Version 0.6 saved one bit for each database.
-DatabaseNumbers NumbersOfMask(long long mask) {
+DatabaseNumbers ReadDatabaseNumbers(JsonView saved) {
   DatabaseNumbers numbers;
+  const long long mask = saved.Integer().value_or(0);
   for (int number = 0; number < 32 && mask != UINT32_MAX; ++number)
     if ((mask >> number & 1) != 0) numbers.insert(number);
+  for (JsonView number : saved.Items()) numbers.insert(static_cast<int>(number.Integer().value_or(0)));
   return numbers;
+}
+
+JsonArray ListOf(const DatabaseNumbers& numbers) {
+  return numbers.size() > kMaxSavedDatabases ? JsonArray() : JsonArray(numbers.begin(), numbers.end());
 }
 
 std::string ObservationOf(const DataLoss& loss) {
@@ -84,7 +92,7 @@ void OpenLosses::Configure(const DeploymentOptions& options) {
 }
 
 bool OpenLosses::MayBeTransient(const DataLoss& loss) const {
-  if (loss.removal == Removal::kReset || loss.removal == Removal::kOlderData)
+  if (loss.removal == Removal::kReset || loss.removal == Removal::kPossibleReset || loss.removal == Removal::kOlderData)
     return DurabilityOf(loss.observed) == Durability::kUnknown;
   return loss.removal != Removal::kFailover && loss.removal != Removal::kCanary;
 }
@@ -158,21 +166,6 @@ void OpenLosses::Add(const DataLoss& loss, double now) {
   ++revision_;
 }
 
-bool OpenLosses::HasRecentFlush(double now, bool counts_doubtful) const {
-  return std::ranges::any_of(losses_, [&](const DataLoss& loss) {
-    return IsRecentFlush(loss, now) && (counts_doubtful || loss.removal == Removal::kFlush || !loss.is_inferred);
-  });
-}
-
-DatabaseNumbers OpenLosses::ExtendRecentFlush(double now) {
-  const auto flush = std::ranges::find_if(losses_, [&](const DataLoss& loss) { return IsRecentFlush(loss, now); });
-  if (flush == losses_.end()) return {};
-  flush->removal = Removal::kFlush;
-  flush->is_inferred = false;
-  ++revision_;
-  return flush->databases;
-}
-
 std::vector<Found> OpenLosses::Causes(const std::string& master, double now) const {
   std::vector<Found> causes;
   for (const DataLoss& loss : losses_) {
@@ -204,7 +197,7 @@ void OpenLosses::SaveTo(JsonObject& saved) const {
                                 {"node", loss.node},
                                 {"unix_seconds", loss.noticed},
                                 {"durability", ToJson(loss.observed)},
-                                {"databases", ToJson(loss.databases)},
+                                {"databases", ListOf(loss.databases)},
                                 {"had", ToJson(loss.had)},
                                 {"left", ToJson(loss.left)},
                                 {"inferred", loss.is_inferred},
@@ -226,12 +219,11 @@ void OpenLosses::Restore(JsonView saved) {
     const Durability implied = was_undeclared ? Durability::kUnknown : Durability::kPresumed;
     const std::optional<Removal> removal = was_undeclared ? Removal::kReset : ReadRemoval(entry["cause"]);
     if (!removal || losses_.size() >= kMaxOpenLosses) continue;
-    const std::optional<long long> mask = entry["databases"].Integer();
     losses_.push_back({.removal = *removal,
                        .node = std::string(entry["node"].String().value_or("").substr(0, kMaxNodeBytes)),
                        .noticed = entry["unix_seconds"].Number().value_or(0),
                        .observed = ReadObservedDurability(entry["durability"]).value_or(implied),
-                       .databases = mask ? NumbersOfMask(*mask) : ReadDatabaseNumbers(entry["databases"]),
+                       .databases = ReadDatabaseNumbers(entry["databases"]),
                        .had = ReadKeyCount(entry["had"]),
                        .left = ReadKeyCount(entry["left"]),
                        .is_inferred = entry["inferred"].Bool().value_or(false),

@@ -37,10 +37,6 @@ class OpenLosses {
   // A further event replaces the last one of its kind.
   void Add(const DataLoss& loss, double now);
 
-  bool HasRecentFlush(double now, bool counts_doubtful) const;
-  // Redis may count a FLUSHALL some seconds after its keys have gone. Returns the databases of such a flush.
-  DatabaseNumbers ExtendRecentFlush(double now);
-
   std::vector<Found> Causes(const std::string& master, double now) const;
   // The writes of such an event, while it pages.
   double LostWrites(Removal removal, double now) const;

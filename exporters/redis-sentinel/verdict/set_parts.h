@@ -50,7 +50,7 @@ class IncidentWatch {
   void RecordLoss(DataLoss loss, const Now& now);
   // Compares the data that clients have now with `served_`. `reset` is what the node's own history shows.
   void CompareWithServed(const NodeLook& look, const DatasetWatch& watch, std::optional<Removal> reset, const Now& now);
-  void DetectFlush(const NodeLook& look, const Now& now);
+  void DetectFlush(const Dataset& before, const NodeLook& look, const Now& now);
   void RecordServed(Dataset dataset, Durability observed);
 
   Incidents incidents_;

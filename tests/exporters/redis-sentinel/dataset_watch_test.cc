@@ -50,7 +50,7 @@ TEST(DatasetWatch, WhatIsAResetAndWhatIsNot) {
   for (auto& c : cases) {
     DatasetWatch watch;
     double resets = 0;
-    for (auto& [info, in_use] : c.looks) resets += watch.Step(info, in_use, NowAt(0));
+    for (auto& [info, in_use] : c.looks) resets += watch.Step(info, in_use, NowAt(0)) == Removal::kReset;
     EXPECT_EQ(resets, c.resets) << c.what;
   }
 }
@@ -81,7 +81,7 @@ TEST(DatasetWatch, ExpiredKeysAreNotLostButWipedSessionsAre) {
       watch.Step(sessions, true, NowAt(0));
       Info returned = With(10, MasterInfo(0, "b", "2"));
       returned.expired_keys_at_load = expired;
-      EXPECT_EQ(watch.Step(returned, true, NowAt(away), watch.last()), expired == 0) << away;
+      EXPECT_EQ(watch.Step(returned, true, NowAt(away), watch.last()).has_value(), expired == 0) << away;
     }
 }
 
@@ -91,7 +91,7 @@ TEST(DatasetWatch, PermanentKeysAreLostEvenIfMostOthersMayHaveExpired) {
   for (int keys : {0, 400}) {
     DatasetWatch watch;
     watch.Step(mixed, true, NowAt(0));
-    EXPECT_EQ(watch.Step(With(keys, MasterInfo(0, "b", "2")), true, NowAt(86400), watch.last()), keys == 0);
+    EXPECT_EQ(watch.Step(With(keys, MasterInfo(0, "b", "2")), true, NowAt(86400), watch.last()).has_value(), keys == 0);
   }
 }
 

@@ -129,7 +129,9 @@ TEST(Durability, AQueueWhoseKeysReturnAtOnceIsReportedForAnHour) {
   for (const bool flushes_all : {false, true}) {
     SingleServer server("aof");
     server.info.databases = {{0, 3, 0}};
+    server.info.memory_used_bytes = flushes_all ? 1'000'000 : 2'000'000;
     server.Run(5);
+    server.info.memory_used_bytes = 1'000'000;
     server.info.flushes_total = 1;
     server.info.full_flushes_total = flushes_all;
     server.Run(3595);
@@ -244,7 +246,23 @@ TEST(Durability, ARunningServerIsEmptyIfItHasLoadedNothingAndLacksTheMemory) {
       {"a script has copied the jobs", [](Info& info) { info.memory_used_bytes = 6'500'000; }, ""},
       {"MIGRATE has copied them, but no bloat", [](Info& info) { info.restored_keys_total = 3; }, ""},
       {"it has loaded a compact file", [](Info& info) { info.aof_base_bytes = 500'000; }, ""},
-      {"it was a replica, and lagged", [](Info& info) { info.second_replication_id = "a"; }, ""}};
+      {"it was a replica, and lagged", [](Info& info) { info.second_replication_id = "a"; }, ""},
+      {"it was a replica of nothing", [](Info& info) { info.second_replication_id = "other"; }, kPage},
+      {"it was a replica of an empty server",
+       [](Info& info) {
+         info.second_replication_id = "other";
+         info.replication_input_bytes_total = 200;
+         info.aof_enabled = false;
+       },
+       kPage},
+      {"it has just been restarted while it was empty",
+       [](Info& info) {
+         info.aof_base_bytes = 89;
+         info.uptime = std::chrono::seconds(0);
+       },
+       kPage},
+      {"it has a more compact copy, or only lacks one of several queues",
+       [](Info& info) { info.memory_used_bytes = 4'500'000; }, kTicket}};
   for (const auto& [what, prepare, faults] : cases) {
     SingleServer server("any");
     server.info.databases = {{0, 3, 0}};
@@ -261,8 +279,22 @@ TEST(Durability, ARunningServerIsEmptyIfItHasLoadedNothingAndLacksTheMemory) {
   }
 }
 
+TEST(Durability, TheBacklogOfTheFormerServerIsNoData) {
+  SingleServer server("aof");
+  server.info.databases = {{0, 3, 0}};
+  server.info.aof_base_bytes = 0;
+  server.info.memory_used_bytes = 70'000'000;
+  server.info.backlog_bytes = server.info.backlog_size_bytes = 64'000'000;
+  server.Run(5);
+  server.SwitchServer();
+  server.info.memory_used_bytes = 6'000'000;
+  server.info.backlog_bytes = 0;
+  server.Run(50);
+  EXPECT_EQ(server.Faults(), "");
+}
+
 // The former server has 20 MB, and a transient cache in database 1. The new one has loaded nothing.
-TEST(Durability, ACopyWithoutItsCacheIsQuietUnlessItLooksLikeAnEmptyServer) {
+TEST(Durability, ACopyIsQuietUnlessItLooksLikeAnEmptyServer) {
   struct Case {
     std::string what;
     std::vector<Database> before, after;
@@ -274,7 +306,13 @@ TEST(Durability, ACopyWithoutItsCacheIsQuietUnlessItLooksLikeAnEmptyServer) {
       {"a key for each job", {jobs, cache}, {jobs}, 6'000'000},
       {"more jobs have arrived than the cache had keys", {jobs, large_values}, {{0, 20'100, 0}}, 6'000'000},
       {"MIGRATE has copied a queue", {queue, cache}, {queue}, 6'000'000, 3},
-      {"a script has copied it, or producers have written its keys", {queue, cache}, {queue}, 2'000'000, 0, kPage},
+      {"a script has copied it, or producers have written its keys", {queue, cache}, {queue}, 2'000'000, 0, kTicket},
+      {"a complete copy needs less memory", {jobs}, {jobs}, 12'000'000},
+      {"the same, with its cache", {jobs, cache}, {jobs, cache}, 12'000'000},
+      {"the same, of only a transient database", {cache}, {cache}, 12'000'000},
+      {"it has all keys, but lacks most of the memory", {jobs}, {jobs}, 5'000'000, 0, kTicket},
+      {"it lacks a third of the keys and of the memory", {jobs}, {{0, 13'000, 0}}, 13'000'000, 0, kTicket},
+      {"only a transient database had keys, and they are missing", {cache}, {}, 1'000'000, 0, kPage},
       {"the queue is missing", {queue, cache}, {}, 1'000'000, 0, kPage},
       {"the jobs are missing, and the cache is filling",
        {jobs, cache},
@@ -350,8 +388,22 @@ TEST(Durability, AFlushCountsBeforeRedisReportsIt) {
     server.info.objects_to_free = 0;
     server.info.flushes_total = server.info.full_flushes_total = client_waits;
     server.Run(45);
-    EXPECT_EQ(server.Faults(), client_waits ? kFlushPage : kFlushTicket);
+    EXPECT_EQ(server.Faults(), kFlushPage);
   }
+}
+
+TEST(Durability, AFlushOfAllBesideACachePagesOnceRedisReportsIt) {
+  SingleServer server("aof");
+  server.Transient({"1"});
+  server.info.databases = {{0, 2'000'000, 0}, {1, 5000, 5000}};
+  server.Run(5);
+  server.info.databases.emplace();
+  server.info.objects_to_free = 2'005'000;
+  server.Run(5);
+  server.info.objects_to_free = 0;
+  server.info.flushes_total = server.info.full_flushes_total = 1;
+  server.Run(45);
+  EXPECT_EQ(server.Faults(), kFlushPage);
 }
 
 TEST(Durability, AFlushOfFewLargeKeysIsFoundWhenRedisCountsItLate) {
@@ -360,10 +412,10 @@ TEST(Durability, AFlushOfFewLargeKeysIsFoundWhenRedisCountsItLate) {
     server.Transient({"1"});
     server.info.databases = {{0, 1, 0}, {1, 5000, 5000}};
     server.info.memory_used_bytes = 9'000'000;
+    server.info.unsaved_changes = 0;
     server.Run(5);
-    server.info.objects_to_free = server.info.databases->at(flushed).keys;
-    server.info.databases->resize(0);  // If the cache was flushed, workers have drained the queue.
-    if (flushed == 0) server.info.databases = {{1, 5000, 5000}};
+    server.info.unsaved_changes = server.info.objects_to_free = server.info.databases->at(flushed).keys;
+    server.info.databases->erase(server.info.databases->begin() + flushed);
     server.Run(2);
     server.info.objects_to_free = 0;
     server.info.memory_used_bytes = 5'000'000;
@@ -385,7 +437,7 @@ TEST(Durability, AFlushOfAllIsNotTakenForThatOfOneDatabaseBeforeIt) {
   server.info.flushes_total = 2;
   server.info.full_flushes_total = 1;
   server.Run(200);
-  EXPECT_EQ(server.Faults(), kFlushPage);
+  EXPECT_EQ(server.Faults(), kFlushPage + "," + kFlushTicket);
 }
 
 TEST(Durability, ASmallTransientDatabaseHidesNoEvictions) {
@@ -443,7 +495,9 @@ TEST(Durability, AnInferredDatabaseIsShownWithItsRealCountAndWithoutAdviceToMake
   for (const long long keys_after : {0, 4}) {
     SingleServer server("aof");
     server.info.databases = {{0, 3, 0}};
+    server.info.memory_used_bytes = 2'000'000;
     server.Run(5);
+    server.info.memory_used_bytes = 1'000'000;
     server.info.databases = {{0, keys_after, 0}};
     server.info.flushes_total = 1;
     server.Run(5);
@@ -648,20 +702,20 @@ TEST(Durability, AnyFlushCountsExceptThatOfATransientDatabase) {
       {"sessions, and a counter that returns", {{0, 1, 0}, sessions}, {{0, 1, 0}}, kFlushPage, {}, true},
       {"sessions beside a cache", {cache, sessions}, {cache}, kFlushTicket},
       {"sessions beside a listed cache", {cache, sessions}, {cache}, kFlushPage, {"1"}},
-      {"a queue beside a listed cache", {queue, cache}, {cache}, kFlushPage, {"1"}},
+      {"a queue beside a listed cache", {queue, cache}, {cache}, kFlushTicket, {"1"}},
       {"a cache beside a queue", {queue, cache}, {queue}, kFlushTicket},
       {"a listed cache beside a queue", {queue, cache}, {queue}, "", {"1"}},
-      {"a listed cache while the queue drains", {queue, cache}, {}, "", {"1"}},
-      {"sessions while a listed queue drains", {queue, sessions}, {}, kFlushPage, {"0"}},
+      {"a listed cache while the queue drains", {queue, cache}, {}, kFlushTicket, {"1"}},
+      {"sessions while a listed queue drains", {queue, sessions}, {}, kFlushTicket, {"0"}},
       {"a listed cache and the queue", {queue, cache}, {}, kFlushPage, {"1"}, true},
       {"a listed cache and the canary", {canary, cache}, {}, "", {"1"}, true},
       {"a store that clients have filled again", {{0, 2000, 0}}, {{0, 2000, 0}}, kFlushPage, {}, true},
-      {"a busy queue", {queue}, {queue}, kFlushPage},
-      {"a busy queue beside a listed cache", {queue, cache}, {queue, cache}, kFlushPage, {"1"}},
+      {"a busy queue", {queue}, {queue}, kFlushTicket},
+      {"a busy queue beside a listed cache", {queue, cache}, {queue, cache}, kFlushTicket, {"1"}},
       {"a busy queue beside a cache", {queue, cache}, {queue, cache}, kFlushTicket},
       {"a listed cache with one key", {queue, {1, 1, 1}}, {queue}, "", {"1"}},
-      {"a listed cache that is full again", {queue, {1, 9, 9}}, {queue, {1, 9, 9}}, "", {"1"}},
-      {"a listed cache that is full again while the queue drains", {queue, {1, 9, 9}}, {{1, 9, 9}}, "", {"1"}},
+      {"a listed cache that is full again", {queue, {1, 9, 9}}, {queue, {1, 9, 9}}, kFlushTicket, {"1"}},
+      {"the same, beside more keys than were written", {sessions, {1, 9, 9}}, {sessions, {1, 9, 9}}, "", {"1"}},
       {"an empty database", {{0, 2000, 0}}, {{0, 2000, 0}}, ""}};
   for (const Case& c : cases) {
     SingleServer server("aof");
@@ -680,115 +734,52 @@ TEST(Durability, AnyFlushCountsExceptThatOfATransientDatabase) {
   }
 }
 
-// The queue's one key is there at both polls, and clients have written enough to fill any of the databases again.
-TEST(Durability, FreedMemoryShowsAFlushThatATransientCacheCouldExplain) {
+// Database 0 must last, and database 1 is a transient cache. The server uses 30 MB at the first poll.
+TEST(Durability, FlushdbPagesOnlyIfItIsSeenToHaveHitLastingData) {
+  struct Keys {
+    long long before = 0, after = 0;
+  };
   struct Case {
     std::string what;
-    long long cached_before = 0, cached_after = 0;
-    long long freed_bytes = 0, freed_client_bytes = 0;
-    bool is_exporter_stopped = false;
-    std::string faults = "";
-  };
-  const std::vector<Case> cases = {
-      {.what = "a long queue", .cached_before = 9, .cached_after = 9, .freed_bytes = 4'000'000, .faults = kFlushPage},
-      {.what = "a short queue", .cached_before = 9, .cached_after = 9, .freed_bytes = 200'000, .faults = kFlushTicket},
-      {.what = "a short queue beside an empty cache", .freed_bytes = 200'000, .faults = kFlushTicket},
-      {.what = "a long queue while the exporter is stopped",
-       .cached_before = 9,
-       .cached_after = 9,
-       .freed_bytes = 4'000'000,
-       .is_exporter_stopped = true,
-       .faults = kFlushTicket},
-      {.what = "a cache whose small keys are back",
-       .cached_before = 25,
-       .cached_after = 20,
-       .freed_bytes = 7'000'000,
-       .faults = kFlushTicket},
-      {.what = "a cache that has never had a key"},
-      {.what = "an empty cache while the application stops", .freed_bytes = 3'000'000, .freed_client_bytes = 3'000'000},
-      {.what = "a cache that is full again while the exporter is stopped",
-       .cached_before = 9,
-       .cached_after = 9,
-       .freed_bytes = 200'000,
-       .is_exporter_stopped = true}};
-  const auto databases_with = [](long long cached) {
-    std::vector<Database> databases = {{0, 1, 0}};
-    if (cached > 0) databases.push_back({1, cached, cached});
-    return databases;
-  };
-  for (const Case& c : cases) {
-    SingleServer server("aof");
-    server.Transient({"1"});
-    server.info.databases = databases_with(c.cached_before);
-    server.info.memory_used_bytes = 10'000'000;
-    server.info.client_memory_bytes = c.freed_client_bytes;
-    server.info.unsaved_changes = 0;
-    server.Run(5);
-    if (c.is_exporter_stopped) server.RestartExporter();
-    server.info.databases = databases_with(c.cached_after);
-    *server.info.memory_used_bytes -= c.freed_bytes;
-    server.info.client_memory_bytes = 0;
-    server.info.unsaved_changes = 100;
-    server.info.flushes_total = 1;
-    server.Run(50);
-    EXPECT_EQ(server.Faults(), c.faults) << c.what;
-  }
-}
-
-// The lasting database 0 is empty at the second poll. The server uses 30 MB at the first.
-TEST(Durability, BesideACacheThatMayHaveBeenFlushedOnlyTheMemoryPages) {
-  struct Case {
-    std::string what;
-    long long keys = 3, cached_before = 0, cached_after = 0, calls = 1, freed_bytes = 0;
+    Keys lasting = {}, cached = {};
+    long long calls = 1, changes = 100, freed_mb = 0, freed_client_mb = 0;
     bool has_saved = false, is_exporter_stopped = false;
     std::string faults = kFlushTicket;
   };
+  const Keys emptied{3, 0}, kept{3, 3}, sessions{20'000, 0}, full{9000, 9000}, cleared{500, 0};
   const std::vector<Case> cases = {
-      {.what = "a cache is cleared once", .cached_before = 500, .freed_bytes = 20'000'000, .faults = ""},
-      {.what = "twice", .cached_before = 500, .calls = 2, .freed_bytes = 20'000'000},
-      {.what = "again, while it is empty"},
-      {.what = "it has one large key", .keys = 40, .cached_before = 1, .freed_bytes = 900'000},
-      {.what = "its small keys are back", .cached_before = 25, .cached_after = 20, .freed_bytes = 9'000'000},
-      {.what = "it is full again, and a snapshot hides that", .cached_before = 9, .cached_after = 9, .has_saved = true},
-      {.what = "nearly all of its keys are back, with smaller values",
-       .cached_before = 25,
-       .cached_after = 24,
-       .freed_bytes = 5'000'000},
-      {.what = "a queue with most of the memory is flushed as a cached key expires",
-       .cached_before = 8,
-       .cached_after = 7,
-       .freed_bytes = 25'000'000,
-       .faults = kFlushPage},
-      {.what = "a queue is flushed beside a full cache, and a snapshot is saved",
-       .cached_before = 9000,
-       .cached_after = 9000,
-       .freed_bytes = 1'000'000,
-       .has_saved = true,
-       .faults = kFlushPage},
-      {.what = "it is flushed while the exporter is stopped, which looks like a drained one beside a refilled cache",
-       .cached_before = 9000,
-       .cached_after = 9000,
-       .freed_bytes = 1'000'000,
-       .is_exporter_stopped = true},
-      {.what = "a queue is flushed beside an empty cache", .freed_bytes = 200'000, .faults = kFlushPage},
-      {.what = "sessions are flushed, which starts a snapshot",
-       .keys = 20'000,
-       .cached_before = 9000,
-       .cached_after = 8990,
-       .freed_bytes = 2'000'000,
-       .has_saved = true,
-       .faults = kFlushPage}};
+      {.what = "many keys", .lasting = sessions, .cached = {9000, 8990}, .has_saved = true, .faults = kFlushPage},
+      {.what = "a long queue", .lasting = emptied, .cached = full, .freed_mb = 9, .faults = kFlushPage},
+      {.what = "as a cached key expires", .lasting = emptied, .cached = {8, 7}, .freed_mb = 25, .faults = kFlushPage},
+      {.what = "its keys are back, and no cache has any", .lasting = kept, .freed_mb = 9, .faults = kFlushPage},
+      {.what = "they are back beside a cache", .lasting = kept, .cached = full, .freed_mb = 25},
+      {.what = "a short queue", .lasting = emptied, .cached = full, .freed_mb = 1},
+      {.what = "many keys as the cache loses its own", .lasting = sessions, .cached = cleared, .freed_mb = 25},
+      {.what = "the exporter is stopped", .lasting = sessions, .freed_mb = 25, .is_exporter_stopped = true},
+      {.what = "a queue drains as the cache is cleared", .lasting = emptied, .cached = cleared, .freed_mb = 20},
+      {.what = "the cache's small keys are back", .lasting = emptied, .cached = {25, 20}, .freed_mb = 9},
+      {.what = "it is full of tiny values", .lasting = emptied, .cached = full, .changes = 18'003, .freed_mb = 25},
+      {.what = "a snapshot hides that", .lasting = emptied, .cached = full, .freed_mb = 25, .has_saved = true},
+      {.what = "the application stops", .lasting = kept, .freed_mb = 9, .freed_client_mb = 9},
+      {.what = "an unused database beside a busy one", .lasting = {51, 51}},
+      {.what = "a snapshot may hide the changes", .lasting = kept, .changes = 0, .has_saved = true},
+      {.what = "two calls, and one cleared cache", .lasting = kept, .cached = cleared, .calls = 2, .changes = 506},
+      {.what = "nothing has changed", .lasting = kept, .changes = 0, .faults = ""},
+      {.what = "the cache is cleared", .lasting = kept, .cached = cleared, .has_saved = true, .faults = ""},
+      {.what = "twice", .lasting = kept, .cached = cleared, .calls = 2, .changes = 500, .freed_mb = 20, .faults = ""}};
   for (const Case& c : cases) {
     SingleServer server("aof");
     server.Transient({"1"});
-    server.info.databases = {{0, c.keys, 0}, {1, c.cached_before, 0}};
+    server.info.databases = {{0, c.lasting.before, 0}, {1, c.cached.before, 0}};
     server.info.memory_used_bytes = 30'000'000;
+    server.info.client_memory_bytes = c.freed_client_mb * 1'000'000;
     server.info.unsaved_changes = 0;
     server.Run(5);
     if (c.is_exporter_stopped) server.RestartExporter();
-    server.info.databases = {{1, c.cached_after, 0}};
-    *server.info.memory_used_bytes -= c.freed_bytes;
-    server.info.unsaved_changes = c.keys + c.cached_before + c.cached_after;
+    server.info.databases = {{0, c.lasting.after, 0}, {1, c.cached.after, 0}};
+    *server.info.memory_used_bytes -= c.freed_mb * 1'000'000;
+    server.info.client_memory_bytes = 0;
+    server.info.unsaved_changes = c.changes;
     if (c.has_saved) server.info.rdb_last_save_unix = 1;
     server.info.flushes_total = c.calls;
     server.Run(50);
@@ -800,6 +791,7 @@ TEST(Durability, SmallCachesThatLoseAKeyHideNoFlushOfALongQueue) {
   SingleServer server("aof");
   server.Transient({"[123]"});
   server.info.databases = {{0, 1, 0}, {1, 9000, 9000}, {2, 5, 5}, {3, 3, 3}};
+  server.info.unsaved_changes = 0;
   server.info.memory_used_bytes = 30'000'000;
   server.Run(5);
   server.info.databases = {{1, 9000, 9000}, {2, 4, 4}, {3, 2, 2}};
@@ -829,13 +821,12 @@ TEST(Durability, MemoryThatAnEarlierFlushOfTheCacheFreesIsNoLoss) {
 TEST(Durability, MemoryThatWasBeingFreedWhenTheExporterStoppedIsNoLoss) {
   for (const long long objects_to_free : {900'000, 0}) {
     SingleServer server("aof");
-    server.Transient({"1"});
     server.info.databases = {{0, 3, 0}};
     server.info.memory_used_bytes = 200'000'000;
     server.info.objects_to_free = objects_to_free;
     server.Run(5);
     server.RestartExporter(60);
-    server.info.databases = {{1, 1000, 0}};
+    server.info.databases.emplace();
     server.info.objects_to_free = 0;
     server.info.memory_used_bytes = 2'000'000;
     server.info.flushes_total = 1;
@@ -875,28 +866,70 @@ TEST(Durability, EvictionsCountOnlyForTheKeysThatThePolicyMayEvict) {
     };
     shrink();
     server.Run(70, shrink);
-    EXPECT_EQ(server.Faults(), jobs_expire ? kPage : "");
+    EXPECT_EQ(server.Faults(), jobs_expire ? kTicket : "");
   }
 }
 
-TEST(Durability, AnIdleQueueMakesAFlushATicketUntilItIsFlushedItself) {
+TEST(Durability, EvictionsBesideACacheAreATicketHoweverFewKeysAreGone) {
+  for (const std::string persistence : {"", "aof"})
+    for (const long long keys : {2, 5000}) {
+      SingleServer server(persistence);
+      server.Transient({"1"});
+      server.info.memory_policy = "allkeys-lru";
+      server.info.databases = {{0, keys, 0}, {1, 9000, 9000}};
+      server.Run(5);
+      server.info.databases = {{0, keys / 3, 0}, {1, 9000, 9000}};
+      server.info.evicted_keys_total = keys;
+      server.Run(5);
+      server.RestartExporter();
+      server.Run(50);
+      EXPECT_EQ(server.Faults(), kTicket);
+      EXPECT_THAT(RowOf(server.Status().now, "Why"), HasSubstr("database 0 is inferred"));
+    }
+}
+
+TEST(Durability, TheEvictionsOfAFullCacheHideNoFlushOfAQueue) {
   SingleServer server("aof");
-  const Database queue{0, 5, 0}, cache{1, 2000, 2000};
-  server.info.databases = {queue, cache};
-  server.Run(5);
-  server.info.databases = {cache};
-  server.Run(5);
-  server.RestartExporter();
-  server.info.databases.emplace();
-  server.info.flushes_total = 1;
-  server.Run(50);
-  EXPECT_EQ(server.Faults(), kFlushTicket);
-  server.info.databases = {queue};
+  server.Transient({"1"});
+  server.info.memory_policy = "allkeys-lru";
+  server.info.databases = {{0, 3, 0}, {1, 9000, 9000}};
   server.Run(5);
   server.info.databases.emplace();
-  server.info.flushes_total = 2;
+  server.info.evicted_keys_total = 50;
+  server.info.flushes_total = server.info.full_flushes_total = 1;
   server.Run(50);
-  EXPECT_EQ(server.Faults(), kFlushPage + "," + kFlushTicket);
+  EXPECT_THAT(server.Faults(), HasSubstr(kFlushPage));
+}
+
+TEST(Durability, TheEvictionsOfAFullCacheDoNotAddUpWithARestartToAPage) {
+  SingleServer server("aof");
+  server.Transient({"1"});
+  server.info.memory_policy = "allkeys-lru";
+  server.info.databases = {{0, 2000, 0}, {1, 9000, 9000}};
+  server.Run(5);
+  server.info.databases = {{0, 1010, 0}, {1, 9000, 9000}};
+  server.info.evicted_keys_total = 5000;
+  server.Run(5);
+  server.RestartEmpty();
+  server.info.databases = {{0, 990, 0}, {1, 9000, 9000}};
+  server.Run(50);
+  EXPECT_EQ(server.Faults(), kTicket);
+}
+
+TEST(Durability, AKeyThatWasOnceInAnotherDatabaseChangesNothing) {
+  for (const bool stays : {false, true}) {
+    SingleServer server("aof");
+    const Database store{0, 20'000, 0}, stray{5, 1, 0};
+    server.info.databases = {store, stray};
+    server.Run(5);
+    if (!stays) server.info.databases = {store};
+    server.Run(5);
+    server.RestartExporter();
+    server.info.databases->erase(server.info.databases->begin());
+    server.info.flushes_total = 1;
+    server.Run(50);
+    EXPECT_EQ(server.Faults(), stays ? kFlushTicket : kFlushPage);
+  }
 }
 
 TEST(Durability, TheMaskOfDatabasesInAStateFileOfVersion06IsRead) {

@@ -80,7 +80,11 @@ struct BusyServer : SingleServer {
       Run(1);
     }
   }
-  bool Pages() const { return Faults().find("RedisDatasetReset") != std::string::npos; }
+  bool Raises(const char* alert) const { return Faults().find(alert) != std::string::npos; }
+  // Beside a cache, FLUSHDB pages only if the keys of the queue stay away until the next poll.
+  bool Reports(unsigned way) const {
+    return Raises("RedisDatasetReset") || (way == 0 && usual_keys[kCache] > 0 && Raises("RedisDataMayBeLost"));
+  }
 
   void StartProcess() {
     RestartEmpty();
@@ -103,7 +107,7 @@ void Lose(BusyServer& server, unsigned way) {
   if (way == 2) server.RestartWithoutFiles();
 }
 
-TEST(RedisLostData, AFlushOrAnEmptyRestartPagesForAnHourWhateverClientsWrite) {
+TEST(RedisLostData, AFlushOrAnEmptyRestartIsReportedForAnHourWhateverClientsWrite) {
   for (unsigned seed = 0; seed < 300; ++seed) {
     SCOPED_TRACE(testing::Message() << "seed " << seed);
     BusyServer server(seed);
@@ -112,7 +116,7 @@ TEST(RedisLostData, AFlushOrAnEmptyRestartPagesForAnHourWhateverClientsWrite) {
     const double lost_at = server.end;
     server.Work(47);
     while (server.end < lost_at + kEventSeconds) {
-      ASSERT_TRUE(server.Pages()) << server.end - lost_at << " s after the loss";
+      ASSERT_TRUE(server.Reports(seed % 3)) << server.end - lost_at << " s after the loss";
       const long long event = server.Below(3);
       if (event != 0) server.RestartExporter(static_cast<double>(server.Below(900)));
       if (event != 1) server.RestartCleanly();
@@ -121,7 +125,7 @@ TEST(RedisLostData, AFlushOrAnEmptyRestartPagesForAnHourWhateverClientsWrite) {
   }
 }
 
-TEST(RedisLostData, AnAcceptanceOrALoadEndsThePage) {
+TEST(RedisLostData, AnAcceptanceOrALoadEndsTheAlert) {
   for (unsigned seed = 0; seed < 180; ++seed) {
     SCOPED_TRACE(testing::Message() << "seed " << seed);
     BusyServer server(seed);
@@ -131,7 +135,7 @@ TEST(RedisLostData, AnAcceptanceOrALoadEndsThePage) {
     server.Work(1);
     server.most_writes = std::min(server.most_writes, 30LL);  // Otherwise the copy would hold only the smaller part.
     server.Work(46);
-    ASSERT_TRUE(server.Pages());
+    ASSERT_TRUE(server.Reports(seed % 3));
 
     const unsigned ending = seed / 3 % 3;
     if (ending == 0)
@@ -150,7 +154,7 @@ TEST(RedisLostData, AnAcceptanceOrALoadEndsThePage) {
   }
 }
 
-TEST(RedisLostData, FlushesOfTheCacheAndCleanRestartsRaiseNothing) {
+TEST(RedisLostData, FlushesOfABusyCacheAndCleanRestartsNeverPage) {
   for (unsigned seed = 0; seed < 200; ++seed) {
     BusyServer server(seed);
     if (server.usual_keys[kCache] == 0) continue;
@@ -162,15 +166,36 @@ TEST(RedisLostData, FlushesOfTheCacheAndCleanRestartsRaiseNothing) {
       server.Work(1 + static_cast<int>(server.Below(3)));
     }
     server.Work(46);
+    EXPECT_FALSE(server.Raises("RedisDatasetReset")) << "seed " << seed;
+  }
+}
+
+TEST(RedisLostData, FlushesOfTheCacheBesideUntouchedDataRaiseNothing) {
+  for (unsigned seed = 0; seed < 100; ++seed) {
+    BusyServer server(seed);
+    server.most_writes = 0;
+    for (int step = 0; step < 20; ++step) {
+      server.Write(kCache, server.Below(2) * server.Below(3000));
+      server.Work(1);
+      const long long cached_keys = server.contents[kCache].keys;
+      for (long long calls = server.Below(4); calls > 0; --calls) server.Flush(kCache);
+      server.Write(kCache, server.Below(cached_keys / 2 + 1));
+      server.Work(1);
+    }
+    server.Work(46);
     EXPECT_EQ(server.Faults(), "") << "seed " << seed;
   }
 }
 
+enum class Extra { kNone, kFullCache, kExpiringSessions, kUnusedDatabase, kCopies };
+
 // Workers empty the queue in database 0 again and again. Deployments clear the transient caches, if there are any.
 class OrdinaryWork : public SingleServer {
  public:
-  explicit OrdinaryWork(unsigned seed) : SingleServer("aof"), random_(seed) {
+  OrdinaryWork(unsigned seed, Extra extra) : SingleServer("aof"), random_(seed), extra_(extra) {
     caches_ = Below(3);
+    if (extra == Extra::kFullCache) info.memory_policy = "allkeys-lru";
+    if (extra == Extra::kExpiringSessions) info.memory_policy = "volatile-lru";
     if (caches_ > 0) Transient({caches_ == 1 ? "1" : "[12]"});
     has_key_per_job_ = Below(2) == 0;
     for (long long number = 1; number <= caches_; ++number) {
@@ -189,20 +214,24 @@ class OrdinaryWork : public SingleServer {
     if (event == 2) info.replication_id += info.replication_input_bytes_total == 0 ? " with a first replica" : "";
     if (event == 3) RestartExporter(static_cast<double>(Below(600)));
     unjudged_polls_ = event == 3 ? 2 : unjudged_polls_ - 1;
-    const bool saves = Below(8) == 0;
-    if (saves) {
+    if (event == 4 && extra_ == Extra::kCopies && unjudged_polls_ <= 0) return MoveToCopy();
+    if (Below(8) == 0) {
       info.rdb_last_save_unix = static_cast<long long>(end);
       info.unsaved_changes = 0;
     }
-    const long long calls = caches_ > 0 && Below(3) == 0 ? 1 + Below(3) : 0;
-    const bool are_writes_counted = !saves && event > 1 && unjudged_polls_ <= 0;
-    for (long long call = 0; call < calls; ++call) Clear(1 + Below(caches_), /*changes_values=*/are_writes_counted);
+    const bool has_flushes = caches_ > 0 || extra_ == Extra::kUnusedDatabase;
+    const long long calls = has_flushes && Below(3) == 0 ? 1 + Below(3) : 0;
+    for (long long call = 0; call < calls; ++call)
+      Clear(extra_ == Extra::kUnusedDatabase ? kUnused : 1 + Below(caches_));
     for (long long number = 1; number <= caches_; ++number) UseCache(number);
-    UseQueue(/*is_calm=*/calls > 0 || (caches_ > 0 && unjudged_polls_ > 0));
+    if (extra_ == Extra::kExpiringSessions) UseSessions();
+    UseQueue(/*is_calm=*/calls > 0 || (has_flushes && unjudged_polls_ > 0));
     Poll();
   }
 
  private:
+  static constexpr long long kUnused = 3;  // This database is not transient, and never has a key.
+
   long long Below(long long limit) { return static_cast<long long>(random_() % static_cast<unsigned>(limit)); }
 
   void CountAsAnotherProcess(long long old_flushes) {
@@ -225,26 +254,47 @@ class OrdinaryWork : public SingleServer {
     info.aof_size_bytes = kEmptyBaseBytes + Below(1'000'000);
     started_ = end - 86'400;
   }
+  // A script has copied the data, and perhaps the caches, to a version that needs another amount of memory.
+  void MoveToCopy() {
+    CountAsAnotherProcess(0);
+    SwitchServer();
+    info.second_replication_id.clear();
+    info.aof_size_bytes = 1 + Below(info.aof_size_bytes.value());
+    started_ = end - 86'400;
+    memory_percent_ = 60 + Below(41);
+    if (jobs_ > 0 && Below(2) == 0) keys_ = {keys_[kQueue]};
+    Poll();
+  }
   void Change(long long number, long long keys) {
     *info.unsaved_changes += std::abs(keys - std::exchange(keys_[number], keys));
   }
-  // The manual names the false page for new values that are smaller by a quarter, or whose writes are not counted.
-  void Clear(long long number, bool changes_values) {
+  void Clear(long long number) {
     ++*info.flushes_total;
     if (keys_[number] > 0 && Below(3) == 0) {  // FLUSHDB ASYNC frees the memory after the poll.
       info.objects_to_free = info.objects_to_free.value_or(0) + keys_[number];
       unfreed_bytes_ += keys_[number] * value_bytes_[number];
     }
+    const long long percent = keys_[number] > 100 ? 1 + Below(100) : 80 + Below(21);
+    value_bytes_[number] = largest_value_bytes_[number] * percent / 100;
     Change(number, 0);
-    if (changes_values) value_bytes_[number] = largest_value_bytes_[number] * (80 + Below(21)) / 100;
   }
   void UseCache(long long number) {
     const long long expired = Below(keys_[number] / 20 + 1);
     keys_[number] -= expired;
     *info.expired_keys_total += expired;
     if (Below(2) == 0) Change(number, std::min(full_keys_[number], keys_[number] + Below(2 * full_keys_[number] + 1)));
+    if (info.memory_policy.empty() || keys_[number] == 0) return;
+    const long long replaced = Below(keys_[number] + 1);
+    *info.evicted_keys_total += replaced;
+    *info.unsaved_changes += replaced;
   }
-  // The manual names the false page for workers that take over 100 keys or 100 kB as a cache is flushed.
+  void UseSessions() {
+    const long long arriving = Below(20) == 0 ? Below(2000) : 0, expired = Below(sessions_ / 4 + 1);
+    sessions_ += arriving - expired;
+    *info.unsaved_changes += arriving;
+    *info.expired_keys_total += expired;
+  }
+  // Workers that take over 100 keys or a quarter of the memory at the moment of a flush look like a loss.
   void UseQueue(bool is_calm) {
     const long long calm_jobs = has_key_per_job_ ? 20 : 100;
     const long long arriving = Below(6) == 0 ? Below(3000) : Below(3);
@@ -256,32 +306,41 @@ class OrdinaryWork : public SingleServer {
   }
   void Poll() {
     info.databases.emplace();
-    info.memory_used_bytes = kEmptyServerBytes + jobs_ * kValueBytes + std::exchange(unfreed_bytes_, 0);
-    for (int number = 0; number <= caches_; ++number) {
-      if (keys_[number] > 0) info.databases->push_back({number, keys_[number], number == kQueue ? 0 : keys_[number]});
-      *info.memory_used_bytes += keys_[number] * value_bytes_[number];
+    long long bytes = (jobs_ + sessions_) * kValueBytes + std::exchange(unfreed_bytes_, 0);
+    if (jobs_ + sessions_ > 0) info.databases->push_back({kQueue, keys_[kQueue] + sessions_, sessions_});
+    for (int number = 1; number <= caches_; ++number) {
+      if (keys_[number] > 0) info.databases->push_back({number, keys_[number], keys_[number]});
+      bytes += keys_[number] * value_bytes_[number];
     }
+    info.memory_used_bytes = kEmptyServerBytes + bytes * memory_percent_ / 100;
     info.uptime = std::chrono::seconds(static_cast<int>(end - started_));
     Run(1);
     info.objects_to_free = 0;
   }
 
   std::mt19937 random_;
-  long long caches_ = 0, jobs_ = 0, unfreed_bytes_ = 0;
-  std::array<long long, 3> keys_ = {}, full_keys_ = {}, value_bytes_ = {}, largest_value_bytes_ = {};
+  Extra extra_;
+  long long caches_ = 0, jobs_ = 0, sessions_ = 0, unfreed_bytes_ = 0, memory_percent_ = 100;
+  std::array<long long, 4> keys_ = {}, full_keys_ = {}, value_bytes_ = {}, largest_value_bytes_ = {};
   bool has_key_per_job_ = false;
   int unjudged_polls_ = 0;  // The exporter compares the second poll after its start with its state file.
   double started_ = -86'400;
 };
 
-TEST(RedisLostData, OrdinaryWorkNeverPages) {
+void ExpectNoPage(Extra extra) {
   for (unsigned seed = 0; seed < 500; seed += SimulationStride()) {
-    OrdinaryWork server(seed);
+    OrdinaryWork server(seed, extra);
     for (int second = 0; second < 60; ++second) server.Step();
     server.Run(46);
     EXPECT_EQ(server.Faults().find("RedisDatasetReset"), std::string::npos)
         << "seed " << seed << ": " << RowOf(server.Status().now, "Why");
   }
 }
+
+TEST(RedisLostData, OrdinaryWorkNeverPages) { ExpectNoPage(Extra::kNone); }
+TEST(RedisLostData, AFullCacheThatEvictsNeverPages) { ExpectNoPage(Extra::kFullCache); }
+TEST(RedisLostData, SessionsThatExpireBesideAFullCacheNeverPage) { ExpectNoPage(Extra::kExpiringSessions); }
+TEST(RedisLostData, FlushesOfAnUnusedDatabaseNeverPage) { ExpectNoPage(Extra::kUnusedDatabase); }
+TEST(RedisLostData, CopiesToAnotherVersionNeverPage) { ExpectNoPage(Extra::kCopies); }
 
 }  // namespace lost_data_property_test

@@ -334,8 +334,8 @@ def expect_lasting_page(trial: Trial, says: str) -> None:
 @TABLE.add
 def busy_queue_flushed_and_accepted(trial: Trial) -> None:
     server = busy_queue(trial, AOF)
-    flush_and_enqueue(server, "FLUSHDB")
-    trial.expect_page(PAGE, "FLUSHDB")
+    flush_and_enqueue(server, "FLUSHALL")
+    trial.expect_page(PAGE, "FLUSHALL")
     with trial.exporter_stopped():
         server.restart("redis")
     trial.expect_lasting(PAGE, 120)
@@ -347,7 +347,7 @@ def busy_queue_flushed_and_accepted(trial: Trial) -> None:
 def busy_queue_flushed_beside_hot_cache(trial: Trial) -> None:
     server = busy_queue(trial, AOF, 'save ""', pages_at_once=300)
     ask(server, "EVAL", f"redis.call('FLUSHDB') {ENQUEUE}", 0)
-    expect_lasting_page(trial, "FLUSHDB")
+    trial.expect_ticket(TICKET, "3 before, and 3")
 
 
 @TABLE.add
@@ -401,12 +401,13 @@ def restart_with_older_but_larger_file(trial: Trial) -> None:
 @TABLE.add
 def busy_queue_beside_flushed_cache(trial: Trial) -> None:
     server = busy_queue(trial, AOF, 'save ""', pages_at_once=300)
+    trial.allowed.add(TICKET)
     for mode in ("SYNC", "ASYNC") * 5:
         ask_in(server, CACHE, "FLUSHDB", mode)
         ask_in(server, CACHE, "FLUSHDB", mode)
         trial.tolerate(3)
     server.restart("redis")
-    trial.expect_quiet()
+    trial.expect_once(TICKET, 60)
 
 
 @TABLE.add
@@ -416,13 +417,14 @@ def draining_queue_beside_flushed_cache(trial: Trial) -> None:
     keep_sending(server, QUEUE, "RPUSH", "queue:default", JOB)
     keep_caching(server, CACHE, 300, 20)
     watch(trial, server, "any")
+    trial.allowed.add(TICKET)
     for deployment in range(10):
         ask(server, "EVAL", f"redis.call('LPOP', 'queue:default', {JOBS}) redis.call('SELECT', {CACHE}) redis.call('FLUSHDB')", 0)
         trial.exporter.scrape()
         if deployment == 5:
             start(server, AOF)
         trial.tolerate(3)
-    trial.expect_quiet()
+    trial.expect_once(TICKET, 60)
 
 
 @TABLE.add
@@ -465,7 +467,47 @@ def expect_inference(trial: Trial) -> None:
 def manual_queue_flushed_beside_unused_cache(trial: Trial) -> None:
     """The queue has less than a quarter of the memory, and its key stays away."""
     ask(queue_beside_cache(trial, 5000, KEYS, transient="1,2"), "FLUSHDB")
+    trial.expect_ticket(TICKET, "0 of 1 keys")
+
+
+@TABLE.add
+def manual_long_queue_flushed_beside_cache(trial: Trial) -> None:
+    ask(queue_beside_cache(trial, JOBS, 2000), "FLUSHDB")
     trial.expect_page(PAGE, "0 of 1 keys")
+
+
+@TABLE.add
+def manual_many_keys_flushed_beside_cache(trial: Trial) -> None:
+    server = queue_beside_cache(trial, 1, KEYS)
+    fill(server, keys=200)
+    trial.exporter.scrape()
+    ask(server, "FLUSHDB")
+    trial.expect_page(PAGE, "0 of 201 keys")
+
+
+@TABLE.add
+def manual_busy_queue_flushed_without_cache(trial: Trial) -> None:
+    in_one_moment(queue_beside_cache(trial, JOBS, 0, transient=""), "FLUSHDB", "RPUSH jobs new")
+    trial.expect_page(PAGE, "1 before, and 1")
+
+
+@TABLE.add
+def manual_flush_after_stray_key(trial: Trial) -> None:
+    server = single(trial, AOF, persistence="aof")
+    for command in (("SET", "test", 1), ("DEL", "test")):
+        ask_in(server, 5, *command)
+        trial.exporter.scrape()
+    ask(server, "FLUSHDB")
+    trial.expect_page(PAGE, ALL_GONE)
+
+
+@TABLE.add
+def manual_cache_cleared_beside_untouched_queue(trial: Trial) -> None:
+    server = queue_beside_cache(trial, JOBS, KEYS)
+    in_one_moment(server, f"SELECT {CACHE}", "FLUSHDB", "FLUSHDB", "SET page 1")
+    trial.exporter.scrape()
+    ask_in(server, 15, "FLUSHDB")
+    trial.expect_quiet()
 
 
 @TABLE.add
@@ -521,13 +563,13 @@ def manual_cache_refilled_with_smaller_values(trial: Trial) -> None:
 @TABLE.add
 def manual_cache_refilled_with_tiny_values(trial: Trial) -> None:
     refill_cache_as_queue_drains(trial, 10)
-    trial.expect_page(PAGE, "0 of 1 keys")
+    trial.expect_ticket(TICKET, "0 of 1 keys")
 
 
 @TABLE.add
 def manual_short_queue_flushed_beside_empty_cache(trial: Trial) -> None:
     in_one_moment(queue_beside_cache(trial, 100, 0), "FLUSHDB", "RPUSH jobs new")
-    trial.expect_quiet()
+    trial.expect_ticket(TICKET, "1 before, and 1")
 
 
 @TABLE.add
@@ -543,6 +585,50 @@ def manual_some_keys_evicted(trial: Trial) -> None:
     trial.expect_ticket("RedisMemoryNearLimit", seconds=500)
 
 
+def beside_full_cache(trial: Trial, policy: str) -> Machine:
+    trial.transient = str(CACHE)
+    server = start(trial.machine("a"), AOF, "maxmemory 12mb", f"maxmemory-policy {policy}")
+    fill(server, CACHE, 15_000, expires=True)
+    return server
+
+
+@TABLE.add
+def manual_jobs_evicted_beside_cache(trial: Trial) -> None:
+    server = beside_full_cache(trial, "allkeys-lru")
+    fill(server, keys=1000)
+    watch(trial, server, "aof")
+    keep_caching(server, CACHE, 1_000_000, 300)
+    until("the jobs are evicted", lambda: ask(server, "DBSIZE") < 200, 120, pause=1)
+    trial.expect_ticket(TICKET, "after evictions")
+    trial.tolerate(30)
+
+
+@TABLE.add
+def manual_queue_drains_beside_full_cache(trial: Trial) -> None:
+    server = beside_full_cache(trial, "allkeys-lru")
+    keep_caching(server, CACHE, 1_000_000, 50)
+    keep_sending(server, QUEUE, "LLEN", "jobs")  # Redis evicts no key that is in use.
+    enqueue(server, 1)
+    watch(trial, server, "aof")
+    script = (f"redis.call('LPOP', 'jobs') redis.call('SELECT', {CACHE}) "
+              "for i = 1, 100 do redis.call('SET', 'new ' .. i, string.rep('x', 1000)) end")
+    ask(server, "EVAL", script, 0)
+    trial.expect_ticket(TICKET, "0 of 1 keys")
+    expect_inference(trial)
+
+
+@TABLE.add
+def manual_sessions_expire_beside_full_cache(trial: Trial) -> None:
+    server = beside_full_cache(trial, "volatile-lru")
+    fill(server, keys=1000, expires=True)
+    repeat(lambda: ask(server, "TOUCH", *(f"key {number + 1}" for number in range(1000))), pause=1)
+    keep_caching(server, CACHE, 1_000_000, 50)
+    watch(trial, server, "aof")
+    ask(server, "EVAL", "for i = 1, 900 do redis.call('PEXPIRE', 'key ' .. i, i * 20) end", 0)
+    trial.expect_ticket(TICKET, "after evictions")
+    trial.tolerate(30)
+
+
 @TABLE.add
 def manual_crash_loses_latest_jobs(trial: Trial) -> None:
     server = start(trial.machine("a"))
@@ -555,16 +641,36 @@ def manual_crash_loses_latest_jobs(trial: Trial) -> None:
     trial.expect_quiet()
 
 
-@TABLE.add
-def manual_file_cut_off(trial: Trial) -> None:
+def cut_file(trial: Trial, kept_jobs: int) -> None:
     server = start(trial.machine("a"), AOF)
-    for _ in range(5):
+    for _ in range(JOBS // 1000):
         ask(server, "RPUSH", "jobs", *[JOB] * 1000)
     watch(trial, server, "aof")
     server.stop("redis")
-    server.run("sh", "-c", "truncate -s 300K data/appendonlydir/*.incr.aof")
-    assert ask(start(server, AOF), "LLEN", "jobs") == 1000
+    server.run("sh", "-c", f"truncate -s {(kept_jobs + 500) * 208} data/appendonlydir/*.incr.aof")
+    assert ask(start(server, AOF), "LLEN", "jobs") == kept_jobs
+
+
+@TABLE.add
+def manual_file_cut_off(trial: Trial) -> None:
+    cut_file(trial, JOBS - 1000)
     trial.expect_quiet()
+
+
+@TABLE.add
+def manual_most_of_file_cut_off(trial: Trial) -> None:
+    cut_file(trial, 1000)
+    trial.expect_page(PAGE, "1 before, and 1")
+
+
+@TABLE.add
+def manual_empty_server_restarted_unseen(trial: Trial) -> None:
+    """The volume is lost, and the new server is restarted once before the exporter reaches it."""
+    server = queue_beside_cache(trial, JOBS, 300)
+    with trial.exporter_stopped():
+        enqueue(start(server, AOF, volume="new"), 1)
+        start(server, AOF, volume="new")
+    trial.expect_page(PAGE, "1 before, and 1")
 
 
 @TABLE.add
@@ -585,7 +691,6 @@ def watch_behind_name(trial: Trial, server: Machine) -> None:
 
 
 def roll_over(trial: Trial, jobs: int, jobs_on_new_server: int, cached_keys: int = 0, copied_keys: int = 0) -> None:
-    """The new server has been running since before the exporter's first poll."""
     trial.transient = str(CACHE) if cached_keys else ""
     old, new = (start(trial.machine(name), AOF) for name in "ab")
     for server in (old, new):
@@ -593,6 +698,11 @@ def roll_over(trial: Trial, jobs: int, jobs_on_new_server: int, cached_keys: int
     enqueue(old, jobs)
     fill(old, CACHE, cached_keys, expires=True)
     enqueue(new, jobs_on_new_server)
+    switch(trial, old, new)
+
+
+def switch(trial: Trial, old: Machine, new: Machine) -> None:
+    """The new server has been running since before the exporter's first poll."""
     watch_behind_name(trial, old)
     until("the new server is older than a poll", lambda: int(re.search(r"uptime_in_seconds:(\d+)", ask(new, "INFO"))[1]) > 20)
     trial.point_name("redis", new)
@@ -603,6 +713,35 @@ def roll_over(trial: Trial, jobs: int, jobs_on_new_server: int, cached_keys: int
 def manual_switch_to_empty_server(trial: Trial) -> None:
     roll_over(trial, JOBS, 1)
     trial.expect_page(PAGE, "1 before, and 1")
+
+
+@TABLE.add
+def manual_switch_to_promoted_empty_server(trial: Trial) -> None:
+    """It has been the replica of an empty server."""
+    old, empty = (start(trial.machine(name), AOF, NO_DELAY) for name in "ac")
+    new = start(trial.machine("b"), f"replicaof {empty.address} {NODE_PORT}")
+    until("the replica is connected", lambda: "connected" in ask(new, "ROLE"), 30)
+    ask(new, "REPLICAOF", "NO", "ONE")
+    enqueue(old, JOBS)
+    enqueue(new, 1)
+    switch(trial, old, new)
+    trial.allowed.add("RedisPersistenceOff")
+    trial.expect_page(PAGE, "1 before, and 1")
+
+
+@TABLE.add
+def manual_switch_to_copy_that_needs_less_memory(trial: Trial) -> None:
+    old, new = (start(trial.machine(name), AOF) for name in "ab")
+    for server, value_bytes in ((old, 300), (new, 170)):
+        ask(server, "EVAL", f"for i = 1, 30000 do redis.call('SET', i, string.rep('x', {value_bytes})) end", 0)
+    switch(trial, old, new)
+    trial.expect_quiet()
+
+
+@TABLE.add
+def manual_switch_to_smaller_queue(trial: Trial) -> None:
+    roll_over(trial, JOBS, JOBS // 2)
+    trial.expect_ticket(TICKET, "1 before, and 1")
 
 
 @TABLE.add
@@ -619,15 +758,15 @@ def manual_switch_to_copy_without_cache(trial: Trial) -> None:
 
 @TABLE.add
 def manual_switch_to_copy_of_few_keys_without_cache(trial: Trial) -> None:
-    """This false page is the price of the next case, which looks the same."""
+    """It looks the same as the next case."""
     roll_over(trial, JOBS, JOBS, cached_keys=KEYS)
-    trial.expect_page(PAGE)
+    trial.expect_ticket(TICKET, "1 before, and 1")
 
 
 @TABLE.add
 def manual_switch_to_empty_server_without_cache(trial: Trial) -> None:
     roll_over(trial, JOBS, 1, cached_keys=KEYS)
-    trial.expect_page(PAGE)
+    trial.expect_ticket(TICKET, "1 before, and 1")
 
 
 @TABLE.add
@@ -677,18 +816,23 @@ def manual_queue_drains_as_first_replica_connects(trial: Trial) -> None:
     trial.expect_quiet()
 
 
-@TABLE.ordinary("15", expects=PAGE)
+@TABLE.ordinary("", expects=TICKET)
 def manual_unused_database_flushed(trial: Trial) -> None:
     server = queue_beside_cache(trial, JOBS, 0, transient=trial.transient)
     in_one_moment(server, "RPUSH jobs new new", "LPOP jobs", "SELECT 15", "FLUSHDB")
 
 
-@TABLE.ordinary("", expects=PAGE)
+@TABLE.ordinary("", expects=TICKET)
 def manual_backlog_drains_as_empty_cache_is_flushed(trial: Trial) -> None:
-    in_one_moment(queue_beside_cache(trial, 2000, 0), "LPOP jobs 2000", f"SELECT {CACHE}", "FLUSHDB")
+    in_one_moment(queue_beside_cache(trial, 800, 0), "LPOP jobs 800", f"SELECT {CACHE}", "FLUSHDB")
 
 
 @TABLE.ordinary("", expects=PAGE)
+def manual_most_data_removed_at_the_moment_of_a_flush(trial: Trial) -> None:
+    in_one_moment(queue_beside_cache(trial, JOBS, 0), f"LPOP jobs {JOBS}", f"SELECT {CACHE}", "FLUSHDB")
+
+
+@TABLE.ordinary("", expects=TICKET)
 def manual_queue_drains_around_flush_while_exporter_is_stopped(trial: Trial) -> None:
     server = queue_beside_cache(trial, JOBS, 0)
     with trial.exporter_stopped():
