@@ -68,31 +68,9 @@ ReportCard CardIn(JsonView value) {
   return card;
 }
 
-// Releases up to 0.5.0 send no `row_facts`. Their texts can no longer change, so they are safe to match.
-void AddFactsOfOlderPeer(const std::string& program, ReportCard& card) {
-  const std::set<std::string_view> general = {"Why", "Do now", "Clients", "Last success"};
-  const bool is_probe = program == "site-probe-exporter";
-  for (auto& [heading, text] : card.rows) {
-    const std::string_view first_word = Trim(std::string_view(text).substr(0, text.find(' ')), ":,");
-    if (is_probe && !general.contains(heading)) card.faults.push_back({heading, text});
-    if (!is_probe && heading == "Why") card.faults.push_back({std::string(first_word), text});
-    // Releases up to 0.4.0 name another runbook.
-    if (text.starts_with("If the leader's site is lost, promote that member")) card.runbook = "PostgresPromoteByHand";
-  }
-}
-
-// Releases up to 0.2.0 send no `survival`. Their titles can no longer change, so they are safe to match.
-Survival SurvivalOfOlderPeer(const ReportCard& card) {
-  if (card.title.empty()) return Survival::kNotJudged;
-  if (card.grade == Grade::kUnknown || card.title.starts_with("It is unknown")) return Survival::kUnknown;
-  if (card.grade != Grade::kGood) return Survival::kNo;
-  return card.title.find(", but ") == std::string::npos ? Survival::kYes : Survival::kWithExceptions;
-}
-
 SurvivalCard SurvivalCardIn(JsonView value) {
   const ReportCard card = CardIn(value);
   const auto name = value["survival"].String();
-  if (!name) return {card, SurvivalOfOlderPeer(card)};
   for (Survival survival : {Survival::kNotJudged, Survival::kYes, Survival::kWithExceptions, Survival::kNo})
     if (name == SurvivalName(survival)) return {card, survival};
   return {card, Survival::kUnknown};
@@ -136,19 +114,6 @@ Forecast ForecastIn(JsonView value) {
   return forecast;
 }
 
-// Releases up to 0.4.0 do not send this list. A machine without a healthy server comes closest.
-std::vector<std::string> FailedMachinesIn(JsonView list, const std::vector<Forecast>& forecasts) {
-  std::set<std::string> failed;
-  for (JsonView name : list.Items()) failed.insert(NameIn(name));
-  if (!list.IsArray()) {
-    for (auto& part : forecasts)
-      if (part.healthy.IsNo() && !part.machine.empty()) failed.insert(part.machine);
-    for (auto& part : forecasts)
-      if (part.healthy.IsYes()) failed.erase(part.machine);
-  }
-  return {failed.begin(), failed.end()};
-}
-
 // The outcome is unknown, because a peer's last report may be old, and has no preconditions.
 Forecast PeerForecastIn(JsonView value) {
   Forecast forecast{NameIn(value["service"]), NameIn(value["scope"]), ByNamed(value["by"].String().value_or("")),
@@ -173,10 +138,9 @@ absl::StatusOr<PeerReports> ReadReportJson(std::string_view text) {
     Report& report = peer.reports.emplace_back();
     report.name = TextOf(value["name"]);
     report.now = CardIn(value["now"]);
-    if (!value["now"]["row_facts"].IsArray()) AddFactsOfOlderPeer(peer.program, report.now);
     report.next = SurvivalCardIn(value["next"]);
     for (JsonView forecast : value["plugs"].Items()) report.forecasts.push_back(ForecastIn(forecast));
-    report.failed_machines = FailedMachinesIn(value["failed_machines"], report.forecasts);
+    for (JsonView name : value["failed_machines"].Items()) report.failed_machines.push_back(NameIn(name));
   }
   for (auto& [name, addresses] : all["machines"].Members()) {
     std::vector<std::string> texts;

@@ -33,7 +33,7 @@ struct SiteEvidence {
 using EvidenceBySite = std::map<std::string, SiteEvidence>;
 
 // The forecast for a site has the state of that site, and the one for a machine says whether an internal check gets a
-// response from it. Releases up to 0.4.0 have neither, and report the state of a site only with its parts.
+// response from it.
 void AddProbeEvidence(const Forecast& forecast, const Report& report, const Reporter& reporter, SiteEvidence& site) {
   if (forecast.healthy.IsUnknown()) return;
   if (forecast.by == "machine") {

@@ -111,16 +111,6 @@ TEST(ReportJson, SurvivalDoesNotDependOnTheTitle) {
   EXPECT_EQ(SurvivalIn(R"({"grade":"good","title":"Yes","survival":"a word of tomorrow"})"), Survival::kUnknown);
 }
 
-TEST(ReportJson, ReadsSurvivalFromTheTitlesOfOlderPeers) {
-  EXPECT_EQ(SurvivalIn(R"({"grade":"unknown"})"), Survival::kNotJudged);
-  EXPECT_EQ(SurvivalIn(R"({"grade":"good","title":"All data could be restored"})"), Survival::kYes);
-  EXPECT_EQ(SurvivalIn(R"({"grade":"good","title":"It would survive the next failure, but not the loss of site a"})"),
-            Survival::kWithExceptions);
-  EXPECT_EQ(SurvivalIn(R"({"grade":"warn","title":"No member can be promoted"})"), Survival::kNo);
-  EXPECT_EQ(SurvivalIn(R"({"grade":"warn","title":"It is unknown whether it would survive the next failure"})"),
-            Survival::kUnknown);
-}
-
 TEST(ReportJson, UnknownWordsAndControlCharactersAreHarmless) {
   const auto parsed =
       ReadReportJson(R"({"reports":[{"now":{"grade":"a word of tomorrow","title":"a\u001b[2J\nb"},"next":{},

@@ -67,7 +67,6 @@ struct World {
   ReportCard postgres{Grade::kGood, "PostgreSQL cluster shop is up", "", {}, ""};
   ReportCard probe{Grade::kGood, "shop.test is up", "", {}, ""};
   bool has_probe = true;
-  bool is_released = false;     // The peers are of release 0.4.0.
   bool is_reworded = false;     // The peers have other headings and sentences.
   double silent_seconds = 120;  // Since the last response of the exporters that are silent.
 
@@ -102,21 +101,15 @@ struct World {
       const Site& site = At(name);
       const std::string role = site.has_users ? "active site" : "standby site";
       parts.push_back({name, address, name, role, site.serves, site.has_users});
-      // The release reports the state of a site only if it has the key `machines`.
-      if (is_released) parts.push_back({"server " + address, address, name, role, site.serves, site.has_users});
     }
     Report report = ReportOf("site", "all", parts, probe);
-    for (Forecast& forecast : report.forecasts) {
+    for (Forecast& forecast : report.forecasts)
       if (forecast.by == "machine" && At(forecast.site).check_responds) forecast.healthy = true;
-      if (forecast.by != "part" && is_released) forecast.healthy = Tri();
-    }
     return report;
   }
 
   PeerState Peer(const std::string& site, const std::string& program, const Report& report) const {
     std::string json = ReportJson({report}, {program}, {Instant(), kNow});
-    if (is_released) json.insert(json.find("failed_machines"), "not_");
-    if (is_released) json.insert(json.find("row_facts"), "not_");
     if (is_reworded)
       json = absl::StrReplaceAll(json, {{"Why", "Cause"}, {"Do now", "Next"}, {"cloud/pg: ", "On pg, "}});
     PeerReports response = ReadReportJson(json).value();
@@ -205,16 +198,13 @@ TEST(SiteFailure, HealthySitesHaveNoDetails) {
 }
 
 TEST(SiteFailure, ABrokenLinkIsTheOnlyCardAndNoOutage) {
-  for (const bool is_released : {true, false}) {
-    World world = BrokenLink();
-    world.is_released = is_released;
-    EXPECT_THAT(CardsOf(world), testing::ElementsAre(AllOf(HasSubstr("<h1>The link to site on-premise is down"),
-                                                           HasSubstr("do not promote"), HasSubstr("card warn"))));
-    const std::string page = world.Page();
-    EXPECT_THAT(page, HasSubstr("The state of postgres shop cannot be seen from here"));
-    for (const char* wrong : {"shop is down", "can be promoted", "Promote that", "not healthy", "down already"})
-      EXPECT_THAT(page, Not(HasSubstr(wrong)));
-  }
+  const World world = BrokenLink();
+  EXPECT_THAT(CardsOf(world), testing::ElementsAre(AllOf(HasSubstr("<h1>The link to site on-premise is down"),
+                                                         HasSubstr("do not promote"), HasSubstr("card warn"))));
+  const std::string page = world.Page();
+  EXPECT_THAT(page, HasSubstr("The state of postgres shop cannot be seen from here"));
+  for (const char* wrong : {"shop is down", "can be promoted", "Promote that", "not healthy", "down already"})
+    EXPECT_THAT(page, Not(HasSubstr(wrong)));
 }
 
 TEST(SiteFailure, TheLeadersSiteSeesTheBrokenLinkToo) {
@@ -268,14 +258,6 @@ TEST(SiteFailure, ALostSiteIsTheOnlyCardAndNamesThePromotionAfterItsCheck) {
     EXPECT_THAT(cards.at(0), HasSubstr("Wait for the DNS provider."));
     EXPECT_THAT(world.Page(), Not(HasSubstr("Start the master")));
   }
-}
-
-TEST(SiteFailure, AReleasedPeerAsksForThePromotionInWords) {
-  World world = LostSite(false);
-  world.is_released = true;
-  world.postgres.runbook = "PostgresNoLeader";
-  world.postgres.rows = {{"Do now", "If the leader's site is lost, promote that member as described in the runbook."}};
-  EXPECT_THAT(CardsOf(world), testing::ElementsAre(HasSubstr("Only then promote")));
 }
 
 TEST(SiteFailure, ALostSiteNeedsNoPromotionIfTheFailoverIsAutomatic) {
@@ -336,17 +318,14 @@ TEST(SiteFailure, UsersAtAnUnpromotedStandbyGetTheAdviceOfTheOutermostFailure) {
 }
 
 TEST(SiteFailure, ATakeoverLeadsWithWhoServesAndWhatStaysStopped) {
-  for (const bool exporters_respond : {false, true})
-    for (const bool is_released : {true, false}) {
-      World world = Takeover(exporters_respond);
-      world.is_released = is_released;
-      if (is_released) world.home.role = "standby";
-      EXPECT_THAT(CardsOf(world),
-                  testing::ElementsAre(AllOf(HasSubstr("<h1>Site cloud serves the users"),
-                                             HasSubstr("must stay stopped"), HasSubstr("manager"),
-                                             HasSubstr("application"), HasSubstr("runbooks/procedures/site-lost"))));
-      EXPECT_THAT(world.Page(), Not(HasSubstr("Start ")));
-    }
+  for (const bool exporters_respond : {false, true}) {
+    const World world = Takeover(exporters_respond);
+    EXPECT_THAT(CardsOf(world),
+                testing::ElementsAre(AllOf(HasSubstr("<h1>Site cloud serves the users"), HasSubstr("must stay stopped"),
+                                           HasSubstr("manager"), HasSubstr("application"),
+                                           HasSubstr("runbooks/procedures/site-lost"))));
+    EXPECT_THAT(world.Page(), Not(HasSubstr("Start ")));
+  }
 }
 
 TEST(SiteFailure, TheFormerLeaderStaysStoppedWhileTheRestOfItsSiteReturns) {
@@ -396,8 +375,7 @@ TEST(SiteFailure, LesserFaultsOfTheSurvivingSiteKeepTheirCards) {
   world.postgres.rows.emplace_back("Do now on on-premise/pg", "Start it.");
   world.probe.AddFault("on-premise/backend", {"on-premise/backend", "Reports that a dependency is down."});
   world.probe.AddFault("cloud/backend", {"cloud/backend", "Reports that a dependency is down."});
-  for (auto [is_released, is_reworded] : {std::pair(false, false), {true, false}, {false, true}}) {
-    world.is_released = is_released;
+  for (const bool is_reworded : {false, true}) {
     world.is_reworded = is_reworded;
     EXPECT_THAT(CardsOf(world),
                 testing::ElementsAre(HasSubstr("Keep stopped"), AllOf(HasSubstr("archiving"), Not(HasSubstr("Start"))),

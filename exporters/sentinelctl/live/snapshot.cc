@@ -12,17 +12,6 @@
 namespace sentinelctl {
 namespace {
 
-// Exporters before the checklists said yes unless they knew an obstacle.
-void RejectUnverified(ReportedForecast& forecast) {
-  if (forecast.after > After::kTakesOver || !forecast.preconditions.empty()) return;
-  forecast.after = After::kUnknown;
-  forecast.why = "The exporter has verified no preconditions.";
-  forecast.remedy = "Upgrade it to the version of sentinelctl.";
-  forecast.seconds.reset();
-  forecast.lost_seconds.reset();
-  forecast.within_objectives.reset();
-}
-
 // These exporters discover their servers. Until they have, a machine without a forecast may still belong to the
 // service.
 bool MayHaveUndiscoveredServers(const std::string& program, const Report& report) {
@@ -47,7 +36,7 @@ Reporter SilentReporterAt(const std::string& url) {
   return reporter;
 }
 
-// Exporters compare their machines only if they are peers, and older ones do not do so at all.
+// Exporters compare their machines only if they are peers.
 void AddConflicts(const std::string& url, const std::vector<MachineList>& earlier, PeerReports& reports) {
   std::vector<Unmatched> found = ConflictsIn(reports.declared_machines);
   for (const MachineList& list : earlier)
@@ -138,7 +127,6 @@ void AddReports(const std::string& url, PeerReports reports, Snapshot& snapshot)
       ReportedForecast reported{forecast, reports.host};
       if (forecast.by == "machine") reported.addresses = reports.machines[forecast.gone];
       reported.service_is_healthy = report.now.grade == Grade::kGood;
-      RejectUnverified(reported);
       snapshot.forecasts.push_back(std::move(reported));
     }
     snapshot.services.push_back(std::move(report));

@@ -178,7 +178,7 @@ void ApplyDependencies(ForecastList& forecasts) {
 
 void RequireNoActiveRole(ReportedForecast& forecast) {
   if (forecast.harms_no_user) return;
-  // Prometheus and older exporters do not name the active part, but a failover implies one.
+  // Prometheus does not name the active part, but a failover implies one.
   if (forecast.active_part.empty() && forecast.after != After::kTakesOver) return;
   const std::string evidence =
       (forecast.active_part.empty() ? forecast.gone : forecast.active_part) + " has the active role.";

@@ -53,7 +53,7 @@ def exporter(grade, forecasts=FORECASTS, **more):
     card = {"lead": "Since noon.", "rows": [["Why", "A reason."]], "runbook": "RedisNoMaster"}
     body = json.dumps({"program": "redis-sentinel-exporter", "host": "192.0.2.9", "reports": [{
         "name": "main", "now": card | {"grade": grade, "title": "Redis main"},
-        "next": card | {"grade": "good", "title": "It would survive"},
+        "next": card | {"grade": "good", "title": "It would survive", "survival": "yes"},
         "plugs": [common | forecast for forecast in forecasts]}]} | more).encode()
 
     class Handler(http.server.BaseHTTPRequestHandler):

@@ -201,7 +201,8 @@ TEST_F(Client, QueriesShareOneConnectionAndAcceptCompression) {
 }
 
 std::string ReportResponse(const std::string& program, const std::vector<std::string>& peers = {}) {
-  const JsonObject report = {{"name", program}, {"now", JsonObject{{"grade", "good"}}}};
+  const JsonObject report = {
+      {"name", program}, {"now", JsonObject{{"grade", "good"}}}, {"next", JsonObject{{"survival", "yes"}}}};
   const JsonObject all = {{"program", program},
                           {"id", program},
                           {"reports", JsonArray(1, report)},

@@ -11,9 +11,9 @@
 namespace sentinelctl::status_test {
 
 constexpr char kReport[] = R"({"program":"redis-sentinel-exporter","reports":[
-  {"name":"a","now":{"grade":"good","title":"Redis a works"},"next":{"grade":"good","title":"It would survive the next failure"}},
+  {"name":"a","now":{"grade":"good","title":"Redis a works"},"next":{"grade":"good","survival":"yes"}},
   {"name":"b","now":{"grade":"down","title":"Redis b is down","lead":"For 4 min.","rows":[["Why","Its disk is full."]],
-                     "runbook":"RedisNoMaster"},"next":{}}]})";
+                     "runbook":"RedisNoMaster"},"next":{"survival":"not_judged"}}]})";
 
 TEST(Status, ListsServicesThatNeedActionFirst) {
   auto peer = ReadReportJson(kReport);
@@ -56,7 +56,7 @@ constexpr char kLeaderSilent[] = R"({"program":"postgres-ha-exporter","reports":
   "plugs":[{"service":"postgres","scope":"shop","gone":"pg1","machine":"db1","site":"home","role":"leader","healthy":false},
            {"service":"postgres","scope":"shop","gone":"pg2","machine":"db2","site":"cloud","role":"standby","healthy":true}]}]})";
 constexpr char kSiteServes[] = R"({"program":"site-probe-exporter","reports":[{
-  "now":{"grade":"good","title":"shop.test is up"},
+  "now":{"grade":"good","title":"shop.test is up"},"next":{"survival":"not_judged"},
   "plugs":[{"service":"site","scope":"all","by":"site","gone":"home","active_part":"home","healthy":true}]}]})";
 
 TEST(Status, NamesABrokenLinkInsteadOfTheDatabaseBehindIt) {

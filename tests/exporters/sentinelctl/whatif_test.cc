@@ -105,15 +105,6 @@ TEST(WhatIf, YesNeedsAutomaticRecoveryWithinTheObjectives) {
   EXPECT_EQ(ResultOf(Selection{}), Result::kUnknown);
 }
 
-TEST(WhatIf, AForecastWithoutPreconditionsIsUnknown) {
-  Report report;
-  report.forecasts = {Make("machine", "10.0.0.1", "works"), Make("machine", "10.0.0.2", "down")};
-  Snapshot snapshot;
-  AddReports("old:10063", {"pihole-exporter", "", "", {report}}, snapshot);
-  EXPECT_EQ(ResultOf(snapshot.forecasts.at(0)), Result::kUnknown);
-  EXPECT_EQ(ResultOf(snapshot.forecasts.at(1)), Result::kNo);
-}
-
 TEST(WhatIf, ListsTheWorstFirstAndExplainsOnRequest) {
   ReportedForecast failover = Make("part", "pg1", "takes_over");
   failover.seconds = 27;
@@ -219,7 +210,7 @@ TEST(WhatIf, PlannedWorkNeedsAMachineWithoutAnActiveRole) {
   const ReportedForecast leader = planned(Failover("machine", "db1"), "pg1");
   EXPECT_EQ(ResultOf(leader), Result::kNo);
   EXPECT_EQ(ForecastDetails(leader), "pg1 has the active role. Switch over first: patronictl switchover main");
-  EXPECT_EQ(ResultOf(planned(Failover("machine", "db1"), "")), Result::kNo);  // From Prometheus or an older exporter.
+  EXPECT_EQ(ResultOf(planned(Failover("machine", "db1"), "")), Result::kNo);  // From Prometheus.
   EXPECT_EQ(ResultOf(planned(Make("machine", "db1", "unknown"), "pg1")), Result::kNo);
   EXPECT_EQ(ForecastDetails(planned(Make("machine", "db1", "by_hand"), "pg1")), "Why.");
   for (const char* after : {"by_hand", "unknown", "down"})
