@@ -7,13 +7,13 @@
 #include <map>
 
 #include "common/config/config.h"
+#include "common/pages/placement.h"
 #include "common/pages/report_json.h"
+#include "common/pages/standby_services.h"
 #include "common/system/errors.h"
 #include "common/verdict/words.h"
 #include "exporters/sentinelctl/command.h"
 #include "exporters/sentinelctl/live/local_exporters.h"
-#include "exporters/sentinelctl/live/placement.h"
-#include "exporters/sentinelctl/live/standby_services.h"
 #include "exporters/sentinelctl/live/status.h"
 #include "exporters/sentinelctl/live/whatif.h"
 

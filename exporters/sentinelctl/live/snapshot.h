@@ -1,37 +1,14 @@
 #pragma once
-#include <set>
 #include <string>
 #include <vector>
 
-#include "common/pages/reporter.h"
+#include "common/pages/forecast_snapshot.h"
 #include "exporters/sentinelctl/environment.h"
 #include "exporters/sentinelctl/prometheus.h"
 
-// The current state and forecasts of all services, read from the exporters or from Prometheus.
+// Reads the current state and forecasts of all services from the exporters or from Prometheus.
 
 namespace sentinelctl {
-
-struct ReportedForecast : Forecast {
-  std::string exporter_host;                // The machine that "localhost" stands for.
-  std::vector<std::string> addresses = {};  // For a machine: its addresses, as the exporter resolves them.
-  std::string environment = {};             // Such as "namespace=prod". Set only where it distinguishes services.
-  bool stale = false;                       // Prometheus had this forecast, but no longer receives it.
-  std::string machine_name = {};            // The declared machine of a machine or part, as the user wrote it.
-  bool service_is_healthy = false;          // Its status is good now. Only an exporter reports that.
-  bool harms_no_user = false;  // The service stops, but it is a standby site's own. See standby_services.h.
-};
-
-struct Snapshot {
-  std::vector<ReportedForecast> forecasts = {};
-  std::vector<Report> services = {};  // Only from exporters.
-  // Why the snapshot is incomplete. What is missing could be the worst forecast, so any entry rules out a yes.
-  std::vector<std::string> gaps = {};
-  std::vector<MachineList> machine_lists = {};  // The key `machines` of each exporter.
-  std::vector<Unmatched> unmatched = {};
-  std::vector<Forecast> peer_forecasts = {};  // As in PeerReports.
-  std::set<std::string> silent_peers = {};
-  std::vector<Reporter> reporters = {};  // The queried exporters. One that does not respond has no reports.
-};
 
 struct ExporterAddress {
   std::string url;
@@ -44,10 +21,6 @@ struct ExporterAddress {
 // respond.
 Snapshot ReadExportersAndPeers(const Access& access, const std::vector<ExporterAddress>& exporters,
                                const Deadline& deadline);
-// Adds the /report of the exporter at `url`.
-void AddReports(const std::string& url, PeerReports reports, Snapshot& snapshot);
-// Adds unknown forecasts for the services that only a peer of the queried exporters monitors.
-void AddServicesOfPeers(Snapshot& snapshot);
 
 // Reads the forecasts from samples of at most `max_age`. Prometheus has their outcomes, but not their checklists.
 Snapshot ReadPrometheus(const Prometheus& prometheus, const LabelNames& kept, Duration max_age);

@@ -1,9 +1,9 @@
 #pragma once
-#include <functional>
 #include <set>
 #include <string>
 #include <vector>
 
+#include "common/pages/selection.h"
 #include "exporters/sentinelctl/command.h"
 #include "exporters/sentinelctl/live/snapshot.h"
 
@@ -11,34 +11,16 @@
 
 namespace sentinelctl {
 
-// Returns a host's name and its addresses.
-using Resolver = std::function<std::set<std::string>(const std::string& host)>;
-
 // Returns `host` and its addresses. For this machine it returns the host name and the addresses of all interfaces,
 // because Debian's /etc/hosts maps the host name to 127.0.1.1, which no other machine uses for it.
 std::set<std::string> NamesOf(const std::string& host, const Deadline& deadline);
-
-// The forecasts that apply to one name.
-struct Selection {
-  std::vector<ReportedForecast> forecasts;
-  std::string gap = {};  // Why they do not cover the failure, if they do not.
-};
-
-// Selects the forecasts for a site, a part, or a machine by any of its names. A part's name that could also be a host
-// name, such as "pg1", stands for its whole machine, unless `part_only` is set.
-Selection SelectForecasts(Snapshot snapshot, const std::string& name, bool part_only, const Resolver& resolve);
-
-// Users are not served while their database is down, however quickly DNS follows. For the forecasts of one failure,
-// this gives the public service the outcome of a database that would not recover by itself.
-void ApplyDependencies(std::vector<ReportedForecast>& forecasts);
 
 inline constexpr std::string_view kBeforeCommand = "Switch over first: ";
 inline constexpr char kNoActiveRole[] = "no_active_role";
 // Planned work must not rely on a failover. This adds the failed precondition kNoActiveRole if it would.
 void RequireNoActiveRole(ReportedForecast& forecast);
 
-// Yes if the service continues or fails over within its objectives, and all preconditions are met, or if it harms no
-// user.
+// IsSafe() as an exit status.
 Result ResultOf(const ReportedForecast& forecast);
 Result ResultOf(const Selection& selection);
 
@@ -46,10 +28,6 @@ Result ResultOf(const Selection& selection);
 // since that poll, so a yes is not final yet.
 bool AwaitsPoll(const Forecast& forecast, Duration since_question);
 
-// "postgres orders", "DNS" or "the public name".
-std::string ServiceText(const ReportedForecast& forecast);
-// "machine db1", "site north" or "pg1 on db1".
-std::string FailureName(const ReportedForecast& forecast);
 // What to do before the failure of `forecast` is safe, or "". An exporter gives a remedy only for what it does not
 // know, so that of a failed precondition follows from its name.
 std::string RemedyOf(const Forecast& forecast);

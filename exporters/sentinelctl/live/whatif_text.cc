@@ -8,7 +8,6 @@
 #include "common/text/quantity.h"
 #include "common/text/strings.h"
 #include "common/verdict/words.h"
-#include "exporters/sentinelctl/live/placement.h"
 #include "exporters/sentinelctl/live/whatif.h"
 
 namespace sentinelctl {
@@ -40,30 +39,9 @@ std::string Padded(std::string text, std::size_t width) {
   return text + "  ";
 }
 
-std::string ImpactText(const ReportedForecast& forecast) {
-  if (forecast.harms_no_user) return forecast.service == "backup" ? "unavailable" : "stops";
-  switch (forecast.after) {
-    case After::kWorks:
-      return forecast.seconds > 0 ? "stalls up to " + RoundedInWords(*forecast.seconds) : "no impact";
-    case After::kTakesOver:
-      return forecast.seconds ? "down up to " + RoundedInWords(*forecast.seconds) : "failover";
-    case After::kByHand:
-      return "manual action";
-    case After::kDown:
-      return "DOWN";
-    case After::kUnknown:
-      break;
-  }
-  return "unknown";
-}
-
 std::string TookOverText(const Successor& successor) {
   if (!successor.took_over_unix_seconds) return successor.name + " has not been seen to take over.";
   return successor.name + " last took over " + AgoText(*successor.took_over_unix_seconds, Now::Read()) + ".";
-}
-
-bool HasNoImpact(const ReportedForecast& forecast) {
-  return forecast.after == After::kWorks && forecast.seconds.value_or(0) == 0 && ResultOf(forecast) == Result::kYes;
 }
 
 // The precondition that refuses a failure from which the service would recover, such as an objective. May be null.
@@ -117,19 +95,6 @@ std::string OverviewSentence(const std::vector<ReportedForecast>& forecasts) {
 }
 
 }  // namespace
-
-std::string ServiceText(const ReportedForecast& forecast) {
-  std::string name = forecast.service + " " + forecast.scope;
-  if (name == "dns all") name = "DNS";
-  if (name == "site all") name = "the public name";
-  return name + (forecast.environment.empty() ? "" : " (" + forecast.environment + ")");
-}
-
-std::string FailureName(const ReportedForecast& forecast) {
-  if (forecast.by == "part") return PartOnMachine(forecast.gone, forecast.machine_name);
-  if (forecast.by == "site") return "site " + forecast.gone;
-  return "machine " + (forecast.machine_name.empty() ? HostOf(forecast) : forecast.machine_name);
-}
 
 std::string ForecastDetails(const ReportedForecast& forecast) {
   if (forecast.harms_no_user) return "It belongs to the standby site, and the active site has its own.";

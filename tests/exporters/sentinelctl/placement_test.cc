@@ -1,4 +1,4 @@
-#include "exporters/sentinelctl/live/placement.h"
+#include "common/pages/placement.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,9 +1,7 @@
 #pragma once
 #include <vector>
 
-#include "exporters/sentinelctl/live/snapshot.h"
-
-namespace sentinelctl {
+#include "common/pages/forecast_snapshot.h"
 
 // Sets `harms_no_user` where a failure stops a standby site's own service. All its servers must be at that site, and
 // site-probe must forecast no impact for the loss of the site. Nothing shows which service an application uses, so
@@ -14,5 +12,3 @@ namespace sentinelctl {
 //
 // It needs PlaceForecasts() first.
 void MarkStandbyServices(std::vector<ReportedForecast>& forecasts);
-
-}  // namespace sentinelctl

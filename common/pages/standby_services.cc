@@ -1,11 +1,10 @@
-#include "exporters/sentinelctl/live/standby_services.h"
+#include "common/pages/standby_services.h"
 
 #include <algorithm>
 #include <optional>
 #include <set>
 #include <string>
 
-namespace sentinelctl {
 namespace {
 
 using AllForecasts = std::vector<ReportedForecast>;
@@ -75,5 +74,3 @@ void MarkStandbyServices(AllForecasts& forecasts) {
       forecast.assumptions.push_back("No application of the active site uses redis " + forecast.scope + ".");
   }
 }
-
-}  // namespace sentinelctl

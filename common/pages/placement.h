@@ -1,12 +1,10 @@
 #pragma once
 #include <string>
 
-#include "exporters/sentinelctl/live/snapshot.h"
+#include "common/pages/forecast_snapshot.h"
 
 // An exporter has no forecast for a machine or site on which it knows no server. That means "unaffected" only if all
 // its servers are known to be elsewhere.
-
-namespace sentinelctl {
 
 // The host of a machine or part, with the exporter's host in place of "localhost". Empty if it is unknown.
 std::string HostOf(const ReportedForecast& forecast);
@@ -26,5 +24,3 @@ std::string SiteGap(const Snapshot& snapshot, const std::string& site);
 std::string LeftOutGap(const Snapshot& snapshot, const std::vector<ReportedForecast>& selected);
 // Returns why the only valid backups may be in a folder on the machine of the `selected` forecasts, or "".
 std::string FolderGap(const Snapshot& snapshot, const std::vector<ReportedForecast>& selected);
-
-}  // namespace sentinelctl

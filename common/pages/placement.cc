@@ -1,4 +1,4 @@
-#include "exporters/sentinelctl/live/placement.h"
+#include "common/pages/placement.h"
 
 #include <algorithm>
 #include <functional>
@@ -8,9 +8,7 @@
 
 #include "common/text/strings.h"
 #include "common/verdict/words.h"
-#include "exporters/sentinelctl/live/whatif.h"
 
-namespace sentinelctl {
 namespace {
 
 // The forecasts of one service from one exporter. Two sites may each have a service of the same name.
@@ -224,5 +222,3 @@ std::string FolderGap(const Snapshot& snapshot, const std::vector<ReportedForeca
   }
   return "";
 }
-
-}  // namespace sentinelctl

@@ -1,0 +1,88 @@
+#include "common/pages/forecast_snapshot.h"
+
+#include <algorithm>
+#include <iterator>
+#include <tuple>
+
+#include "common/endpoint/address_claims.h"
+#include "common/endpoint/host_port.h"
+
+namespace {
+
+// These exporters discover their servers. Until they have, a machine without a forecast may still belong to the
+// service.
+bool MayHaveUndiscoveredServers(const std::string& program, const Report& report) {
+  const bool discovers = program == "postgres-ha-exporter" || program == "redis-sentinel-exporter";
+  return discovers && (report.now.grade == Grade::kUnknown || report.forecasts.empty());
+}
+
+Reporter ReporterAt(const std::string& url, const PeerReports& response) {
+  return {.url = url,
+          .program = response.program,
+          .host = response.host,
+          .reports = response.reports,
+          .declared_machines = response.declared_machines,
+          .address = HostOfUrl(url.find("://") == url.npos ? "http://" + url : url),
+          .responded_unix_seconds = Now::Read().unix_seconds};
+}
+
+// Exporters compare their machines only if they are peers.
+void AddConflicts(const std::string& url, const std::vector<MachineList>& earlier, PeerReports& reports) {
+  std::vector<Unmatched> found = ConflictsIn(reports.declared_machines);
+  for (const MachineList& list : earlier)
+    std::ranges::move(ConflictsBetween(list, reports.declared_machines, url), std::back_inserter(found));
+  std::set<std::string> machines;
+  for (const Unmatched& entry : reports.unmatched)
+    if (entry.kind == Unmatched::kMachineSharesAddress) machines.insert(entry.name);
+  for (Unmatched& entry : found)
+    if (machines.insert(entry.name).second) reports.unmatched.push_back(std::move(entry));
+}
+
+}  // namespace
+
+std::string ServiceText(const ReportedForecast& forecast) {
+  std::string name = forecast.service + " " + forecast.scope;
+  if (name == "dns all") name = "DNS";
+  if (name == "site all") name = "the public name";
+  return name + (forecast.environment.empty() ? "" : " (" + forecast.environment + ")");
+}
+
+void AddReports(const std::string& url, PeerReports reports, Snapshot& snapshot) {
+  snapshot.reporters.push_back(ReporterAt(url, reports));
+  if (reports.reports.empty()) snapshot.gaps.push_back(url + " reports no service");
+  AddConflicts(url, snapshot.machine_lists, reports);
+  snapshot.machine_lists.push_back(std::move(reports.declared_machines));
+  std::ranges::move(reports.peer_forecasts, std::back_inserter(snapshot.peer_forecasts));
+  snapshot.silent_peers.insert(reports.silent_peers.begin(), reports.silent_peers.end());
+  for (Unmatched& entry : reports.unmatched)
+    if (std::ranges::count(snapshot.unmatched, entry) == 0) snapshot.unmatched.push_back(std::move(entry));
+  for (Report& report : reports.reports) {
+    if (MayHaveUndiscoveredServers(reports.program, report))
+      snapshot.gaps.push_back(url + " may not know all servers of " + report.name + ": " + report.now.title);
+    else if (report.forecasts.empty() && report.next.survival == Survival::kUnknown)
+      snapshot.gaps.push_back(url + " has no forecasts: " + report.now.title);
+    for (const Forecast& forecast : report.forecasts) {
+      ReportedForecast reported{forecast, reports.host};
+      if (forecast.by == "machine") reported.addresses = reports.machines[forecast.gone];
+      reported.service_is_healthy = report.now.grade == Grade::kGood;
+      snapshot.forecasts.push_back(std::move(reported));
+    }
+    snapshot.services.push_back(std::move(report));
+  }
+}
+
+void AddSilentExporter(const std::string& url, Snapshot& snapshot) {
+  Reporter& reporter = snapshot.reporters.emplace_back(ReporterAt(url, {}));
+  reporter.responds = false;
+  reporter.responded_unix_seconds = 0;
+}
+
+void AddServicesOfPeers(Snapshot& snapshot) {
+  std::set<std::pair<std::string, std::string>> queried;
+  for (const Forecast& forecast : snapshot.forecasts) queried.emplace(forecast.service, forecast.scope);
+  std::set<std::tuple<std::string, std::string, std::string_view, std::string>> added;
+  for (const Forecast& forecast : snapshot.peer_forecasts) {
+    const bool is_new = added.emplace(forecast.service, forecast.scope, forecast.by, forecast.gone).second;
+    if (is_new && !queried.contains({forecast.service, forecast.scope})) snapshot.forecasts.push_back({forecast, ""});
+  }
+}

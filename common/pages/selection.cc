@@ -1,0 +1,217 @@
+#include "common/pages/selection.h"
+
+#include <algorithm>
+#include <map>
+
+#include "common/net/net.h"
+#include "common/pages/placement.h"
+#include "common/pages/standby_services.h"
+#include "common/text/strings.h"
+#include "common/verdict/words.h"
+
+namespace {
+
+// "pg1" and "pg1.example.org" are one host, but two different full names are not.
+bool IsSameName(const std::string& a, const std::string& b) {
+  if (a == b) return true;
+  if (IsNumeric(a) || IsNumeric(b)) return false;
+  const bool one_is_short = a.find('.') == a.npos || b.find('.') == b.npos;
+  return one_is_short && a.substr(0, a.find('.')) == b.substr(0, b.find('.'));
+}
+
+// "etcd 10.0.0.1:2379" and "10.0.0.1:6379" can only mean a process.
+bool CouldBeHost(const std::string& name) { return IsNumeric(name) || name.find_first_of(" :/") == name.npos; }
+
+// The names and addresses of the machine that fails.
+class MachineNames {
+ public:
+  explicit MachineNames(const Resolver& resolve) : resolve_(resolve) {}
+
+  void Add(const std::string& host) {
+    hosts_.insert(host);
+    const std::set<std::string>& aliases = AliasesOf(host);
+    aliases_.insert(aliases.begin(), aliases.end());
+  }
+
+  bool Matches(const ReportedForecast& machine) {
+    const std::string host = HostOf(machine);
+    const auto is_same_name = [&](auto& name) { return IsSameName(host, name); };
+    const auto is_same_address = [&](auto& address) { return IsNumeric(address) && aliases_.contains(address); };
+    if (aliases_.contains(host) || std::any_of(hosts_.begin(), hosts_.end(), is_same_name)) return true;
+    const auto is_known = [&](auto& address) {
+      return is_same_address(address) || (address != "localhost" && hosts_.contains(address));
+    };
+    if (std::any_of(machine.addresses.begin(), machine.addresses.end(), is_known)) return true;
+    if (IsNumeric(host)) return false;
+    const std::set<std::string>& aliases = AliasesOf(host);
+    return std::any_of(aliases.begin(), aliases.end(), is_same_address);
+  }
+
+ private:
+  const std::set<std::string>& AliasesOf(const std::string& host) {
+    const auto [entry, is_new] = resolved_.try_emplace(host);
+    if (is_new) entry->second = resolve_(host);
+    return entry->second;
+  }
+
+  const Resolver& resolve_;
+  std::set<std::string> hosts_;
+  std::set<std::string> aliases_;
+  std::map<std::string, std::set<std::string>> resolved_;
+};
+
+using ForecastList = std::vector<ReportedForecast>;
+
+bool IsSameService(const ReportedForecast& a, const ReportedForecast& b) {
+  return a.service == b.service && a.scope == b.scope && a.environment == b.environment;
+}
+
+// A part also matches without its kind: "10.0.0.1:2379" for "etcd 10.0.0.1:2379".
+ForecastList WithName(const ForecastList& forecasts, std::string_view by, const std::string& name) {
+  ForecastList found;
+  for (const ReportedForecast& forecast : forecasts) {
+    const std::string gone = AsciiLower(forecast.gone);
+    if (forecast.by == by && (gone == name || PartInWords(gone) == name || gone.ends_with(" " + name)))
+      found.push_back(forecast);
+  }
+  return found;
+}
+
+// Returns the forecasts of all services for the machine `name`, and for the machines that `parts` run on.
+ForecastList MachineForecasts(const ForecastList& forecasts, const std::string& name, const ForecastList& parts,
+                              const Resolver& resolve) {
+  MachineNames names(resolve);
+  names.Add(name);
+  for (const ReportedForecast& part : parts)
+    if (!part.machine.empty()) names.Add(HostOf(part));
+  // Another exporter may know the machine only by an address that this one has resolved.
+  for (const ReportedForecast& forecast : forecasts)
+    if (forecast.by == "machine" && names.Matches(forecast))
+      for (const std::string& address : forecast.addresses) names.Add(address);
+  ForecastList found;
+  for (const ReportedForecast& forecast : forecasts)
+    if (forecast.by == "machine" && names.Matches(forecast)) found.push_back(forecast);
+  return found;
+}
+
+// An exporter that takes two addresses of the machine for two machines has not judged their loss together.
+std::string SplitMachineGap(const ForecastList& wholes, const std::string& name) {
+  for (auto a = wholes.begin(); a != wholes.end(); ++a)
+    for (auto b = std::next(a); b != wholes.end(); ++b) {
+      const bool same_exporter = IsSameService(*a, *b) && a->exporter_host == b->exporter_host;
+      if (same_exporter && a->by == "machine" && b->by == "machine" && a->gone != b->gone)
+        return ServiceText(*a) + " takes " + a->gone + " and " + b->gone + " for two machines, but both are " + name +
+               "; list them as its addresses under the exporter's key machines";
+    }
+  return "";
+}
+
+std::vector<std::string> DeclaredMachinesOf(const ForecastList& parts) {
+  std::set<std::string> names;
+  for (const ReportedForecast& part : parts)
+    if (!part.machine_name.empty()) names.insert(part.machine_name);
+  return {names.begin(), names.end()};
+}
+
+}  // namespace
+
+Selection SelectForecasts(Snapshot snapshot, const std::string& name, bool part_only, const Resolver& resolve) {
+  const MachineIndex declared = PlaceForecasts(snapshot);
+  MarkStandbyServices(snapshot.forecasts);
+  const ForecastList& forecasts = snapshot.forecasts;
+  const std::string wanted = AsciiLower(name);
+  const ForecastList parts = WithName(forecasts, "part", wanted);
+  ForecastList wholes = part_only ? ForecastList() : WithName(forecasts, "site", wanted);
+  const bool means_site = !wholes.empty();
+  const DeclaredMachine* named = declared.Find(wanted);
+  const bool means_machine = !part_only && CouldBeHost(wanted);
+  if (means_machine)
+    for (ReportedForecast& machine :
+         MachineForecasts(forecasts, named != nullptr ? named->name : wanted, parts, resolve))
+      wholes.push_back(std::move(machine));
+
+  Selection selection{wholes, SplitMachineGap(wholes, name)};
+  for (const ReportedForecast& part : parts) {
+    const auto covers = [&](auto& whole) { return IsSameService(whole, part); };
+    const auto is_as_bad = [&](auto& whole) {
+      return covers(whole) && Both(IsSafe(whole), IsSafe(part)) == IsSafe(whole);
+    };
+    if (std::none_of(wholes.begin(), wholes.end(), is_as_bad)) selection.forecasts.push_back(part);
+    if (means_machine && std::none_of(wholes.begin(), wholes.end(), covers))
+      selection.gap = name + " is a part of " + ServiceText(part) +
+                      ", but its machine is unknown; give the machine's address, or --part if the machine stays up";
+  }
+  if (means_machine && !means_site && named == nullptr)
+    if (const auto machines = DeclaredMachinesOf(parts); machines.size() > 1)
+      selection.gap = "there is a " + name + " on each of " + Joined(machines) + "; name one machine";
+  if (const std::string gap = part_only ? "" : SharedAddressGap(snapshot, name, wholes); !gap.empty())
+    selection.gap = gap;
+  if (selection.gap.empty() && means_site) selection.gap = SiteGap(snapshot, name);
+  if (selection.gap.empty() && means_machine && (named != nullptr || !wholes.empty()))
+    selection.gap = MachineGap(snapshot);
+  if (selection.gap.empty() && selection.forecasts.empty())
+    selection.gap = (named != nullptr ? "no exporter has a server on " : "no exporter knows ") + name +
+                    "; whatif without a name lists the known ones";
+  if (!means_machine || means_site) return selection;
+  if (selection.gap.empty()) selection.gap = LeftOutGap(snapshot, selection.forecasts);
+  if (selection.gap.empty()) selection.gap = FolderGap(snapshot, selection.forecasts);
+  return selection;
+}
+
+void ApplyDependencies(ForecastList& forecasts) {
+  for (ReportedForecast& users : forecasts) {
+    if (users.service != "site" || users.after > After::kTakesOver) continue;
+    const auto database = std::ranges::find_if(forecasts, [&](const ReportedForecast& other) {
+      const bool stays_down = other.after == After::kByHand || other.after == After::kDown;
+      return stays_down && !other.harms_no_user && (other.service == "postgres" || other.service == "redis") &&
+             other.environment == users.environment;
+    });
+    if (database == forecasts.end()) continue;
+    users.after = database->after;
+    users.why = "Users who need " + database->service + " " + database->scope + " are not served until it is restored.";
+    users.preconditions.push_back({"database_recovers", false, users.why});
+    users.seconds = users.measured_unix_seconds = std::nullopt;
+    users.within_objectives = std::nullopt;
+  }
+}
+
+Tri IsSafe(const ReportedForecast& forecast) {
+  if (forecast.harms_no_user) return true;
+  if (forecast.after == After::kDown || forecast.after == After::kByHand) return false;
+  Tri safe = Both(Tri(forecast.within_objectives), forecast.after == After::kUnknown ? Tri() : Tri(true));
+  for (const Precondition& entry : forecast.preconditions) safe = Both(safe, entry.met);
+  return safe;
+}
+
+Tri IsSafe(const Selection& selection) {
+  Tri safe = selection.gap.empty() && !selection.forecasts.empty() ? Tri(true) : Tri();
+  for (const ReportedForecast& forecast : selection.forecasts) safe = Both(safe, IsSafe(forecast));
+  return safe;
+}
+
+bool HasNoImpact(const ReportedForecast& forecast) {
+  return forecast.after == After::kWorks && forecast.seconds.value_or(0) == 0 && IsSafe(forecast).IsYes();
+}
+
+std::string FailureName(const ReportedForecast& forecast) {
+  if (forecast.by == "part") return PartOnMachine(forecast.gone, forecast.machine_name);
+  if (forecast.by == "site") return "site " + forecast.gone;
+  return "machine " + (forecast.machine_name.empty() ? HostOf(forecast) : forecast.machine_name);
+}
+
+std::string ImpactText(const ReportedForecast& forecast) {
+  if (forecast.harms_no_user) return forecast.service == "backup" ? "unavailable" : "stops";
+  switch (forecast.after) {
+    case After::kWorks:
+      return forecast.seconds > 0 ? "stalls up to " + RoundedInWords(*forecast.seconds) : "no impact";
+    case After::kTakesOver:
+      return forecast.seconds ? "down up to " + RoundedInWords(*forecast.seconds) : "failover";
+    case After::kByHand:
+      return "manual action";
+    case After::kDown:
+      return "DOWN";
+    case After::kUnknown:
+      break;
+  }
+  return "unknown";
+}

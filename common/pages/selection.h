@@ -1,0 +1,37 @@
+#pragma once
+#include <functional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "common/pages/forecast_snapshot.h"
+
+// What the failure of a machine, a site or a part would mean for all services.
+
+// Returns a host's name and its addresses.
+using Resolver = std::function<std::set<std::string>(const std::string& host)>;
+
+// The forecasts that apply to one name.
+struct Selection {
+  std::vector<ReportedForecast> forecasts;
+  std::string gap = {};  // Why they do not cover the failure, if they do not.
+};
+
+// Selects the forecasts for a site, a part, or a machine by any of its names. A part's name that could also be a host
+// name, such as "pg1", stands for its whole machine, unless `part_only` is set.
+Selection SelectForecasts(Snapshot snapshot, const std::string& name, bool part_only, const Resolver& resolve);
+
+// Users are not served while their database is down, however quickly DNS follows. For the forecasts of one failure,
+// this gives the public service the outcome of a database that would not recover by itself.
+void ApplyDependencies(std::vector<ReportedForecast>& forecasts);
+
+// Yes if the service continues or fails over within its objectives, and all preconditions are met, or if it harms no
+// user.
+Tri IsSafe(const ReportedForecast& forecast);
+Tri IsSafe(const Selection& selection);
+bool HasNoImpact(const ReportedForecast& forecast);
+
+// "machine db1", "site north" or "pg1 on db1".
+std::string FailureName(const ReportedForecast& forecast);
+// "down up to 27 s" or "manual action".
+std::string ImpactText(const ReportedForecast& forecast);
