@@ -18,9 +18,9 @@ WAKES = 'priority=~"P0|P1"'
 # These alerts of component "site" mean that users are not served. A lost site that other sites replace does not count.
 USERS_SUFFER = 'alertname=~"SitesDown|SiteUnreachable|SiteClientsNotServed|SiteRequestsFail|SiteFailoverOverdue"'
 # A tile shows the highest rank that one of its queries returns.
-OK, ATTENTION, P2, DEGRADED, UNSEEN, P1, DOWN, P0 = range(8)
+OK, ATTENTION, P2, DEGRADED, UNSEEN, P1, UNSTABLE, DOWN, P0 = range(9)
 RANKS = {OK: ("OK", WORKS), ATTENTION: ("ATTENTION", YELLOW), P2: ("P2", YELLOW), DEGRADED: ("DEGRADED", ORANGE),
-         UNSEEN: ("UNKNOWN", UNKNOWN), P1: ("P1", ORANGE), DOWN: ("DOWN", BROKEN), P0: ("P0", BROKEN)}
+         UNSEEN: ("UNKNOWN", UNKNOWN), P1: ("P1", ORANGE), UNSTABLE: ("UNSTABLE", BROKEN), DOWN: ("DOWN", BROKEN), P0: ("P0", BROKEN)}
 
 
 def tile(name: str, *ranks: str) -> list[Query]:
@@ -33,7 +33,7 @@ def state_rank(match: str, down: int) -> str:
 
 
 def cause_rank(match: str, outage: int) -> str:
-    return judged(match, outage=outage, danger=DEGRADED, defect=ATTENTION)
+    return judged(match, outage=outage, recurring=min(outage, UNSTABLE), danger=DEGRADED, defect=ATTENTION)
 
 
 def resolving_routes() -> str:
@@ -62,7 +62,7 @@ def overall_status() -> list[Json]:
     return [
         worst_of_each(tiles(
             "Overall status", """The most urgent alert. P0 or P1: an operator has been paged; open the runbook under
-            Active alerts. DOWN, DEGRADED or ATTENTION: the fault is too recent for an alert. UNKNOWN: an exporter is down,
+            Active alerts. DOWN, UNSTABLE, DEGRADED or ATTENTION: the fault is too recent for an alert. UNKNOWN: an exporter is down,
             so an outage would go unnoticed; see Component Health.""", (6, 5),
             tile("worst alert", f"{alerts} or {rules_run()} * {OK}", *(f"({one}) > {OK}" for one in faults)),
             "NO RULES", name=False, letters=40, mappings=words({str(rank): shown for rank, shown in RANKS.items()}), links=[TO_COMPONENTS])),
@@ -137,13 +137,13 @@ def services(exporters: Exporters) -> list[Json]:
         *database("PostgreSQL", "postgres", "pg_cluster"), *database("Redis", "redis", "master_name"),
         *tile("Backups", " or ".join((f"(1 - {last_backup_run()}) * {DEGRADED}", unseen_backups(UNSEEN), paged('component="backup"'))),
               cause_rank('service="backup"', DEGRADED))]
-    shown = {str(rank): RANKS[rank] for rank in (ATTENTION, DEGRADED, UNSEEN, DOWN)} | {str(OK): ("UP", WORKS)}
+    shown = {str(rank): RANKS[rank] for rank in (ATTENTION, DEGRADED, UNSEEN, UNSTABLE, DOWN)} | {str(OK): ("UP", WORKS)}
     count = len(exporters) + bool(exporters & SITE_PROBE)  # site-probe has the tiles Users and Sites.
     return needing(
         OF_SERVICES | BACKUP_STATUS,
         worst_of_each(tiles(
-            "Service status", """The worst service of each kind. DOWN: writes, lookups or the public page fail now, or again
-            and again. DEGRADED: a site is down, data are at risk, or the next failure would cause an outage;
+            "Service status", """The worst service of each kind. DOWN: writes, lookups or the public page fail now. UNSTABLE: they
+            fail again and again. DEGRADED: a site is down, data are at risk, or the next failure would cause an outage;
             see the tables below and Active alerts. ATTENTION: a defect can wait for the next working day. UNKNOWN: its exporter
             is down; see Component Health.""", (max(8, 4 * count) if is_small(exporters) else 24, 4),
             queries, "no exporter reports", letters=28, mappings=words(shown), links=[TO_COMPONENTS])))

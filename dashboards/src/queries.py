@@ -241,13 +241,16 @@ def firing(match: str) -> str:
     return of_ours(f'ALERTS{{alertstate="firing", {match}}}')
 
 
-def judged(match: str, *, outage: int, danger: int, defect: int) -> str:
-    """Returns the rank of each service's worst cause, or 0 if it has none.
+def judged(match: str, *, outage: int, recurring: int, danger: int, defect: int) -> str:
+    """Returns the rank of each service's worst cause, or 0 if it has none. `recurring` is for outages that keep coming back,
+    between which the service is up.
 
     An exporter behind a broken link sees faults that do not affect users, so the mildest judgement counts. An exporter that
     does not know the state of the service counts only if no other does."""
     ranked = " or ".join(f'ha_cause_level_info{{cause_level="{level}"}} * {rank}'
                          for level, rank in (("outage", outage), ("danger", danger), ("defect", defect)))
+    if recurring != outage:
+        ranked = f'ha_cause_level_info{{cause_level="outage", cause_alert=~".+OftenDown"}} * {recurring} or {ranked}'
     causes = f"({ranked}) and {_reported(f'ha_cause_level_info{{{match}}}')}"
     of_exporters = f"{once(f'{causes} or ha_service_up * 0', EXPORTER)} and on ({EXPORTER}) {fresh(f'ha_service_up{{{match}}}')}"
     return f"min by ({SERVICE}) ({of_exporters}) or {once(causes, SERVICE)}"
