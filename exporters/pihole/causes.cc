@@ -19,7 +19,7 @@ constexpr char kCompareOutages[] =
     "Read its log (FTL.log on a Pi-hole) at the times of the outages on the status page. If it starts anew each time, "
     "look for a crash report or a lack of memory. Otherwise check the load of its machine and its network.";
 constexpr char kKillIfHung[] =
-    "Check that its machine is up, and check the firewall. On a Pi-hole, run dig pi.hole @127.0.0.1 there. If that "
+    "Check that its machine is up, and check the firewall. On a Pi-hole, run `dig pi.hole @127.0.0.1` there. If that "
     "fails too, kill pihole-FTL, and start it again. Otherwise check dns.listeningMode.";
 
 enum Row {
@@ -119,14 +119,15 @@ const PiholeCause kCauses[] = {
       "PiholeSeatsLow", FaultLevel::kDefect},
      kUnaffectedYet},
     {{"list_fails", "one of its lists cannot be downloaded",
-      "Run pihole -g on that Pi-hole, and replace a list that is gone.", "PiholeListFailing", FaultLevel::kDefect},
+      "Run `pihole -g` on that Pi-hole, and replace a list that is gone.", "PiholeListFailing", FaultLevel::kDefect},
      kNewAds},
-    {{"lists_old", "its lists have not been updated in time", "Run pihole -g on that Pi-hole.", "PiholeGravityStale",
+    {{"lists_old", "its lists have not been updated in time", "Run `pihole -g` on that Pi-hole.", "PiholeGravityStale",
       FaultLevel::kDefect},
      kNewAds},
     {{"settings_differ", "it differs from the reference",
       "Check that the reference is right, because a sync overwrites the others. Then run the sync, followed by "
-      "pihole -g on the others, or list an intended difference under accept_differences (SENTINEL_ACCEPT_DIFFERENCES).",
+      "`pihole -g` on the others, or list an intended difference under accept_differences "
+      "(SENTINEL_ACCEPT_DIFFERENCES).",
       "PiholeConfigDrift", FaultLevel::kDefect},
      "may get other responses than from the reference."},
     {{"api_path_fails", "a part of its API fails, so not everything is watched",
@@ -168,7 +169,7 @@ const PiholeCause kCauses[] = {
      "may not be able to resolve that name."},
     {{"lists_not_loaded",
       "some of its lists were never downloaded, or it has far fewer names than a Pi-hole with the same lists",
-      "Run pihole -g on that Pi-hole, and after each sync.", "PiholeDegraded", FaultLevel::kDefect},
+      "Run `pihole -g` on that Pi-hole, and after each sync.", "PiholeDegraded", FaultLevel::kDefect},
      "get the ads, trackers and malware of those lists."},
     {{"network_ignored", "it has ignored a client in another private network",
       "If it should serve that network, change dns.listeningMode. Then dismiss the message in its web interface.",
@@ -194,23 +195,23 @@ const PiholeCause kCauses[] = {
       "Raise its rate limit (dns.rateLimit.count on a Pi-hole), which all clients behind one router or NAT share.",
       "PiholeDegraded", FaultLevel::kDefect},
      "get errors if they share that address."},
-    {{"lists_empty", "its lists are empty", "Run pihole -g on that Pi-hole.", "PiholeFilteringBroken",
+    {{"lists_empty", "its lists are empty", "Run `pihole -g` on that Pi-hole.", "PiholeFilteringBroken",
       FaultLevel::kDefect},
      kAds},
     {{"lists_unreadable", "it cannot read its lists",
-      "Stop any sync from it. If gravity.db is missing, copy the newest backup there. Then run pihole -g and "
-      "pihole reloadlists.",
+      "Stop any sync from it. If gravity.db is missing, copy the newest backup there. Then run `pihole -g` and "
+      "`pihole reloadlists`.",
       "PiholeGravityUnreadable", FaultLevel::kDefect},
      kAds},
     {{"default_group_off", "its group Default is disabled",
       "Find out why that group was disabled, then enable it again.", "PiholeFilteringBroken", FaultLevel::kDefect},
      kAds},
     {{"not_blocking", "it resolves names, but does not block ads",
-      "Check its lists. On a Pi-hole, restore gravity.db from the newest backup if it is missing. Then run pihole -g "
-      "and pihole reloadlists.",
+      "Check its lists. On a Pi-hole, restore gravity.db from the newest backup if it is missing. Then run `pihole -g` "
+      "and `pihole reloadlists`.",
       "PiholeFilteringBroken", FaultLevel::kDefect},
      kAds},
-    {{"blocking_off", "blocking is disabled", "Find out why it was disabled, then run pihole enable on that Pi-hole.",
+    {{"blocking_off", "blocking is disabled", "Find out why it was disabled, then run `pihole enable` on that Pi-hole.",
       "PiholeBlockingOff", FaultLevel::kDefect},
      kAds},
     {{"upstream_refuses", "it refuses new names",

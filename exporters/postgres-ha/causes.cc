@@ -62,7 +62,7 @@ const Cause kNoSessionLeft =
                   "End idle sessions, as the runbook describes.", "PostgresConnectionsNearLimit");
 const Cause kCertificateExpired =
     RefusedWrites("new_sessions", "its TLS certificate has expired, so clients that verify it cannot connect",
-                  "Install a new certificate, and run pg_reload_conf(). No restart is needed.");
+                  "Install a new certificate, and run `pg_reload_conf()`. No restart is needed.");
 const Cause kCommitsUnconfirmed = RefusedWrites(
     "commits", "commits wait for a synchronous standby that no longer confirms them",
     "Check that standby at its console, and repair it. If it was promoted, this server must not accept writes again.");
@@ -93,7 +93,7 @@ const Cause kEtcdWithoutMajorityUnverified{"etcd_without_majority", kEtcdWithout
 const Cause kEtcdStuck{
     "etcd_stuck",
     "etcd responds but accepts no writes, so Patroni cannot promote a member",
-    "Check whether etcd has raised an alarm (etcdctl endpoint status), as it does when its database is full.",
+    "Check whether etcd has raised an alarm (`etcdctl endpoint status`), as it does when its database is full.",
     "PostgresDcsWithoutQuorum",
     FaultLevel::kDanger,
     "PostgresDcsAlarm"};
@@ -352,7 +352,7 @@ const Cause kPoolerLacksServer =
                     "Read PgBouncer's log. Check its server's address, its passwords and pg_hba.conf.");
 const Cause kPoolerStalls = FailedWritePort(
     "behind_proxy", "PgBouncer provides no server: it is paused or hangs, its pool is full, or it cannot log in",
-    "Run SHOW POOLS and SHOW DATABASES on its console, and read its log.");
+    "Run `SHOW POOLS` and `SHOW DATABASES` on its console, and read its log.");
 const Cause kPortSilent = FailedWritePort(
     "unreachable", "does not respond: its machine is down, its proxy hangs, or a firewall drops the packets",
     "Check the machine that has this address.");
@@ -365,11 +365,11 @@ const Cause kReceivesLate = Lag("it lags because WAL does not reach it, or too s
 const Cause kReplayBlocked =
     Lag("it lags because a query on it blocks replay (max_standby_streaming_delay)", "Wait for that query, or end it.");
 const Cause kReplayPaused =
-    Lag("it lags because replay is paused", "Run pg_wal_replay_resume() there, unless a dump still needs the pause.");
+    Lag("it lags because replay is paused", "Run `pg_wal_replay_resume()` there, unless a dump still needs the pause.");
 const Cause kReplaySlow = Lag("it receives WAL in time, but replays it late", "");
 const Cause kReplayPausedSafely =
     Ticket("replay_paused", "its replay is paused, while WAL still arrives",
-           "Run pg_wal_replay_resume() there when the dump or other work is done.", "PostgresReplicationLag");
+           "Run `pg_wal_replay_resume()` there when the dump or other work is done.", "PostgresReplicationLag");
 constexpr char kCheckPause[] =
     "Read in its log why replay has paused, and leave it paused until then. Continuing shuts the server down after "
     "insufficient parameter settings, and promotes it at a recovery target.";

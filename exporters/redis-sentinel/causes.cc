@@ -34,7 +34,8 @@ const Cause kUnknownMaster{
     kNoMaster, FaultLevel::kOutage};
 
 const Cause kBusy{"busy", "a script or a module command blocks it",
-                  "Run SCRIPT KILL or FUNCTION KILL there, or wait for the script.", kNoMaster, FaultLevel::kOutage};
+                  "Run `SCRIPT KILL` or `FUNCTION KILL` there, or wait for the script.", kNoMaster,
+                  FaultLevel::kOutage};
 const Cause kServerError{"server_error", "it responds with an error of its own", "Act on that error, and read its log.",
                          kNoMaster, FaultLevel::kOutage};
 const Cause kNameUnresolved{"name_unresolved", "its name does not resolve",
@@ -49,24 +50,24 @@ const Cause kEmptied{
     kNoMaster};
 
 const Cause kExpiredCertificate{"certificate_expired", "its TLS certificate has expired, so new clients reject it",
-                                "Renew the certificate, and load it with CONFIG SET tls-cert-file.", kNoMaster,
+                                "Renew the certificate, and load it with `CONFIG SET tls-cert-file`.", kNoMaster,
                                 FaultLevel::kOutage};
 const Cause kNotAccepting{
     "not_accepting",
     "it accepts no new connections: it is out of file descriptors, bind changed, or a firewall blocks them",
-    "Read its log, and try redis-cli from a client's host.", kNoMaster, FaultLevel::kOutage};
+    "Read its log, and try `redis-cli` from a client's host.", kNoMaster, FaultLevel::kOutage};
 const Cause kDeniesClients{"protected_mode", "it is in protected mode, and refuses all clients from other hosts",
                            "Give it a password from its own host, and give that to its clients.", kNoMaster,
                            FaultLevel::kOutage};
 const Cause kApplicationRejected{"application_rejected",
                                  "it rejects the application's user or password",
-                                 "Check ACL LOG there. Users are not replicated.",
+                                 "Check `ACL LOG` there. Users are not replicated.",
                                  "RedisClientsRefused",
                                  FaultLevel::kOutage,
                                  kNoMaster};
 const Cause kApplicationFails{"application_fails",
                               "the application's command fails there",
-                              "Check ACL LOG there, and run the command as the application.",
+                              "Check `ACL LOG` there, and run the command as the application.",
                               "RedisClientsRefused",
                               FaultLevel::kOutage,
                               kNoMaster};
@@ -130,12 +131,12 @@ const Cause kUnannouncedMaster{
 const Cause kLoopbackAnnounced{"loopback_announced",
                                "it sends clients to a loopback address, so those on other hosts fail",
                                "Check that the master is up and that the other Sentinels agree on it. Then repeat "
-                               "SENTINEL MONITOR there with its real address, as the runbook describes.",
+                               "`SENTINEL MONITOR` there with its real address, as the runbook describes.",
                                "RedisSentinelsDisagree", FaultLevel::kDanger};
 const Cause kRespondsSlowly{"slow", "it responds slowly", "", kNobodyLooking, FaultLevel::kNote};
 const Cause kTooManyClients{"no_room",
                             "it has reached maxclients and refuses new connections",
-                            "Check CLIENT LIST for their source, or raise maxclients.",
+                            "Check `CLIENT LIST` for their source, or raise maxclients.",
                             "RedisClientsNearLimit",
                             FaultLevel::kOutage,
                             kNoMaster};
@@ -173,11 +174,11 @@ const Cause kWritesToReplica{"writes_to_replica", "it is a replica, and clients 
                              "Point those clients at the master.", "RedisReadOnlyErrors", FaultLevel::kDanger};
 const Cause kWritesStayOnReplica{
     "writes_stay_on_replica", "it is a replica, and accepts a third or more of all writes, which reach no other node",
-    "Run SAVE there, and copy its dump.rdb elsewhere. Then point those clients at the master.", "RedisReadOnlyErrors",
+    "Run `SAVE` there, and copy its dump.rdb elsewhere. Then point those clients at the master.", "RedisReadOnlyErrors",
     FaultLevel::kDanger};
 const Cause kWritableReplica{"writable_replica",
                              "it is a replica but accepts writes, which never reach the master",
-                             "Run CONFIG SET replica-read-only yes there.",
+                             "Run `CONFIG SET replica-read-only yes` there.",
                              kReplicaMissing,
                              FaultLevel::kDefect,
                              kNeedsAttention};
@@ -239,7 +240,7 @@ const Cause kClientsPaused{"paused",
                            kNoMaster};
 const Cause kInFailoverCommand{"failover",
                                "it is waiting for a FAILOVER command to finish",
-                               "Wait. If it does not end, run ROLE on each replica, and follow the runbook.",
+                               "Wait. If it does not end, run `ROLE` on each replica, and follow the runbook.",
                                kWritesRefused,
                                FaultLevel::kOutage,
                                kNoMaster};
@@ -257,14 +258,14 @@ const Cause kTooFewReplicas{"replicas",
                             kNoMaster};
 const Cause kSnapshotFailed{"rdb",
                             "it could not save its data to disk (RDB)",
-                            "Read in its log whether space, permissions or memory are lacking. Then run BGSAVE.",
+                            "Read in its log whether space, permissions or memory are lacking. Then run `BGSAVE`.",
                             "RedisRdbFailing",
                             FaultLevel::kOutage,
                             kNoMaster};
 const Cause kClusterDown{
     "cluster",
     "it is in cluster mode and rejects commands with CLUSTERDOWN",
-    "Run CLUSTER INFO there. If it belongs to no Redis Cluster, find out why it is in cluster mode.",
+    "Run `CLUSTER INFO` there. If it belongs to no Redis Cluster, find out why it is in cluster mode.",
     kWritesRefused,
     FaultLevel::kOutage,
     kNoMaster};
@@ -286,14 +287,14 @@ const Cause kNoMajority{"no_majority", "only a minority of the Sentinels respond
 const Cause kSentinelsRejected{
     "sentinels_rejected",
     "the master rejects the Sentinels, so they consider it down: their auth-pass or auth-user may be wrong",
-    "Run SENTINEL SET NAME auth-pass PASSWORD on each Sentinel.", kFailoverNotPossible, FaultLevel::kDanger};
+    "Run `SENTINEL SET NAME auth-pass PASSWORD` on each Sentinel.", kFailoverNotPossible, FaultLevel::kDanger};
 const Cause kSentinelsCutOff{
     "sentinels_cut_off", "the Sentinels cannot reach the master, although it accepts writes, so they consider it down",
     "Check the path from the Sentinels to the master's address.", kFailoverNotPossible, FaultLevel::kDanger};
 const Cause kSentinelsUnacquainted{
     "sentinels_unacquainted",
     "the Sentinels respond, but do not know each other: they have the same myid, or may not publish on the master",
-    "Compare SENTINEL MYID on all Sentinels.", kFailoverNotPossible, FaultLevel::kDanger};
+    "Compare `SENTINEL MYID` on all Sentinels.", kFailoverNotPossible, FaultLevel::kDanger};
 const Cause kSentinelsApart{
     "sentinels_apart",
     "the Sentinels respond, but cannot reach each other: check their announced addresses and sentinel-pass", "",
@@ -314,7 +315,7 @@ const Cause kNoEligibleReplica{"no_eligible_replica",
 const Cause kUnsyncedReplica{
     "unsynced_replica",
     "the replica that would be promoted has not completed its synchronization, so it may lack some or all data",
-    "If the master is down and that replica lacks the data, run CONFIG SET replica-priority 0 there at once. "
+    "If the master is down and that replica lacks the data, run `CONFIG SET replica-priority 0` there at once. "
     "Otherwise wait for its synchronization, or repair it.",
     kFailoverNotPossible, FaultLevel::kDanger};
 const Cause kFailoverPaused{
@@ -323,7 +324,7 @@ const Cause kFailoverPaused{
 const Cause kCommandsRenamed{
     "commands_renamed",
     "the promotion fails, and the replica has renamed SLAVEOF, CONFIG or CLIENT: the Sentinels may lack the new name",
-    "Run SENTINEL SET NAME rename-command COMMAND NEW_NAME on each Sentinel.", kFailoverNotPossible,
+    "Run `SENTINEL SET NAME rename-command COMMAND NEW_NAME` on each Sentinel.", kFailoverNotPossible,
     FaultLevel::kDanger};
 const Cause kNotPromoted{
     "not_promoted",
@@ -342,19 +343,22 @@ const std::vector<const Cause*> kFailoverObstacles = {&kNoSentinel,        &kNoQ
 
 const Cause kRejectsManyClients{
     "many_clients_rejected", "it rejects a third or more of all requests for a wrong password or a missing right",
-    "Run ACL LOG there, which names the users and their addresses.", "RedisClientsRefused", FaultLevel::kDanger};
+    "Run `ACL LOG` there, which names the users and their addresses.", "RedisClientsRefused", FaultLevel::kDanger};
 const Cause kRejectsSomeClients{"some_clients_rejected",
                                 "it keeps rejecting a few requests for a wrong password or a missing right",
-                                "Run ACL LOG there, which names the users and their addresses.",
+                                "Run `ACL LOG` there, which names the users and their addresses.",
                                 "RedisClientsRefused",
                                 FaultLevel::kDefect,
                                 kNeedsAttention};
 const Cause kRejectsManyWrites{"many_writes_rejected",
                                "it rejects a third or more of all writes with OOM or NOREPLICAS",
-                               "Run INFO errorstats there.", kWritesRefused, FaultLevel::kDanger};
-const Cause kRejectsSomeWrites{"some_writes_rejected",       "it keeps rejecting a few writes with OOM or NOREPLICAS",
-                               "Run INFO errorstats there.", kWritesRefused,
-                               FaultLevel::kDefect,          kNeedsAttention};
+                               "Run `INFO errorstats` there.", kWritesRefused, FaultLevel::kDanger};
+const Cause kRejectsSomeWrites{"some_writes_rejected",
+                               "it keeps rejecting a few writes with OOM or NOREPLICAS",
+                               "Run `INFO errorstats` there.",
+                               kWritesRefused,
+                               FaultLevel::kDefect,
+                               kNeedsAttention};
 const Cause kSomeWritesToReplica{"some_writes_to_replica",
                                  "it is a replica, and a few writes keep failing there",
                                  "Point those clients at the master.",
@@ -374,14 +378,14 @@ const Cause kReplicationLoop{
 const Cause kPersistenceOff{"persistence_off", "it does not save its data as the key persistence requires", "",
                             "RedisPersistenceOff", FaultLevel::kDanger};
 const Cause kRewriteFailed{"aof_rewrite_failed", "the last rewrite of its append-only file failed",
-                           "Read its log, and run BGREWRITEAOF.", "RedisRdbFailing", FaultLevel::kDefect};
+                           "Read its log, and run `BGREWRITEAOF`.", "RedisRdbFailing", FaultLevel::kDefect};
 const Cause kReplicaLags{"replica_lags", "it is further behind than objectives.replication_lag allows", "",
                          "RedisReplicationLag", FaultLevel::kDefect};
 const Cause kMemoryNearLimit{"memory_near_limit", "it is close to maxmemory",
                              "Raise maxmemory if its host has the memory, and find out what has grown.",
                              "RedisMemoryNearLimit", FaultLevel::kDefect};
 const Cause kClientsNearLimit{"clients_near_limit", "it is close to maxclients",
-                              "Check CLIENT LIST for their source, or raise maxclients.", "RedisClientsNearLimit",
+                              "Check `CLIENT LIST` for their source, or raise maxclients.", "RedisClientsNearLimit",
                               FaultLevel::kDefect};
 const Cause kBacklogBelowObjective{"backlog_below_objective",
                                    "its backlog covers less than objectives.replication_backlog",
@@ -414,25 +418,25 @@ const Cause kNoEvents{"no_events", "the exporter receives no events from this Se
 const Cause kAlsoAnnounced{"also_announced", "some Sentinels send clients to it instead of the master", "",
                            "RedisSentinelsDisagree", FaultLevel::kDanger};
 const Cause kSentinelsDiffer{"sentinels_differ", "the Sentinels have different settings or epochs for it",
-                             "Compare SENTINEL MASTER on all Sentinels.", "RedisConfigMismatch", FaultLevel::kDefect};
+                             "Compare `SENTINEL MASTER` on all Sentinels.", "RedisConfigMismatch", FaultLevel::kDefect};
 
 const Cause kPromotionRenamed{
     "promotion_renamed",
     "it has renamed SLAVEOF, CONFIG or CLIENT, and the Sentinels have not been seen to promote such a node",
-    "Remove rename-command. Or add sentinel rename-command, and prove it with sentinelctl drill.",
+    "Remove rename-command. Or add sentinel rename-command, and prove it with `sentinelctl drill`.",
     kFailoverNotPossible,
     FaultLevel::kDefect,
     kNeedsAttention};
 const Cause kSentinelsLackRight{"sentinels_lack_right",
                                 "the Sentinels' user lacks a right there that a failover needs",
-                                "Run sentinelctl whatif for the master, which names the command.",
+                                "Run `sentinelctl whatif` for the master, which names the command.",
                                 kFailoverNotPossible,
                                 FaultLevel::kDefect,
                                 kNeedsAttention};
 const Cause kSentinelWouldAbort{
     "sentinel_would_abort",
     "this Sentinel may abort a failover: its failover-timeout is below 2 s, or it simulates a failure",
-    "Run sentinelctl whatif for the master, which names the remedy.",
+    "Run `sentinelctl whatif` for the master, which names the remedy.",
     kFailoverNotPossible,
     FaultLevel::kDefect,
     kNeedsAttention};
@@ -506,6 +510,8 @@ std::vector<IncidentKind> IncidentKinds() {
       {"reconfiguration_timeout", " was failed over, but some replicas did not follow the new master in time",
        "RedisFailoverAborted"},
       {"flush", " lost keys to FLUSHDB or FLUSHALL", "RedisDatasetReset", false, false},
+      {"two_masters", " accept writes at the same time: SPLIT BRAIN", "RedisSplitBrain", false, false},
+      {"one_master", " is the only known master again", "", false, false},
       // These two have a counter for each node instead.
       {"older_data", " lost the writes since its last snapshot", "RedisDatasetReset", true, false},
       {"dataset_reset", " lost at least half of its keys: DATA LOST", "RedisDatasetReset", false, false},

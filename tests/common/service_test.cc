@@ -322,6 +322,8 @@ TEST(Service, TellsItsStories) {
   EXPECT_EQ(stories[1].text, "main: failover from a to b; "
                              "2.00 s of writes was lost (1.00 s to 3.00 s), 2.0 kB");
   EXPECT_EQ(stories[2].text, "main: changed from a to b while the exporter was not observing");
+  service.Failover({NowAt(5).unix_seconds, "b", "a", "unseen", {}});
+  EXPECT_EQ(service.RecentChange(NowAt(125)), "Change from b to a 2 min ago; the outage lasted 4.00 s.");
 }
 
 TEST(Service, TellsWhetherTheObjectiveWasMetWhenThatIsSure) {

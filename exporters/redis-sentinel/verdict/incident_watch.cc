@@ -244,6 +244,15 @@ void IncidentWatch::Restore(JsonView saved) {
   losses_.Restore(saved);
 }
 
+void IncidentWatch::ObserveSplitBrain(bool is_split, const std::string& master, std::set<std::string> others,
+                                      const Now& now) {
+  if (std::exchange(is_split_, is_split) == is_split) return;
+  if (!is_split) return incidents_.Happened("one_master", master.empty() ? "one server" : master, now.unix_seconds);
+  if (!master.empty()) others.insert(master);
+  const std::string names = others.size() > 1 ? Joined({others.begin(), others.end()}) : "two masters";
+  incidents_.Happened("two_masters", names, now.unix_seconds);
+}
+
 void IncidentWatch::ObserveEvent(const SentinelEvent& event, const std::string& master, const Now& now) {
   if (auto known = kKindByEvent.find(event.name); known != kKindByEvent.end())
     incidents_.Happened(known->second, master, now.unix_seconds);

@@ -130,6 +130,7 @@ void ReplicationSet::Step(const RedisEvidence& e, const NodeLook& look, const No
   const bool was_split = split_brain_.proven();
   split_brain_.Observe(members_.nodes.all(), look.node, was_frozen, service());
   split_brain_revision_ += split_brain_.proven() != was_split;
+  RecordSplitBrain(now);
   if (split_brain_.proven()) availability_.PollFast(e.end);
   if (is_master) history_.ObserveSuccessor(look, e.end, service());
   if (split_brain_.proven()) history_.ResumeLoss(members_, service());
@@ -160,6 +161,15 @@ void ReplicationSet::Step(const RedisEvidence& e, const SentinelLook& look, cons
     availability_.Settle(e.end, ContextAt(now));
   }
   split_brain_.ObserveSentinels(members_, e.end, service());
+  RecordSplitBrain(now);
+}
+
+void ReplicationSet::RecordSplitBrain(const Now& now) {
+  std::set<std::string> others = split_brain_.rivals();
+  const bool is_split = split_brain_.proven() || !others.empty();
+  if (split_brain_.proven())
+    for (std::string& name : OtherMasters(NodesAt(now))) others.insert(std::move(name));
+  incidents_.ObserveSplitBrain(is_split, announced(), std::move(others), now);
 }
 
 // A server that has always been in protected mode may have only local clients. One that was discovered after the

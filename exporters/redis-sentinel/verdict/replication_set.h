@@ -48,6 +48,7 @@ class ReplicationSet {
   void RecordFoundThrough();
   bool DeniesFormerClients(const std::string& server, const absl::Status& status) const;
   void RecallMaster(Instant at);
+  void RecordSplitBrain(const Now& now);
   void ObserveView(const RedisEvidence& evidence, const SentinelLook& look, const MasterView& reported, const Now& now);
   void ObserveNewClient(const Look& poll, const std::string& server, const absl::Status& status, const Now& now);
   void ExplainOutage(const Found& found, Instant failed, const Now& now);

@@ -32,6 +32,8 @@ class IncidentWatch {
   void ObserveChange(const FailoverFact& change, double lost_writes, const Now& now);
   void ObserveCanary(const WriteLook& look, const Now& now);
   void ObserveEvent(const SentinelEvent& event, const std::string& master, const Now& now);
+  // Records when a split brain begins and ends. `others` are the masters beside `master` while it lasts.
+  void ObserveSplitBrain(bool is_split, const std::string& master, std::set<std::string> others, const Now& now);
 
   const Incidents& incidents() const { return incidents_; }
   const OpenLosses& losses() const { return losses_; }
@@ -54,6 +56,7 @@ class IncidentWatch {
   void RecordServed(Dataset dataset, Durability observed);
 
   Incidents incidents_;
+  bool is_split_ = false;
   OpenLosses losses_;
   std::optional<Durability> observed_;
   std::vector<std::string> transient_;

@@ -167,7 +167,7 @@ TEST(PiholeHousehold, TheAdviceForAMissingDatabaseRestoresBlocking) {
     ASSERT_EQ(home.After(2min), "ok");
     change(R"({"state": "gravity-missing"})");
     ASSERT_EQ(home.After(2min), "filtering_broken");
-    EXPECT_THAT(RowOf(home.Card(), "Do now"), HasSubstr("Then run pihole -g and pihole reloadlists"));
+    EXPECT_THAT(RowOf(home.Card(), "Do now"), HasSubstr("Then run `pihole -g` and `pihole reloadlists`"));
     change(R"({"run": "pihole -g"})");
     EXPECT_EQ(home.After(4min), "filtering_broken");
     change(R"({"run": "pihole reloadlists"})");

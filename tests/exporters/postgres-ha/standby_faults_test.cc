@@ -89,7 +89,7 @@ TEST(PausedReplay, IsResumedOnlyIfNothingElseCanHavePausedIt) {
     c.PauseReplay(doubt == "recovery target");
     EXPECT_THAT(c.Causes(), ElementsAre("pg2 replay_paused PostgresNeedsAttention")) << doubt;
     EXPECT_THAT(RowOf(c.Page().now, "Do now"),
-                testing::StartsWith(doubt.empty() ? "Run pg_wal_replay_resume()" : "Read in its log"))
+                testing::StartsWith(doubt.empty() ? "Run `pg_wal_replay_resume()`" : "Read in its log"))
         << doubt;
   }
 }

@@ -136,6 +136,10 @@ TEST(Recorded, SentinelFailoverHasNoOutageButTwoMasters) {
   EXPECT_NEAR(r.failover().unix_seconds, kOrigin + 1.097, 0.5);
   EXPECT_NEAR(r.Value("ha_split_brain_seconds_total"), 10.95, 0.5);
   ExpectLost(r, 1100, 57869, 10.98);
+  const auto events = EventsOfDeployment(r.deployment, {});
+  for (const std::string& text : {k1 + " and " + k3 + " accept writes at the same time: SPLIT BRAIN",
+                                  k3 + " is the only known master again"})
+    EXPECT_EQ(std::ranges::count(events, "mymaster: " + text, &Story::text), 1) << text;
 }
 
 // While there are two, what the old one would have to drop is told.
