@@ -16,6 +16,13 @@ std::string NameOfFailure(const Forecast& forecast) {
   return forecast.by == "part" ? forecast.gone : std::string(forecast.by) + " " + forecast.gone;
 }
 
+// Adds the row for an exception, unless the exporter has written one.
+void AddRowOfException(const Forecast& forecast, SurvivalCard& card) {
+  const std::string heading = "If " + NameOfFailure(forecast) + " fails";
+  if (std::ranges::none_of(card.rows, [&](auto& row) { return row.first == heading; }))
+    card.rows.emplace_back(heading, WhyAndRemedy(forecast));
+}
+
 }  // namespace
 
 SurvivalCard CardTitled(Survival survival, std::string title, CardRows rows, std::string runbook) {
@@ -72,13 +79,15 @@ SurvivalCard NextFailure(const std::vector<Forecast>& forecasts, const std::stri
 
 void NameExceptions(Report& report) {
   SurvivalCard& next = report.next;
-  if (report.forecasts.empty() || report.now.grade == Grade::kDown) return;  // All forecasts then say "down".
+  const auto is_exception = [](const Forecast& forecast) { return forecast.after > After::kTakesOver; };
+  const bool has_nothing_to_lose =
+      report.now.grade == Grade::kDown && std::ranges::all_of(report.forecasts, is_exception);
+  if (report.forecasts.empty() || has_nothing_to_lose) return;
   if (!next.has_general_title) return;
   std::vector<std::string> lost;
   std::vector<std::string> unknown;
   for (auto& forecast : report.forecasts)
-    if (forecast.after > After::kTakesOver)
-      (forecast.after == After::kUnknown ? unknown : lost).push_back(NameOfFailure(forecast));
+    if (is_exception(forecast)) (forecast.after == After::kUnknown ? unknown : lost).push_back(NameOfFailure(forecast));
   const bool has_exceptions = !lost.empty() || !unknown.empty();
   if (unknown.size() == report.forecasts.size() || (next.survival == Survival::kNo && lost.empty())) {
     next = CardFor(Survival::kUnknown, next.rows, next.runbook);
@@ -86,5 +95,8 @@ void NameExceptions(Report& report) {
     next.survival = Survival::kWithExceptions;
     next.title +=
         lost.empty() ? ", but perhaps not the loss of " + Joined(unknown) : ", but not the loss of " + Joined(lost);
+    for (const Forecast& forecast : report.forecasts)
+      if (is_exception(forecast) && (forecast.after != After::kUnknown || lost.empty()))
+        AddRowOfException(forecast, next);
   }
 }

@@ -159,6 +159,17 @@ TEST(Without, NamesTheMachineThatHostsEverything) {
   EXPECT_EQ(report.next.title, "It would survive the next failure, but not the loss of its machine");
   EXPECT_EQ(report.next.survival, Survival::kWithExceptions);
   EXPECT_EQ(report.next.grade, Grade::kGood);
+  EXPECT_EQ(report.next.rows, (CardRows{{"If its machine fails", "."}}));
+}
+
+TEST(Without, NamesTheExceptionWhileOnlyTheClientsAreDown) {
+  Report report;
+  report.now.grade = Grade::kDown;
+  report.next = CardFor(Survival::kYes);
+  report.forecasts = {{"postgres", "main", "part", "pg1", After::kTakesOver, "."},
+                      {"postgres", "main", "site", "home", After::kByHand, "."}};
+  NameExceptions(report);
+  EXPECT_EQ(report.next.survival, Survival::kWithExceptions);
 }
 
 }  // namespace without_test
