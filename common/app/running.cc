@@ -9,6 +9,7 @@
 #include <algorithm>
 #include <cerrno>
 #include <csignal>
+#include <ctime>
 #include <filesystem>
 #include <limits>
 #include <utility>
@@ -51,6 +52,12 @@ constexpr std::string_view kRunbooks = "/runbooks/";
 HttpResponse HtmlResponse(std::string page) { return {200, "text/html; charset=utf-8", std::move(page), PageHeaders()}; }
 HttpResponse OnlyBy(const std::string& methods) {
   return TextResponse(405, "use " + methods + "\n", "Allow: " + methods + "\r\n");
+}
+
+double ThreadCpuMilliseconds() {
+  timespec used{};
+  clock_gettime(CLOCK_THREAD_CPUTIME_ID, &used);
+  return static_cast<double>(used.tv_sec) * 1e3 + static_cast<double>(used.tv_nsec) / 1e6;
 }
 
 Deadline ScrapeDeadline(const HttpRequest& request) {
@@ -361,7 +368,14 @@ HttpResponse Running::Route(const HttpRequest& request) {
     const std::vector<PeerState> peers = is_brief ? std::vector<PeerState>() : peers_.Known();
     return {200, "application/json", ReportJson(reports, OwnState(reports, now), now, peers)};
   }
-  if (path == "/" || path == "/service") return StatusPage(request);
+  if (path == "/service/") return TextResponse(308, "", "Location: ../service\r\n");
+  if (path == "/" || path == "/service") {
+    // page.js updates a page less often if it is expensive.
+    const double before = ThreadCpuMilliseconds();
+    HttpResponse response = StatusPage(request);
+    response.headers += absl::StrFormat("Server-Timing: cpu;dur=%.1f\r\n", ThreadCpuMilliseconds() - before);
+    return response;
+  }
   return TextResponse(404, "not found\n");
 }
 

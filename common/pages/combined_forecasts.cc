@@ -8,94 +8,104 @@
 #include "absl/strings/str_format.h"
 
 #include "common/forecast/next_failure.h"
-#include "common/pages/html.h"
 #include "common/pages/report_parts.h"
+#include "common/pages/site_failure.h"
 #include "common/text/quantity.h"
+#include "common/text/strings.h"
 #include "common/verdict/words.h"
 
 namespace {
 
-// One failure, with its impact on all services that have a part in it.
-struct CombinedForecast {
-  std::string by;
-  std::string gone;
+std::vector<const ReportedForecast*> AffectedIn(const Selection& selection) {
+  std::vector<const ReportedForecast*> affected = WorstFirst(selection.forecasts);
+  std::erase_if(affected, [](auto* forecast) { return HasNoImpact(*forecast); });
+  return affected;
+}
+
+// "down up to 3 s, loses up to 1 s of writes".
+std::string OutcomeText(const ReportedForecast& forecast) {
+  std::string text = ImpactText(forecast);
+  if (forecast.harms_no_user) return text + ", but users are unaffected";
+  const bool fails_over = forecast.after == After::kTakesOver || forecast.after == After::kByHand;
+  if (forecast.lost_seconds > 0) text += ", loses up to " + RoundedUpInWords(*forecast.lost_seconds) + " of writes";
+  if (!forecast.lost_seconds && fails_over && IsDatabase(forecast)) text += ", data loss unknown";
+  if (forecast.after <= After::kTakesOver && !IsSafe(forecast).IsYes())
+    text += IsSafe(forecast).IsNo() ? ", misses an objective" : ", may miss an objective";
+  return text;
+}
+
+std::string OutcomeHtml(const std::string& text, bool is_safe) {
+  return is_safe ? Tag("b", text) : Tag("b class=bad", "\u26a0\ufe0e\u00a0" + text);
+}
+
+// `what` names the lines that are left out.
+std::string LinesHtml(std::vector<std::string> lines, const std::string& what) {
+  if (const std::size_t count = lines.size(); count > kItemsShown) {
+    lines.resize(kItemsShown);
+    lines.push_back(Quantity(count - kItemsShown, "more " + what, "more " + what + "s") + ".");
+  }
+  return Join(lines, "<br>");
+}
+
+std::string ReasonsHtml(const Selection& selection) {
+  std::vector<std::string> lines;
+  std::set<std::string> listed;  // Two exporters may watch one service.
+  for (const ReportedForecast* forecast : AffectedIn(selection)) {
+    const std::string sentence = ServiceText(*forecast) + ": " + WhyAndRemedy(*forecast);
+    if (listed.insert(sentence).second) lines.push_back(TextHtml(sentence));
+  }
+  if (!selection.gap.empty()) lines.push_back(TextHtml("Unknown: " + selection.gap + "."));
+  return LinesHtml(std::move(lines), "reason");
+}
+
+HtmlItem FailureRow(const MappedFailure& failure) {
+  const std::string extent = failure.by == "part" ? "" : " " + Tag("small", "the whole " + std::string(failure.by));
+  return {"<tr><th scope=row>" + TextHtml(failure.name) + extent + "</th><td>" + ImpactHtml(failure.selection) +
+              "</td><td>" + ReasonsHtml(failure.selection) + "</td></tr>\n",
+          !IsSafe(failure.selection).IsYes()};
+}
+
+auto RankOf(const MappedFailure& failure) {
+  const Tri is_safe = IsSafe(failure.selection);
   After worst = After::kWorks;
-  std::vector<std::string> impacts = {};  // A sentence for each affected service, worst first.
-  std::optional<double> seconds = {};
-  std::optional<double> lost_seconds = {};
-};
-
-std::vector<CombinedForecast> CombineForecasts(const std::vector<MappedForecast>& mapped) {
-  std::map<std::pair<std::string, std::string>, std::vector<const Forecast*>> together;
-  for (const MappedForecast& one : mapped) {
-    const Forecast& forecast = *one.forecast;
-    const std::string gone = forecast.by == "machine" ? one.machine
-                             : forecast.by == "site"  ? forecast.gone
-                                                      : PartOnMachine(forecast.gone, one.machine);
-    together[{std::string(forecast.by), gone}].push_back(&forecast);
-  }
-  std::vector<CombinedForecast> all;
-  for (auto& [failure, forecasts] : together) {
-    const auto& [by, gone] = failure;
-    CombinedForecast combined{by, gone};
-    std::stable_sort(forecasts.begin(), forecasts.end(), [](auto* a, auto* b) { return a->after > b->after; });
-    combined.worst = forecasts.at(0)->after;
-    std::set<std::string> listed;  // Two exporters may watch one service.
-    for (auto* forecast : forecasts) {
-      const std::string sentence = ScopeInWords(forecast->service, forecast->scope) + ": " + forecast->why;
-      const bool affected = forecast->after != After::kWorks || forecast->seconds > 0;
-      if (affected && listed.insert(sentence).second) combined.impacts.push_back(sentence);
-      combined.seconds = std::max(combined.seconds, forecast->seconds);
-      combined.lost_seconds = std::max(combined.lost_seconds, forecast->lost_seconds);
-    }
-    // The figures of the services that recover by themselves would understate the impact.
-    if (combined.worst > After::kTakesOver) combined.seconds = combined.lost_seconds = std::nullopt;
-    if (std::ranges::any_of(forecasts, [](auto* forecast) { return !forecast->lost_seconds; }))
-      combined.lost_seconds.reset();
-    all.push_back(std::move(combined));
-  }
-  const auto rank = [](const CombinedForecast& combined) {
-    return std::tuple(combined.worst, combined.by == "site", combined.by == "machine");
-  };
-  std::stable_sort(all.begin(), all.end(), [&](auto& a, auto& b) { return rank(a) > rank(b); });
-  return all;
-}
-
-// TextHtml() limits the length of a text, so each sentence is converted by itself.
-std::string ImpactsHtml(const std::vector<std::string>& impacts) {
-  if (impacts.empty()) return "No impact.";
-  std::string html;
-  for (std::size_t i = 0; i < impacts.size() && i < kItemsShown; ++i)
-    html += (i > 0 ? "<br>" : "") + TextHtml(impacts.at(i));
-  if (impacts.size() > kItemsShown)
-    html += "<br>" + Quantity(impacts.size() - kItemsShown, "more service is", "more services are") + " affected.";
-  return html;
-}
-
-HtmlItem CombinedForecastRow(const CombinedForecast& combined) {
-  const bool bad = combined.worst > After::kTakesOver;
-  const auto figure = [](std::optional<double> seconds, const std::string& column) {
-    return CellHtml({seconds > 0 ? RoundedUpInWords(*seconds) : ""}, column, 1);
-  };
-  const std::string extent = combined.by == "part" ? "" : " " + Tag("small", "the whole " + combined.by);
-  return {"<tr><th scope=row>" + TextHtml(combined.gone) + extent + (bad ? "</th><td class=bad>" : "</th><td>") +
-              ImpactsHtml(combined.impacts) + "</td>" + figure(combined.seconds, "Downtime") +
-              figure(combined.lost_seconds, "Data loss") + "</tr>\n",
-          bad};
+  for (const ReportedForecast& forecast : failure.selection.forecasts) worst = std::max(worst, forecast.after);
+  return std::tuple(is_safe.IsNo(), is_safe.IsUnknown(), worst, failure.by == "site", failure.by == "machine");
 }
 
 }  // namespace
 
-std::string CombinedForecastsHtml(const std::vector<MappedForecast>& mapped) {
+std::string ImpactHtml(const Selection& selection) {
+  std::vector<std::string> outcomes;  // As HTML, worst first.
+  std::map<std::string, std::set<std::string>> services;
+  for (const ReportedForecast* forecast : AffectedIn(selection)) {
+    const auto [entry, is_new] = services.try_emplace(OutcomeHtml(OutcomeText(*forecast), IsSafe(*forecast).IsYes()));
+    if (is_new) outcomes.push_back(entry->first);
+    entry->second.insert(ServiceText(*forecast));
+  }
+  std::vector<std::string> lines;
+  for (const std::string& outcome : outcomes) {
+    const std::set<std::string>& names = services.at(outcome);
+    lines.push_back(outcome + " " + Tag("small", Joined({names.begin(), names.end()})));
+  }
+  const std::string known = LinesHtml(std::move(lines), "outcome");
+  const std::string unknown = OutcomeHtml("unknown", false);
+  if (selection.gap.empty() || services.contains(unknown)) return known.empty() ? Tag("b", "no impact") : known;
+  return known.empty() ? unknown : known + "<br>" + unknown + " " + Tag("small", "other services");
+}
+
+std::string CombinedForecastsHtml(const std::vector<MappedFailure>& failures) {
+  if (failures.empty()) return "";
+  std::vector<const MappedFailure*> sorted;
+  for (const MappedFailure& failure : failures) sorted.push_back(&failure);
+  std::ranges::stable_sort(sorted, std::greater(), [](auto* failure) { return RankOf(*failure); });
   std::vector<HtmlItem> rows;
-  for (const CombinedForecast& combined : CombineForecasts(mapped)) rows.push_back(CombinedForecastRow(combined));
-  if (rows.empty()) return "";
-  const auto bad = std::count_if(rows.begin(), rows.end(), [](auto& row) { return row.bad; });
-  const std::string summary = bad == 0 ? "None of these failures needs manual action."
-                                       : absl::StrFormat("%d of %s would need manual action or cannot be predicted.",
-                                                         bad, Quantity(rows.size(), "failure", "failures"));
+  for (const MappedFailure* failure : sorted) rows.push_back(FailureRow(*failure));
+  const auto bad = std::ranges::count(rows, true, &HtmlItem::bad);
+  const std::string summary =
+      bad == 0 ? "Each of these failures would be survived within the objectives."
+               : absl::StrFormat("%d of %s would need manual action, miss an objective, or cannot be predicted.", bad,
+                                 Quantity(rows.size(), "failure", "failures"));
   return "<section><details id=forecasts>" + Tag("summary", "What if one machine, site or part fails? " + summary) +
-         ItemsHtml(std::move(rows), "more forecasts", TableBegin({"If this fails", "Impact", "Downtime", "Data loss"}),
-                   kTableEnd) +
+         ItemsHtml(std::move(rows), "more forecasts", TableBegin({"If this fails", "Impact", "Why"}), kTableEnd) +
          "</details></section>\n";
 }

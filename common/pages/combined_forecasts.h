@@ -4,6 +4,9 @@
 
 #include "common/pages/mapped_forecasts.h"
 
+// The impact of one failure, with a line for each outcome and the services that have it. The map and its table show it.
+std::string ImpactHtml(const Selection& selection);
+
 // Renders the table on /service that says what the loss of each machine, site or part would mean for all services.
 // Returns "" if there is no forecast.
-std::string CombinedForecastsHtml(const std::vector<MappedForecast>& mapped);
+std::string CombinedForecastsHtml(const std::vector<MappedFailure>& failures);

@@ -31,7 +31,7 @@ ReportCell DowntimeCell(const Forecast& forecast, const Now& now) {
   if (!forecast.seconds) return {forecast.after == After::kTakesOver ? "never measured" : ""};
   if (forecast.after == After::kWorks && *forecast.seconds == 0) return {""};
   const auto& measured = forecast.measured_unix_seconds;
-  return {RoundedInWords(*forecast.seconds), false,
+  return {RoundedUpInWords(*forecast.seconds), false,
           measured ? "as measured " + AgoText(*measured, now) : "by the current timeouts"};
 }
 
@@ -87,7 +87,8 @@ std::string ChecklistPage(const std::vector<Report>& reports, const ExporterStat
   for (const Report& report : reports)
     for (const Forecast* forecast : WorstForecastsFirst(report)) checklists += ChecklistHtml(*forecast);
   if (checklists.empty()) checklists = Tag("p", "This exporter has no forecasts.");
-  return PageHead(title) + "<body>\n<header>" + Tag("b", exporter.program) + "<span>UTC " +
-         TimeHtml(now.unix_seconds, now) + "</span><a href=\"./\">Status</a></header>\n<main>\n" + Tag("h1", title) +
-         checklists + "</main>\n" + PageEnd();
+  return LivePageHead({Grade::kUnknown, title, "", {}, ""}, false, "explain") + "<header>" +
+         Tag("b", exporter.program) + "<span>UTC " + TimeHtml(now.unix_seconds, now) +
+         "</span><a href=\"./\">Status</a></header>\n<main>\n" + Tag("h1", title) + checklists + "</main>\n" +
+         PageEnd();
 }

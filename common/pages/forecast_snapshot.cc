@@ -47,6 +47,16 @@ std::string ServiceText(const ReportedForecast& forecast) {
   return name + (forecast.environment.empty() ? "" : " (" + forecast.environment + ")");
 }
 
+void DoubtDuringOutage(Forecast& forecast) {
+  // The outage of one check or backup says nothing about the others in its report.
+  if (forecast.after > After::kTakesOver || forecast.service == "site" || forecast.service == "backup") return;
+  forecast.after = After::kUnknown;
+  forecast.why = "Its exporter reports an outage, and a further failure may delay the recovery.";
+  forecast.remedy = "Restore the service first.";
+  forecast.seconds = forecast.measured_unix_seconds = forecast.lost_seconds = std::nullopt;
+  if (forecast.within_objectives == true) forecast.within_objectives.reset();
+}
+
 void AddReports(const std::string& url, PeerReports reports, Snapshot& snapshot) {
   snapshot.reporters.push_back(ReporterAt(url, reports));
   if (reports.reports.empty()) snapshot.gaps.push_back(url + " reports no service");
@@ -65,6 +75,8 @@ void AddReports(const std::string& url, PeerReports reports, Snapshot& snapshot)
       ReportedForecast reported{forecast, reports.host};
       if (forecast.by == "machine") reported.addresses = reports.machines[forecast.gone];
       reported.service_is_healthy = report.now.grade == Grade::kGood;
+      reported.is_first_hand = true;
+      if (report.now.grade == Grade::kDown) DoubtDuringOutage(reported);
       snapshot.forecasts.push_back(std::move(reported));
     }
     snapshot.services.push_back(std::move(report));

@@ -14,6 +14,7 @@ struct ReportedForecast : Forecast {
   bool stale = false;                       // Prometheus had this forecast, but no longer receives it.
   std::string machine_name = {};            // The declared machine of a machine or part, as the user wrote it.
   bool service_is_healthy = false;          // Its status is good now. Only an exporter reports that.
+  bool is_first_hand = false;               // It comes from its exporter, and not from Prometheus or a peer.
   bool harms_no_user = false;  // The service stops, but it is a standby site's own. See standby_services.h.
 };
 
@@ -31,6 +32,10 @@ struct Snapshot {
 
 // "postgres orders", "DNS" or "the public name".
 std::string ServiceText(const ReportedForecast& forecast);
+
+// No failure is harmless to a service that has an outage, although its servers may pass all their checks: it may hit
+// the server that is about to take over. This makes such a forecast unknown.
+void DoubtDuringOutage(Forecast& forecast);
 
 // Adds the /report of the exporter at `url`.
 void AddReports(const std::string& url, PeerReports reports, Snapshot& snapshot);

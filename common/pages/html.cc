@@ -17,6 +17,15 @@ constexpr char kStyle[] =
     "header,footer{display:flex;line-height:1.9;flex-wrap:wrap;gap:0 1rem;color:var(--dim);"
     "font-size:.875rem}\n"
     "header b{margin-right:auto}\n"
+    "#age{position:sticky;top:0;z-index:1;padding:.4rem 1rem;background:var(--unkbg);color:#fff;font-weight:600}\n"
+    ".scripted #age:empty{display:none}\n"
+    ".expired main{filter:grayscale(1);opacity:.75}\n"
+    // Without the script, a page whose reload hangs expires by an animation.
+    "html:not(.scripted) #age{position:fixed;inset:0 0 auto;visibility:hidden;animation:appear 0s 30s forwards}\n"
+    "html:not(.scripted) #age::before{content:\"This page is out of date. Reload it.\"}\n"
+    "html:not(.scripted) #age~main{animation:expire 0s 30s forwards}\n"
+    "@keyframes appear{to{visibility:visible}}\n"
+    "@keyframes expire{to{filter:grayscale(1);opacity:.75}}\n"
     "footer{margin-top:1.5rem}\n"
     "a{color:inherit;text-underline-offset:.15em}\n"
     "h1,h2,p,ul,dl,dd{margin:0;padding:0}\n"
@@ -61,9 +70,16 @@ constexpr char kStyle[] =
     ".map .hit{border:3px dashed var(--bad)}\n"
     ".map p{display:grid;grid-template-columns:1rem 5fr 4fr 3fr;gap:.4rem;overflow-wrap:anywhere}\n"
     ".map .affected{margin:0 -.3rem;padding:.1rem .3rem;background:var(--bad);color:var(--bg);font-weight:600}\n"
-    ".loss small{display:inline}\n"
+    ".map .silent,.gap{color:var(--dim)}\n"
+    ".map h3.affected{margin:0;padding:.1rem .4rem}\n"
+    ".map>:has(>.affected) article{border-color:var(--bad)}\n"
+    ".gap{margin-top:.6rem}\n"
+    ".loss{display:grid;grid-template-columns:max-content 1fr;gap:.4rem}\n"
+    ".loss small,#forecasts td small{display:inline-block}\n"
+    "#forecasts th:first-child{width:11rem}\n"
+    "#forecasts td:nth-child(2){width:20rem}\n"
     // On a phone, a row still fits on one line, and the affected machines come first.
-    "@media(max-width:32rem){.map p{font-size:.85rem}.map .hit,.map>:has(.hit){order:-1}}\n"
+    "@media(max-width:32rem){.map p{font-size:.85rem}.map .hit,.map>:has(.hit,.affected){order:-1}}\n"
     ".map article .loss{margin-top:.3rem;padding-top:.3rem;border-top:1px solid var(--line)}\n"
     ".boxes>details{grid-column:1/-1}\n"
     ".boxes>details article{margin-top:.6rem}\n"
@@ -82,6 +98,8 @@ constexpr char kStyle[] =
     "th:first-child{width:auto;grid-row:1/9}\n"
     "small{display:block}\n"
     "td{grid-column:2}\n"
+    "#forecasts tr,#forecasts td{display:block}\n"
+    "#forecasts td:nth-child(2){width:auto}\n"
     "td:empty{display:none}\n"
     "td[data-k]::before{content:attr(data-k) \": \";color:var(--dim);font-weight:400}\n"
     ".day li{grid-template-columns:minmax(8rem,1fr) fit-content(13rem)}\n"
@@ -98,17 +116,22 @@ constexpr char kStyle[] =
     ".names li{display:grid;grid-template-columns:19rem 1fr;gap:0 1rem;padding:.3rem 0;border-bottom:1px solid "
     "var(--line)}\n"
     ".names p{margin:0}\n"
+    ".text thead{display:table-header-group}\n"
     ".text tr{display:table-row}\n"
     ".text td,.text th{display:table-cell;min-width:0;padding:.3rem .8rem .3rem 0;border-bottom:1px solid "
     "var(--line)}\n"
     ".text th:first-child{width:auto}\n"
+    "@media(min-width:44.01em){.runbook td{overflow-wrap:normal}}\n"
     "code{padding:.1em .3em;border-radius:.2rem;background:color-mix(in srgb,var(--dim) "
     "16%,transparent);font-size:.9em}\n"
     // A long command wraps, so that it is fully visible and can be copied without line breaks.
     "pre{padding:.6rem .8rem;border-radius:.3rem;background:color-mix(in srgb,var(--dim) "
     "16%,transparent);white-space:pre-wrap}\n"
     "pre code{padding:0;background:none}\n"
-    "@media(max-width:44em){.text h1{font-size:1.25rem}.names li{display:block}}\n";
+    "@media(max-width:44em){.text h1{font-size:1.25rem}.names li{display:block}\n"
+    // On a phone, each cell has a line of its own, which begins with the heading of its column.
+    ".runbook td code{display:inline-block;max-width:100%;overflow:auto;overflow-wrap:normal;vertical-align:bottom}\n"
+    ".runbook thead{display:none}.runbook tr{display:block}.runbook td{display:block;padding:0;border:0}}\n";
 
 // Returns the hash by which a Content-Security-Policy allows inline content.
 std::string DigestOf(std::string_view text) {
@@ -132,9 +155,10 @@ std::string PageHead(std::string_view title, std::string_view more) {
 std::string PageEnd() { return "<script>" + std::string(kPageScript) + "</script></body></html>\n"; }
 
 const std::string& PageHeaders() {
-  static const auto* headers = new std::string("Content-Security-Policy: default-src 'none'; style-src " +
-                                               DigestOf(kStyle) + "; script-src " + DigestOf(kPageScript) +
-                                               "; img-src data:; base-uri 'none'; form-action 'none'; frame-ancestors "
-                                               "'none'\r\nReferrer-Policy: same-origin\r\n");
+  static const auto* headers =
+      new std::string("Content-Security-Policy: default-src 'none'; style-src " + DigestOf(kStyle) + "; script-src " +
+                      DigestOf(kPageScript) +
+                      "; img-src data:; connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors "
+                      "'none'\r\nReferrer-Policy: same-origin\r\nCache-Control: no-store\r\n");
   return *headers;
 }

@@ -3,7 +3,7 @@
 #include <string_view>
 
 // The frame of all pages of an exporter: their style, one small script (page.js), and a policy under which a browser
-// loads and runs nothing else, whatever a name from outside contains.
+// runs nothing else and loads only from the exporter, whatever a name from outside contains.
 
 extern const std::string_view kPageScript;  // The text of page.js.
 

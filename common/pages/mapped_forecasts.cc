@@ -4,8 +4,22 @@
 #include <set>
 
 #include "common/endpoint/machines.h"
+#include "common/pages/placement.h"
 
 namespace {
+
+// Each answer reads all forecasts, and a peer decides how many there are.
+constexpr std::size_t kMaxForecasts = 10'000;
+constexpr std::size_t kMaxForecastsRead = 4'000'000;
+
+const std::vector<Report>& LastReportsOf(const Reporter& reporter) {
+  return reporter.responds || !reporter.response ? reporter.reports : reporter.response->reports;
+}
+
+std::string HostIn(const Forecast& forecast, const Reporter& reporter) {
+  const std::string& host = forecast.by == "machine" ? forecast.gone : forecast.machine;
+  return host == "localhost" ? reporter.host : host;
+}
 
 // Gives each machine one name, because one exporter may call it db1, another db1.example.org and a third 10.0.0.1.
 // Container names and networks repeat on each host, so equal addresses are not always one machine.
@@ -23,8 +37,7 @@ class MachineLabels {
   }
   // Returns "" for a site, and for a part whose machine is unknown.
   std::string Of(const Forecast& forecast, const Reporter& reporter) const {
-    std::string host = forecast.by == "machine" ? forecast.gone : forecast.machine;
-    if (host == "localhost") host = reporter.host;
+    const std::string host = HostIn(forecast, reporter);
     if (const DeclaredMachine* machine = declared_.Find(host))
       return labels_.contains(machine->name) ? labels_.at(machine->name) : machine->written_name;
     if (ambiguous_.contains(host)) return host + " (" + (forecast.site.empty() ? reporter.host : forecast.site) + ")";
@@ -36,7 +49,7 @@ class MachineLabels {
   void AddHostsOfSeveralSites(const std::vector<Reporter>& reporters) {
     std::map<std::pair<std::string, std::string>, std::pair<std::string, const Reporter*>> first_seen;
     for (auto& reporter : reporters)
-      for (auto& report : reporter.reports)
+      for (auto& report : LastReportsOf(reporter))
         for (auto& forecast : report.forecasts) {
           if (forecast.by != "machine" || forecast.site.empty()) continue;
           const auto& [site, observer] =
@@ -61,15 +74,76 @@ class MachineLabels {
   std::map<std::string, std::string> labels_;  // By name and by address.
 };
 
+// An exporter that is silent may have moved its servers since its last response, so it leaves a gap everywhere.
+Snapshot SnapshotOf(const std::vector<Reporter>& reporters) {
+  Snapshot snapshot;
+  for (const Reporter& reporter : reporters) {
+    if (reporter.responds) {
+      AddReports(reporter.program, *reporter.response, snapshot);
+      continue;
+    }
+    snapshot.gaps.push_back(reporter.reports.at(0).now.title + ", so its services may run anywhere");
+    if (!reporter.response) continue;
+    for (Forecast& forecast : WhereaboutsOf(*reporter.response)) {
+      forecast.why = "Its exporter does not respond.";
+      snapshot.peer_forecasts.push_back(std::move(forecast));
+    }
+  }
+  AddServicesOfPeers(snapshot);
+  return snapshot;
+}
+
+// Two sites may each have a pg1, so parts are told apart by their machines.
+void AddFailuresOfParts(const PlacedSnapshot& snapshot, std::vector<MappedFailure>& failures) {
+  std::map<std::string, Selection> parts;
+  for (const ReportedForecast& part : snapshot.forecasts) {
+    if (part.by != "part") continue;
+    const std::string machine = part.machine_name.empty() ? HostOf(part) : part.machine_name;
+    parts[PartOnMachine(part.gone, machine)].forecasts.push_back(part);
+  }
+  for (auto& [name, selection] : parts) {
+    ApplyDependencies(selection.forecasts);
+    if (!snapshot.gaps.empty()) selection.gap = snapshot.gaps.at(0);
+    failures.push_back({"part", name, std::move(selection)});
+  }
+}
+
 }  // namespace
 
 std::vector<MappedForecast> MappedForecastsOf(const std::vector<Reporter>& reporters) {
   const MachineLabels labels(reporters);
   std::vector<MappedForecast> mapped;
   for (auto& reporter : reporters)
-    for (auto& report : reporter.reports)
-      for (auto& forecast : report.forecasts) {
-        mapped.push_back({&forecast, labels.Of(forecast, reporter), report.now.grade == Grade::kDown});
-      }
+    for (auto& report : LastReportsOf(reporter))
+      for (auto& forecast : report.forecasts)
+        mapped.push_back({.forecast = &forecast,
+                          .machine = labels.Of(forecast, reporter),
+                          .host = HostIn(forecast, reporter),
+                          .service_is_down = report.now.grade == Grade::kDown,
+                          .is_current = reporter.responds});
   return mapped;
+}
+
+std::vector<MappedFailure> FailuresOf(const std::vector<Reporter>& reporters,
+                                      const std::vector<MappedForecast>& mapped) {
+  // Each machine is asked for by a name that a responding exporter uses, if there is one.
+  std::map<std::pair<std::string_view, std::string>, std::string> questions;
+  for (const bool is_current : {true, false})
+    for (const MappedForecast& one : mapped) {
+      if (one.is_current != is_current) continue;
+      if (one.forecast->by == "site") questions.try_emplace({"site", one.forecast->gone}, one.forecast->gone);
+      if (!one.machine.empty()) questions.try_emplace({"machine", one.machine}, one.host);
+    }
+  const bool is_too_large = mapped.size() > kMaxForecasts || mapped.size() * questions.size() > kMaxForecastsRead;
+  const PlacedSnapshot snapshot(is_too_large ? Snapshot() : SnapshotOf(reporters));
+  const Selection unanswered{{}, "this page cannot combine so many forecasts; use sentinelctl whatif"};
+  std::vector<MappedFailure> failures;
+  for (auto& [failure, host] : questions) {
+    const auto& [by, label] = failure;
+    const DeclaredMachine* machine = by == "machine" ? snapshot.declared.Find(host) : nullptr;
+    const std::string& name = machine != nullptr ? machine->written_name : host;
+    failures.push_back({by, label, is_too_large ? unanswered : SelectForecasts(snapshot, name)});
+  }
+  AddFailuresOfParts(snapshot, failures);
+  return failures;
 }

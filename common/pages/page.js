@@ -1,44 +1,245 @@
 // Every page of the exporter includes this script, but is complete without it. The script
-// - keeps sections expanded or collapsed when the page reloads,
+// - updates a status page in place, and turns it grey once it is too old,
+// - keeps sections expanded or collapsed when the page updates or reloads,
 // - adds the reader's local time to each time of day.
 "use strict";
 (() => {
-  /** Identifies a section by its id, or else by its card. @param {HTMLElement} section */
-  const keyOf = (section) => {
-    const around = section.parentElement.closest("details[id],main");
-    const cards = [...around.querySelectorAll(".card")];
-    return location.pathname + "#" + (section.id || around.id + "/" + cards.indexOf(section.closest(".card")));
-  };
-  /** @type {Storage | undefined} */
-  let storage;
+  const INTERVAL_MS = 2000;
+  const HIDDEN_INTERVAL_MS = 15000; // The tab of a hidden page still shows its title and icon.
+  const MAX_INTERVAL_MS = 30000;
+  const INTERVAL_PER_CPU_TIME = 150; // With compression, a page then takes less than 1 % of a core.
+  const MISSED_UPDATES = 5;
+  const TICK_MS = 250;
+
+  /**
+   * Whether the reader has expanded or collapsed a section, by its key.
+   * @type {Map<string, boolean>}
+   */
+  let choices = new Map();
   try {
-    storage = window.sessionStorage;
+    choices = new Map(JSON.parse(sessionStorage.getItem(location.pathname) ?? "[]"));
   } catch {
-    // Without storage, the sections keep their default state.
+    // Without storage, a reload forgets the choices.
   }
-  for (const section of document.querySelectorAll("details")) {
-    const was = storage && storage.getItem(keyOf(section));
-    if (was) section.open = was === "open";
-    // The handler runs before the click toggles the section.
-    section.firstElementChild.addEventListener("click", () => {
-      if (storage) storage.setItem(keyOf(section), section.open ? "closed" : "open");
-    });
-  }
+
+  /**
+   * Identifies a section by its report, and by its id or else its card.
+   * @param {Element} section
+   */
+  const keyOf = (section) => {
+    const report = section.parentElement?.closest("details[id^=r]");
+    if (section.id) return `${report?.id}/${section.id}`;
+    const cards = [...(report ?? section.ownerDocument).querySelectorAll(".card")];
+    return `${report?.id}/${cards.findIndex((card) => card.contains(section))}`;
+  };
+
+  /**
+   * Records a click on a section, before the browser toggles it.
+   * @param {MouseEvent} event
+   */
+  const recordChoice = (event) => {
+    const section = event.target instanceof Element ? event.target.closest("summary")?.closest("details") : null;
+    if (!section) return;
+    choices.set(keyOf(section), !section.open);
+    try {
+      sessionStorage.setItem(location.pathname, JSON.stringify([...choices]));
+    } catch {
+      // The choice lasts until the page reloads.
+    }
+  };
 
   /** Expands the sections around the target of a link. */
   const reveal = () => {
     for (let at = document.getElementById(location.hash.slice(1)); at; at = at.parentElement)
-      if (at.tagName === "DETAILS") at.open = true;
+      if (at instanceof HTMLDetailsElement) at.open = true;
   };
-  window.addEventListener("hashchange", reveal);
-  reveal();
 
-  for (const time of document.querySelectorAll("time")) {
-    const date = new Date(time.dateTime);
-    if (date.getTimezoneOffset() === 0) continue;
-    const local = document.createElement("small");
-    const clock = date.toLocaleTimeString([], { hour: "2-digit", minute: "2-digit", hourCycle: "h23" });
-    local.textContent = "\u00a0(" + clock + " local)";
-    time.after(local);
-  }
+  const localClock = new Intl.DateTimeFormat([], { hour: "2-digit", minute: "2-digit", hourCycle: "h23" });
+
+  /**
+   * Applies the reader's choices and time zone to a page from the exporter.
+   * @param {Document} page
+   * @param {Set<string>} expanded The keys of the sections that are expanded now, and stay so.
+   */
+  const prepare = (page, expanded) => {
+    // Inner sections come first, because an expanded one may have moved into a collapsed one.
+    for (const section of [...page.querySelectorAll("details")].reverse()) {
+      const key = keyOf(section);
+      const isWanted = choices.get(key) ?? (section.open || section.querySelector("details[open]") !== null);
+      section.open = expanded.has(key) || isWanted;
+    }
+    for (const time of page.querySelectorAll("time")) {
+      const date = new Date(time.dateTime);
+      if (date.getTimezoneOffset() === 0) continue;
+      const local = page.createElement("small");
+      local.textContent = `\u00a0(${localClock.format(date)} local)`;
+      time.after(local);
+    }
+  };
+
+  /**
+   * Recognises a node in the next version of the page, even if others were inserted before it.
+   * @param {Node} node
+   */
+  const identityOf = (node) => {
+    if (!(node instanceof Element)) return node.nodeName;
+    const heading = ":scope>:is(h1,h2,h3,h4,th),li:scope>b,li:scope>div>time";
+    const label = node.matches("dt") ? node : node.matches("dd") ? node.previousElementSibling : node.querySelector(heading);
+    return `${node.nodeName} ${node.id || node.getAttribute("href") || label?.textContent}`;
+  };
+
+  /**
+   * Replaces only the words that differ, so that a selection of the others stays.
+   * @param {Text} shown
+   * @param {string} text
+   */
+  const updateText = (shown, text) => {
+    const old = shown.data;
+    const shorter = Math.min(old.length, text.length);
+    let head = 0;
+    while (head < shorter && old[head] === text[head]) ++head;
+    let tail = 0;
+    while (head + tail < shorter && old[old.length - 1 - tail] === text[text.length - 1 - tail]) ++tail;
+    shown.replaceData(head, old.length - head - tail, text.slice(head, text.length - tail));
+  };
+
+  /**
+   * Makes `shown` equal to `next`, and keeps as many of its nodes as possible.
+   * @param {Node} shown
+   * @param {Node} next
+   */
+  const updateNode = (shown, next) => {
+    if (shown.isEqualNode(next)) return;
+    if (shown instanceof Text) updateText(shown, next.nodeValue ?? "");
+    if (!(shown instanceof Element && next instanceof Element)) return;
+    for (const name of shown.getAttributeNames()) if (!next.hasAttribute(name)) shown.removeAttribute(name);
+    for (const { name, value } of next.attributes) if (shown.getAttribute(name) !== value) shown.setAttribute(name, value);
+
+    /** @type {Map<string, ChildNode[]>} */
+    const spare = new Map();
+    for (const child of shown.childNodes) {
+      const identity = identityOf(child);
+      if (!spare.get(identity)?.push(child)) spare.set(identity, [child]);
+    }
+    const pairs = [...next.childNodes].map((child) => ({ child, kept: spare.get(identityOf(child))?.shift() }));
+    for (const child of [...spare.values()].flat()) child.remove();
+    // Moving an element would drop its focus and selection, so the blanks between the elements move instead.
+    let position = shown.firstChild;
+    for (const { child, kept } of pairs) {
+      while (kept instanceof Element && position instanceof Text) {
+        const blank = position;
+        position = position.nextSibling;
+        blank.remove();
+      }
+      if (kept) updateNode(kept, child);
+      if (kept && kept === position) position = position.nextSibling;
+      else shown.insertBefore(kept ?? child, position);
+    }
+  };
+
+  /** @param {Document} next */
+  const show = (next) => {
+    const focused = document.activeElement;
+    prepare(next, new Set([...document.querySelectorAll("details[open]")].map(keyOf)));
+    for (const part of ["header", "main", "footer"]) {
+      const [shown, wanted] = [document.querySelector(part), next.querySelector(part)];
+      if (shown && wanted) updateNode(shown, wanted);
+    }
+    if (focused instanceof HTMLElement && focused !== document.activeElement) focused.focus({ preventScroll: true });
+  };
+
+  /** @param {number} milliseconds */
+  const inWords = (milliseconds) => {
+    const seconds = Math.floor(milliseconds / 1000);
+    if (seconds < 120) return `${seconds} s`;
+    const minutes = Math.floor(seconds / 60);
+    return minutes < 120 ? `${minutes} min` : `${Math.floor(minutes / 60)} h`;
+  };
+
+  /** Returns a function for the milliseconds since now. One clock may be set back, and the other stops in standby. */
+  const stopwatch = () => {
+    const [wall, steady] = [Date.now(), performance.now()];
+    return () => Math.max(Date.now() - wall, performance.now() - steady);
+  };
+
+  /** @param {Document} page */
+  const headlineOf = (page) => ({
+    title: page.title,
+    icon: page.querySelector("link[rel=icon]")?.getAttribute("href") ?? "",
+    time: page.querySelector("header time")?.getAttribute("datetime"),
+  });
+
+  /** @param {Document} page */
+  const codeOf = (page) => [page.querySelector("style")?.textContent, page.querySelector("#age~script")?.textContent].join();
+
+  /**
+   * Keeps a status page up to date, or else says that it is not.
+   * @param {HTMLElement} notice
+   * @param {HTMLLinkElement} icon
+   */
+  const keepLive = (notice, icon) => {
+    const isPaused = "paused" in notice.dataset;
+    const code = codeOf(document);
+    let headline = headlineOf(document);
+    let age = stopwatch();
+    let sinceRequest = age;
+    let isRequesting = false;
+    let visibleInterval = INTERVAL_MS;
+    const interval = () => Math.max(visibleInterval, document.hidden && !isPaused ? HIDDEN_INTERVAL_MS : 0);
+
+    const showAge = () => {
+      const isExpired = age() > MISSED_UPDATES * interval();
+      const state = `This page is ${inWords(age())} old.`;
+      const text = isPaused ? `Paused. ${state}` : isExpired ? `No update has arrived. ${state}` : "";
+      const title = isExpired ? `Out of date (${inWords(age())}): ${headline.title}` : headline.title;
+      const image = (isExpired && icon.dataset.expired) || headline.icon;
+      document.documentElement.classList.toggle("expired", isExpired);
+      if (notice.textContent !== text) notice.textContent = text;
+      if (document.title !== title) document.title = title;
+      if (icon.getAttribute("href") !== image) icon.href = image;
+    };
+
+    const update = async () => {
+      // Unlike a relative URL, this one has no user and password, which fetch() would reject.
+      const url = location.origin + location.pathname + location.search;
+      const abort = new AbortController();
+      setTimeout(() => abort.abort(), MISSED_UPDATES * interval());
+      const response = await fetch(url, { cache: "no-store", signal: abort.signal });
+      const next = new DOMParser().parseFromString(await response.text(), "text/html");
+      // A proxy may respond with an error, a login form, or a copy from its cache.
+      const isNews = response.ok && next.getElementById("age") && headlineOf(next).time !== headline.time;
+      if (!isNews) return;
+      if (codeOf(next) !== code) return location.reload(); // The exporter was upgraded.
+      headline = headlineOf(next);
+      show(next);
+      age = sinceRequest;
+      const cpuTime = Number(response.headers.get("Server-Timing")?.match(/cpu;dur=([\d.]+)/)?.[1] ?? 0);
+      visibleInterval = Math.min(Math.max(INTERVAL_MS, INTERVAL_PER_CPU_TIME * cpuTime), MAX_INTERVAL_MS);
+    };
+
+    const tick = () => {
+      showAge();
+      if (isPaused || isRequesting || sinceRequest() < interval()) return;
+      isRequesting = true;
+      sinceRequest = stopwatch();
+      update()
+        .catch(() => {}) // The age of the page shows the failure.
+        .finally(() => {
+          isRequesting = false;
+          showAge();
+        });
+    };
+    setInterval(tick, TICK_MS);
+    document.addEventListener("visibilitychange", tick);
+    showAge();
+    document.documentElement.classList.add("scripted");
+  };
+
+  prepare(document, new Set());
+  reveal();
+  document.addEventListener("click", recordChoice);
+  window.addEventListener("hashchange", reveal);
+  const notice = document.getElementById("age");
+  const icon = document.querySelector("link[rel=icon]");
+  if (notice && icon instanceof HTMLLinkElement) keepLive(notice, icon);
 })();

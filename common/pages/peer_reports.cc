@@ -161,6 +161,22 @@ absl::StatusOr<PeerReports> ReadReportJson(std::string_view text) {
   return peer;
 }
 
+std::vector<Forecast> WhereaboutsOf(const PeerReports& peer) {
+  std::vector<Forecast> all;
+  for (const Report& report : peer.reports)
+    for (const Forecast& forecast : report.forecasts) {
+      // A backup folder is the only part that no forecast for a machine covers.
+      const bool is_folder = forecast.service == "backup" && forecast.machine.empty();
+      if (forecast.by == "part" && !is_folder) continue;
+      all.push_back({.service = forecast.service,
+                     .scope = forecast.scope,
+                     .by = forecast.by,
+                     .gone = forecast.gone == "localhost" ? peer.host : forecast.gone,
+                     .site = forecast.site});
+    }
+  return all;
+}
+
 Report UnmatchedReport(const std::vector<Unmatched>& unmatched) {
   constexpr std::size_t kMaxRows = 10;
   Report report;

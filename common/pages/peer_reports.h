@@ -29,6 +29,10 @@ struct PeerReports {
 // characters, which a terminal would obey, and reads an unknown grade or impact as kUnknown.
 absl::StatusOr<PeerReports> ReadReportJson(std::string_view text);
 
+// What is passed on of a peer's report: on which machines and sites its services have servers. All outcomes are
+// unknown.
+std::vector<Forecast> WhereaboutsOf(const PeerReports& peer);
+
 // Presents these entries like a service, for the pages and for sentinelctl status.
 Report UnmatchedReport(const std::vector<Unmatched>& unmatched);
 

@@ -65,9 +65,8 @@ bool IsDispensable(const ReportedForecast& folder, const ServiceForecasts& suspe
 // Only the backup exporter itself has all the facts, which Prometheus and its peers lack.
 std::string FolderRemedy(const ReportedForecast& folder, const std::string& remedy) {
   if (folder.gone == "repository") return "; name its machine under the backup's key stored_on";
-  return "; " + (folder.preconditions.empty()
-                     ? "name backup-status and the other exporters with --exporter, without --prometheus"
-                     : remedy);
+  if (folder.is_first_hand) return "; " + remedy;
+  return "; name backup-status and the other exporters with --exporter, without --prometheus";
 }
 
 bool DeclaresMachines(const Snapshot& snapshot) {
@@ -112,6 +111,7 @@ MachineIndex PlaceForecasts(Snapshot& snapshot) {
 
 std::string SharedAddressGap(const Snapshot& snapshot, const std::string& name,
                              const std::vector<ReportedForecast>& selected) {
+  if (std::ranges::count(snapshot.unmatched, Unmatched::kMachineSharesAddress, &Unmatched::kind) == 0) return "";
   const std::string wanted = NormalHost(name);
   std::set<std::string> machines = {wanted};
   for (const ReportedForecast& forecast : selected)
@@ -197,6 +197,7 @@ std::string LeftOutGap(const Snapshot& snapshot, const std::vector<ReportedForec
 }
 
 std::string FolderGap(const Snapshot& snapshot, const std::vector<ReportedForecast>& selected) {
+  if (std::ranges::none_of(snapshot.forecasts, IsFolder)) return "";
   const std::vector<ServiceForecasts> views = ForecastsByService(snapshot);
   std::set<std::string> hosts;
   std::set<std::string> sites;

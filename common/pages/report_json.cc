@@ -50,16 +50,13 @@ void AddPeers(const std::vector<PeerState>& peers, JsonObject& json) {
       silent.push_back(peer.url);
       continue;
     }
-    for (const Report& report : peer.response->reports)
-      for (const Forecast& forecast : report.forecasts)
-        // A backup folder is the only part that no forecast for a machine covers.
-        if (forecast.by != "part" || (forecast.service == "backup" && forecast.machine.empty()))
-          forecasts.push_back(JsonObject{{"url", peer.url},
-                                         {"service", forecast.service},
-                                         {"scope", forecast.scope},
-                                         {"by", NonEmpty(forecast.by)},
-                                         {"gone", forecast.gone == "localhost" ? peer.response->host : forecast.gone},
-                                         {"site", NonEmpty(forecast.site)}});
+    for (const Forecast& forecast : WhereaboutsOf(*peer.response))
+      forecasts.push_back(JsonObject{{"url", peer.url},
+                                     {"service", forecast.service},
+                                     {"scope", forecast.scope},
+                                     {"by", NonEmpty(forecast.by)},
+                                     {"gone", forecast.gone},
+                                     {"site", NonEmpty(forecast.site)}});
   }
   json.emplace_back("peer_forecasts", forecasts);
   json.emplace_back("silent_peers", silent);

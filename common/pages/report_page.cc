@@ -109,7 +109,7 @@ std::string DetailsHtml(const Report& report, const Now& now) {
   return out + DayHtml(report, now);
 }
 
-bool Good(const Report& report) { return report.now.grade == Grade::kGood && report.next.grade == Grade::kGood; }
+bool Good(const Report& report) { return report.now.grade == Grade::kGood && WouldSurvive(report); }
 
 // Returns the indexes of the reports, from those that are down to those that would survive the next failure.
 std::vector<std::size_t> WorstFirst(const std::vector<Report>& reports) {
@@ -119,7 +119,7 @@ std::vector<std::size_t> WorstFirst(const std::vector<Report>& reports) {
                      : now == Grade::kUnknown ? 1
                      : now == Grade::kWarn    ? 2
                                               : 3,
-                     reports.at(i).next.grade == Grade::kGood);
+                     WouldSurvive(reports.at(i)));
   };
   std::vector<std::size_t> order(reports.size());
   std::iota(order.begin(), order.end(), 0);
@@ -142,26 +142,18 @@ void NameFailedMachine(const std::vector<Report>& reports, const Report& worst, 
   }
 }
 
-// Summarises several reports: a headline card, and then a line for each. A short list keeps its order.
-std::string SummaryHtml(const std::vector<Report>& reports, const std::vector<std::size_t>& worst_first) {
-  const Report& worst = reports.at(worst_first.at(0));
+// The card at the top of the page, which the browser's tab repeats.
+ReportCard HeadlineOf(const std::vector<Report>& reports, const Report& worst) {
   ReportCard summary = worst.now;
-  std::vector<std::string> weak, unsure, others;
+  if (reports.size() == 1) return summary;
+  std::vector<std::pair<std::string, const Report*>> services;
+  std::vector<std::string> others;
   bool all_down = true;  // Whether every unhealthy service is down.
-  const bool exceptions = std::any_of(reports.begin(), reports.end(), HasExceptions);
-  std::vector<HtmlItem> lines;
-  for (std::size_t line = 0; line < reports.size(); ++line) {
-    const std::size_t i = reports.size() > kItemsShown ? worst_first.at(line) : line;
-    const Report& report = reports.at(i);
-    const bool works = report.now.grade == Grade::kGood, survives = report.next.grade == Grade::kGood;
-    if (works && !survives) (IsUnsure(report) ? unsure : weak).push_back(report.name);
-    const bool down = report.now.grade == Grade::kDown;  // It has nothing more to lose.
+  for (const Report& report : reports) {
+    const bool works = report.now.grade == Grade::kGood;
+    services.emplace_back(report.name, &report);
     if (!works && &report != &worst) others.push_back(report.name);
-    all_down = all_down && (works || down);
-    lines.push_back({absl::StrFormat("<tr><th scope=row><a href=\"#r%d\">%s</a></th>", i, TextHtml(report.name)) +
-                         CellHtml({report.now.title, !works}, "", down ? 2 : 1) +
-                         (down ? "" : CellHtml({report.next.title, !survives}, "", 1)) + "</tr>\n",
-                     !works || !survives});
+    all_down = all_down && (works || report.now.grade == Grade::kDown);
   }
   if (others.size() >= kReportsOpen) {  // The problem is not that of a single service.
     summary.title = absl::StrFormat("%d of %d %s %s", others.size() + 1, reports.size(), worst.all,
@@ -171,23 +163,32 @@ std::string SummaryHtml(const std::vector<Report>& reports, const std::vector<st
   if (!others.empty())
     summary.rows.emplace_back("Also", Joined(others) + (others.size() == 1 ? " needs" : " need") + " attention.");
   if (summary.grade == Grade::kGood)
-    summary = {weak.empty() && unsure.empty() ? Grade::kGood : Grade::kWarn,
-               absl::StrFormat("All %d %s are healthy", reports.size(), worst.all),
-               !weak.empty()     ? "But " + Joined(weak) + " would not survive the next failure."
-               : !unsure.empty() ? "It is unknown whether " + Joined(unsure) + " would survive the next failure."
-               : exceptions      ? "Each would survive the next failure, with the exceptions below."
-                                 : "Each would survive the next failure.",
-               {},
-               ""};
+    summary = HealthyCard(absl::StrFormat("All %d %s are healthy", reports.size(), worst.all), services);
   NameFailedMachine(reports, worst, summary);
-  return CardHtml(summary, "h1") + "<section>" + Tag("h2", "All " + worst.all) +
+  return summary;
+}
+
+// A line for each of several reports. A short list keeps its order.
+std::string SummaryHtml(const std::vector<Report>& reports, const std::vector<std::size_t>& worst_first) {
+  std::vector<HtmlItem> lines;
+  for (std::size_t line = 0; line < reports.size(); ++line) {
+    const std::size_t i = reports.size() > kItemsShown ? worst_first.at(line) : line;
+    const Report& report = reports.at(i);
+    const bool works = report.now.grade == Grade::kGood;
+    const bool down = report.now.grade == Grade::kDown;  // It has nothing more to lose.
+    lines.push_back({absl::StrFormat("<tr><th scope=row><a href=\"#r%d\">%s</a></th>", i, TextHtml(report.name)) +
+                         CellHtml({report.now.title, !works}, "", down ? 2 : 1) +
+                         (down ? "" : CellHtml(SurvivalCell(report), "", 1)) + "</tr>\n",
+                     !Good(report)});
+  }
+  return "<section>" + Tag("h2", "All " + reports.at(worst_first.at(0)).all) +
          ItemsHtml(std::move(lines), "more reports", "<table><tbody>\n", kTableEnd) + "</section>\n";
 }
 
 // Healthy reports are collapsed, and many of them share one section. The card of the worst one heads the page.
 std::string ReportsHtml(const std::vector<Report>& reports, const std::vector<std::size_t>& worst_first,
                         const Now& now) {
-  if (reports.size() == 1) return CardHtml(reports.at(0).now, "h1") + DetailsHtml(reports.at(0), now);
+  if (reports.size() == 1) return DetailsHtml(reports.at(0), now);
   const std::size_t opened = reports.size() > kItemsShown ? 1 : kReportsOpen;
   std::string shown, collapsed;
   std::size_t bad = 0;
@@ -256,8 +257,9 @@ std::string ReportPage(const std::vector<Report>& reports, const ExporterState& 
   static const std::vector<Report> kNothing = {{{Grade::kUnknown, "Nothing is monitored", "", {}, ""}, {}, {}, {}, {}}};
   const std::vector<Report>& shown = reports.empty() ? kNothing : reports;
   const std::vector<std::size_t> worst_first = WorstFirst(shown);
-  const ReportCard& first = shown.at(worst_first.at(0)).now;
-  std::string page = LivePageHead(first, paused) + "<body>\n<header>" + Tag("b", exporter.program) + "<span>UTC " +
+  const Report& worst = shown.at(worst_first.at(0));
+  const ReportCard headline = HeadlineOf(shown, worst);
+  std::string page = LivePageHead(headline, paused) + "<header>" + Tag("b", exporter.program) + "<span>UTC " +
                      TimeHtml(now.unix_seconds, now) + "</span>" +
                      (exporter.has_peers ? "<a href=\"service\">Service overview</a>" : "") +
                      (exporter.troubles.empty() ? "" : "<a href=\"#exporter\">Exporter problem</a>") +
@@ -265,8 +267,8 @@ std::string ReportPage(const std::vector<Report>& reports, const ExporterState& 
   // An outage stays at the top.
   const std::string unmatched =
       exporter.unmatched.empty() ? "" : CardHtml(UnmatchedReport(exporter.unmatched).now, "h2");
-  const std::string services = ReportsHtml(shown, worst_first, now);
-  page += first.grade == Grade::kGood ? unmatched + services : services + unmatched;
+  const std::string services = CardHtml(headline, "h1") + ReportsHtml(shown, worst_first, now);
+  page += worst.now.grade == Grade::kGood ? unmatched + services : services + unmatched;
   return page + ExporterHtml(exporter, now) + "</main>\n<footer>" +
          Tag("span", exporter.program + " " + exporter.version) + "<a href=\"" + TextHtml(exporter.metrics_path) +
          "\">Metrics</a><a href=\"runbooks/\">Runbooks</a><span>All times are UTC.</span></footer>\n" + PageEnd();

@@ -2,10 +2,12 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_replace.h"
 
+#include "common/forecast/next_failure.h"
 #include "common/pages/html.h"
 #include "common/system/internal_error.h"
 #include "common/text/strings.h"
@@ -49,15 +51,34 @@ Rows JoinEqualHeadings(const Rows& rows) {
   return joined;
 }
 
+// Shows the commands and keys that a text has between backticks as code.
+std::string WithCodeHtml(std::string_view text) {
+  const std::string escaped = TextHtml(text);
+  const std::vector<std::string_view> pieces = Split(escaped, '`');
+  if (pieces.size() % 2 == 0) return escaped;
+  std::string html;
+  for (std::size_t i = 0; i < pieces.size(); ++i)
+    html += i % 2 == 0 ? std::string(pieces.at(i)) : "<code>" + std::string(pieces.at(i)) + "</code>";
+  return html;
+}
+
 std::string RowsHtml(const Rows& all) {
   const Rows rows = JoinEqualHeadings(all.size() > kMaxUnmergedRows ? MergeEqualTexts(all) : all);
   std::string out = rows.empty() ? "" : "<dl>";
   for (std::size_t i = 0; i < rows.size(); ++i) {
     if (i == kItemsShown)
       out += "</dl>\n<details>" + Tag("summary", absl::StrFormat("%d more", rows.size() - i)) + "<dl>";
-    out += Tag("dt", rows.at(i).first) + Tag("dd", rows.at(i).second) + "\n";
+    out += Tag("dt", rows.at(i).first) + "<dd>" + WithCodeHtml(rows.at(i).second) + "</dd>\n";
   }
   return out + (rows.empty() ? "" : "</dl>\n") + (rows.size() > kItemsShown ? "</details>\n" : "");
+}
+
+// A service that is meant to have no redundancy has no card on the next failure, but still has forecasts.
+bool HasNoRedundancy(const Report& report) {
+  const auto needs_action = [](const Forecast& forecast) {
+    return forecast.after == After::kDown || forecast.after == After::kByHand;
+  };
+  return report.next.survival == Survival::kNotJudged && std::ranges::any_of(report.forecasts, needs_action);
 }
 
 // Lets a narrow screen break a long address before its port.
@@ -96,6 +117,36 @@ std::string CardHtml(const ReportCard& card, const std::string& heading, const s
   if (!card.runbook.empty())
     out += "<a class=go href=\"" + RunbookUrl(card.runbook) + "\">Runbook: " + TextHtml(card.runbook) + "</a>\n";
   return out + more_html + "</section>\n";
+}
+
+ReportCard HealthyCard(std::string title, const std::vector<std::pair<std::string, const Report*>>& services) {
+  const auto names_of = [&](auto is) {
+    std::set<std::string> names;
+    for (auto& [name, report] : services)
+      if (is(*report)) names.insert(name);
+    return std::vector(names.begin(), names.end());
+  };
+  const auto weak = names_of([](const Report& report) { return report.next.survival == Survival::kNo; });
+  const auto unsure = names_of(IsUnsure);
+  const auto single = names_of(HasNoRedundancy);
+  const auto judged = names_of([](const Report& report) { return report.next.survival != Survival::kNotJudged; });
+  ReportCard card{weak.empty() && unsure.empty() ? Grade::kGood : Grade::kWarn, std::move(title), "", {}, ""};
+  if (!weak.empty())
+    card.lead = "But " + Joined(weak) + " would not survive the next failure.";
+  else if (!unsure.empty())
+    card.lead = "It is unknown whether " + Joined(unsure) + " would survive the next failure.";
+  else if (!single.empty())
+    card.lead = "But " + Joined(single) + (single.size() == 1 ? " has" : " have") + " no redundancy.";
+  else if (!names_of(HasExceptions).empty())
+    card.lead = "Each service would survive the next failure, with the exceptions below.";
+  else if (!judged.empty())
+    card.lead = "Each service would survive the next failure.";
+  return card;
+}
+
+ReportCell SurvivalCell(const Report& report) {
+  if (report.now.grade != Grade::kDown && HasNoRedundancy(report)) return {"It has no redundancy"};
+  return {report.next.title, !WouldSurvive(report)};
 }
 
 std::string TableBegin(const std::vector<std::string>& columns) {
@@ -142,9 +193,13 @@ std::string ItemsHtml(std::vector<HtmlItem> items, const std::string& id, const 
   return out + end + (fold ? "</details>\n" : "");
 }
 
-std::string LivePageHead(const ReportCard& headline, bool paused) {
-  const std::string reload = paused ? "" : "<meta http-equiv=refresh content=15>\n";
-  return PageHead(headline.title, reload + "<link rel=icon href=\"" + IconUrl(headline.grade) + "\">\n");
+std::string LivePageHead(const ReportCard& headline, bool paused, const std::string& query) {
+  // Without a URL, a browser would only jump to the fragment, if the page has one.
+  const std::string reload = "<noscript><meta http-equiv=refresh content=\"15;url=?" + query + "\"></noscript>\n";
+  const std::string icon =
+      "<link rel=icon href=\"" + IconUrl(headline.grade) + "\" data-expired=\"" + IconUrl(Grade::kUnknown) + "\">\n";
+  return PageHead(headline.title, (paused ? "" : reload) + icon) + "<body>\n<p id=age" +
+         (paused ? " data-paused" : "") + "></p>\n";
 }
 
 std::string PauseLink(bool paused) { return paused ? "<a href=\"?\">Resume</a>" : "<a href=\"?pause\">Pause</a>"; }

@@ -23,6 +23,11 @@ std::string ServiceLabel(const Forecast& forecast);
 // `heading` is "h1" or "h2". `more_html` is added at the end of the card.
 std::string CardHtml(const ReportCard& card, const std::string& heading, const std::string& more_html = "");
 
+// The headline of a page without a problem. Its lead says whether the named services would survive the next failure.
+ReportCard HealthyCard(std::string title, const std::vector<std::pair<std::string, const Report*>>& services);
+// The cell of a table that says so for one service.
+ReportCell SurvivalCell(const Report& report);
+
 // Everything before the first row of a table, and everything after its last one.
 std::string TableBegin(const std::vector<std::string>& columns);
 inline constexpr char kTableEnd[] = "</tbody></table>\n";
@@ -38,7 +43,8 @@ struct HtmlItem {
 std::string ItemsHtml(std::vector<HtmlItem> items, const std::string& id, const std::string& begin,
                       const std::string& end);
 
-// The head of a page that reloads itself unless it is paused. The browser tab shows the title and grade of `headline`.
-std::string LivePageHead(const ReportCard& headline, bool paused);
+// Everything before the header of a page that updates itself unless it is paused, and that expires. The browser tab
+// shows the title and grade of `headline`. `query` is that of the page's URL.
+std::string LivePageHead(const ReportCard& headline, bool paused, const std::string& query = "");
 // The link that pauses or resumes such a page.
 std::string PauseLink(bool paused);

@@ -1,4 +1,5 @@
 #pragma once
+#include <memory>
 #include <string>
 #include <vector>
 
@@ -13,5 +14,6 @@ struct Reporter {
   std::vector<Unmatched> unmatched = {};
   std::string address = {};  // The host at which it is polled, if that is known.
   bool responds = true;
-  double responded_unix_seconds = 0;  // 0 if it has never responded.
+  double responded_unix_seconds = 0;                 // 0 if it has never responded.
+  std::shared_ptr<const PeerReports> response = {};  // For /service: the last one, unedited. Null if there was none.
 };

@@ -1,6 +1,5 @@
 #include "common/pages/reporters.h"
 
-#include <algorithm>
 #include <set>
 
 #include "common/endpoint/host_port.h"
@@ -30,27 +29,39 @@ Reporter UnresponsivePeer(const PeerState& peer, const Now& now) {
   report.now.title = last.program + " on " + last.host + " does not respond";
   report.now.lead = "Its last response arrived " + AgoText(peer.responded_unix_seconds, now) + ".";
   for (auto& old : last.reports) report.now.rows.emplace_back("Last report", old.now.title + ". " + old.next.title);
-  return {peer.url + "/", last.program, last.host, {std::move(report)}};
+  return {peer.url + "/", last.program, last.host, {std::move(report)}, last.machines, last.declared_machines};
 }
 
-// A service that is down has nothing more to lose, but no failure is harmless then: it may hit the server that is about
-// to take over.
-void DoubtForecastsDuringOutage(Report& report) {
-  if (report.now.grade != Grade::kDown) return;
-  for (Forecast& forecast : report.forecasts) {
-    forecast.after = After::kUnknown;
-    forecast.why = "It is down already or keeps failing, and its recovery may be delayed.";
+Reporter ReporterOf(const std::string& url, const PeerReports& response) {
+  return {url,
+          response.program,
+          response.host,
+          response.reports,
+          response.machines,
+          response.declared_machines,
+          response.unmatched};
+}
+
+// This exporter's reports, as its peers receive them.
+PeerReports OwnResponse(std::vector<Report> own, const ExporterState& exporter) {
+  DropPreconditions(own);
+  for (Report& report : own) {
+    report.tables.clear();
+    report.strips.clear();
+    report.events.clear();
   }
+  Machines machines = MachinesOf(own);
+  return {exporter.program,    ProcessId(),        HostName(),        std::move(own),
+          std::move(machines), DeclaredMachines(), exporter.unmatched};
 }
 
 }  // namespace
 
 std::vector<Reporter> ReportersOf(std::vector<Report> own, const std::vector<PeerState>& peers,
                                   const ExporterState& exporter, const Now& now) {
-  std::vector<Reporter> reporters;
-  Machines machines = MachinesOf(own);
-  reporters.push_back({"./", exporter.program, HostName(), std::move(own), std::move(machines), DeclaredMachines(),
-                       exporter.unmatched});
+  const auto own_response = std::make_shared<const PeerReports>(OwnResponse(std::move(own), exporter));
+  std::vector<Reporter> reporters = {ReporterOf("./", *own_response)};
+  reporters.at(0).response = own_response;
   reporters.at(0).responded_unix_seconds = now.unix_seconds;
   std::set<std::string> ids = {ProcessId()};
   for (auto& peer : peers) {
@@ -60,15 +71,13 @@ std::vector<Reporter> ReportersOf(std::vector<Report> own, const std::vector<Pee
     const bool fresh =
         last != nullptr && peer.error.empty() && now.unix_seconds - peer.responded_unix_seconds < kFreshSeconds;
     Reporter& reporter =
-        reporters.emplace_back(fresh ? Reporter{peer.url + "/", last->program, last->host, last->reports,
-                                                last->machines, last->declared_machines, last->unmatched}
-                                     : UnresponsivePeer(peer, now));
+        reporters.emplace_back(fresh ? ReporterOf(peer.url + "/", *last) : UnresponsivePeer(peer, now));
+    reporter.response = peer.response;
     reporter.address = HostOfUrl(peer.url);
     reporter.responds = fresh;
     reporter.responded_unix_seconds = peer.responded_unix_seconds;
   }
   for (Reporter& reporter : reporters) {
-    std::ranges::for_each(reporter.reports, DoubtForecastsDuringOutage);
     if (reporter.reports.empty()) {
       const std::string& name = reporter.program.empty() ? reporter.url : reporter.program;
       reporter.reports.push_back(UnknownReport(name + " reports no service", "Check its configuration."));

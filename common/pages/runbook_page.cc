@@ -11,6 +11,7 @@
 
 #include "common/pages/html.h"
 #include "common/pages/runbooks.h"
+#include "common/text/strings.h"
 
 namespace {
 
@@ -97,9 +98,39 @@ std::string HtmlOf(std::string_view markdown, const std::string& own, const std:
       .get();
 }
 
+std::string WithoutTags(std::string_view html) {
+  std::string text;
+  bool is_in_tag = false;
+  for (const char c : html) {
+    if (!is_in_tag && c != '<') text += c;
+    is_in_tag = c == '<' || (is_in_tag && c != '>');
+  }
+  return text;
+}
+
+// Gives each cell the heading of its column, for the layout on a phone. cmark begins a line with each row and cell.
+std::string WithLabelledCells(std::string_view html) {
+  std::string labelled;
+  std::vector<std::string> headings;
+  std::size_t column = 0;
+  for (const std::string_view text : Split(html, '\n')) {
+    std::string line(text);
+    if (line == "<thead>") headings.clear();
+    if (line == "<tr>") column = 0;
+    if (line.starts_with("<th>") || line.starts_with("<th ")) headings.push_back(WithoutTags(line));
+    if (line.starts_with("<td") && column < headings.size()) {
+      const std::string& heading = headings.at(column++);
+      if (!heading.empty()) line.insert(line.find('>'), " data-k=\"" + heading + "\"");
+    }
+    labelled += line + "\n";
+  }
+  return labelled;
+}
+
 std::string Page(std::string_view title, const std::string& up, const std::string& body) {
   return PageHead(title) + "<body class=text>\n<header><a href=\"" + up + "../\">Status page</a>" + "<a href=\"" +
-         (up.empty() ? "./" : up) + "\">All runbooks</a></header>\n<main>\n" + body + "</main>\n" + PageEnd();
+         (up.empty() ? "./" : up) + "\">All runbooks</a></header>\n<main class=runbook>\n" + body + "</main>\n" +
+         PageEnd();
 }
 
 std::string TitleOf(std::string_view text) { return std::string(text.substr(2, text.find('\n') - 2)); }
@@ -165,5 +196,5 @@ HttpResponse RunbookResponse(std::string_view name, std::string_view accept) {
                 404);
   if (text.empty()) return TextResponse(404, "there is no such runbook\n");
   if (!wants_html) return TextResponse(200, std::string(text));
-  return Html(Page(TitleOf(text), up, HtmlOf(text, std::string(name), up)));
+  return Html(Page(TitleOf(text), up, WithLabelledCells(HtmlOf(text, std::string(name), up))));
 }

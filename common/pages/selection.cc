@@ -2,9 +2,11 @@
 
 #include <algorithm>
 #include <map>
+#include <tuple>
 
 #include "common/net/net.h"
 #include "common/pages/placement.h"
+#include "common/pages/site_failure.h"
 #include "common/pages/standby_services.h"
 #include "common/text/strings.h"
 #include "common/verdict/words.h"
@@ -50,7 +52,7 @@ class MachineNames {
  private:
   const std::set<std::string>& AliasesOf(const std::string& host) {
     const auto [entry, is_new] = resolved_.try_emplace(host);
-    if (is_new) entry->second = resolve_(host);
+    if (is_new) entry->second = resolve_ ? resolve_(host) : std::set{host};
     return entry->second;
   }
 
@@ -70,9 +72,9 @@ bool IsSameService(const ReportedForecast& a, const ReportedForecast& b) {
 ForecastList WithName(const ForecastList& forecasts, std::string_view by, const std::string& name) {
   ForecastList found;
   for (const ReportedForecast& forecast : forecasts) {
+    if (forecast.by != by) continue;
     const std::string gone = AsciiLower(forecast.gone);
-    if (forecast.by == by && (gone == name || PartInWords(gone) == name || gone.ends_with(" " + name)))
-      found.push_back(forecast);
+    if (gone == name || PartInWords(gone) == name || gone.ends_with(" " + name)) found.push_back(forecast);
   }
   return found;
 }
@@ -113,17 +115,14 @@ std::vector<std::string> DeclaredMachinesOf(const ForecastList& parts) {
   return {names.begin(), names.end()};
 }
 
-}  // namespace
-
-Selection SelectForecasts(Snapshot snapshot, const std::string& name, bool part_only, const Resolver& resolve) {
-  const MachineIndex declared = PlaceForecasts(snapshot);
-  MarkStandbyServices(snapshot.forecasts);
+Selection MatchingForecasts(const PlacedSnapshot& snapshot, const std::string& name, bool part_only,
+                            const Resolver& resolve) {
   const ForecastList& forecasts = snapshot.forecasts;
   const std::string wanted = AsciiLower(name);
   const ForecastList parts = WithName(forecasts, "part", wanted);
   ForecastList wholes = part_only ? ForecastList() : WithName(forecasts, "site", wanted);
   const bool means_site = !wholes.empty();
-  const DeclaredMachine* named = declared.Find(wanted);
+  const DeclaredMachine* named = snapshot.declared.Find(wanted);
   const bool means_machine = !part_only && CouldBeHost(wanted);
   if (means_machine)
     for (ReportedForecast& machine :
@@ -158,20 +157,44 @@ Selection SelectForecasts(Snapshot snapshot, const std::string& name, bool part_
   return selection;
 }
 
+// Returns the database that decides whether `users` are served, or null if all recover by themselves.
+const ReportedForecast* BlockingDatabase(const ReportedForecast& users, const ForecastList& forecasts) {
+  const ReportedForecast* unknown = nullptr;
+  for (const ReportedForecast& other : forecasts) {
+    const bool is_needed = IsDatabase(other) && !other.harms_no_user && other.environment == users.environment;
+    if (!is_needed || other.after <= After::kTakesOver) continue;
+    if (other.after != After::kUnknown) return &other;
+    if (unknown == nullptr) unknown = &other;
+  }
+  return unknown;
+}
+
+}  // namespace
+
+PlacedSnapshot::PlacedSnapshot(Snapshot snapshot) : Snapshot(std::move(snapshot)), declared(PlaceForecasts(*this)) {
+  MarkStandbyServices(forecasts);
+}
+
+Selection SelectForecasts(const PlacedSnapshot& snapshot, const std::string& name, bool part_only,
+                          const Resolver& resolve) {
+  Selection selection = MatchingForecasts(snapshot, name, part_only, resolve);
+  if (selection.gap.empty() && !snapshot.gaps.empty()) selection.gap = snapshot.gaps.at(0);
+  ApplyDependencies(selection.forecasts);
+  return selection;
+}
+
 void ApplyDependencies(ForecastList& forecasts) {
   for (ReportedForecast& users : forecasts) {
     if (users.service != "site" || users.after > After::kTakesOver) continue;
-    const auto database = std::ranges::find_if(forecasts, [&](const ReportedForecast& other) {
-      const bool stays_down = other.after == After::kByHand || other.after == After::kDown;
-      return stays_down && !other.harms_no_user && (other.service == "postgres" || other.service == "redis") &&
-             other.environment == users.environment;
-    });
-    if (database == forecasts.end()) continue;
+    const ReportedForecast* database = BlockingDatabase(users, forecasts);
+    if (database == nullptr) continue;
+    const bool is_known = database->after != After::kUnknown;
     users.after = database->after;
-    users.why = "Users who need " + database->service + " " + database->scope + " are not served until it is restored.";
-    users.preconditions.push_back({"database_recovers", false, users.why});
+    users.why = "Users who need " + database->service + " " + database->scope +
+                (is_known ? " are not served until it is restored." : " may not be served.");
+    users.preconditions.push_back({"database_recovers", is_known ? Tri(false) : Tri(), users.why});
     users.seconds = users.measured_unix_seconds = std::nullopt;
-    users.within_objectives = std::nullopt;
+    if (is_known || users.within_objectives == true) users.within_objectives.reset();
   }
 }
 
@@ -199,13 +222,23 @@ std::string FailureName(const ReportedForecast& forecast) {
   return "machine " + (forecast.machine_name.empty() ? HostOf(forecast) : forecast.machine_name);
 }
 
+std::vector<const ReportedForecast*> WorstFirst(const ForecastList& forecasts) {
+  std::vector<const ReportedForecast*> sorted;
+  for (const ReportedForecast& forecast : forecasts) sorted.push_back(&forecast);
+  std::ranges::stable_sort(sorted, std::greater(), [](const ReportedForecast* forecast) {
+    return std::tuple(!IsSafe(*forecast).IsYes(), forecast->after, forecast->by == "site", forecast->by == "machine",
+                      forecast->seconds);
+  });
+  return sorted;
+}
+
 std::string ImpactText(const ReportedForecast& forecast) {
   if (forecast.harms_no_user) return forecast.service == "backup" ? "unavailable" : "stops";
   switch (forecast.after) {
     case After::kWorks:
-      return forecast.seconds > 0 ? "stalls up to " + RoundedInWords(*forecast.seconds) : "no impact";
+      return forecast.seconds > 0 ? "stalls up to " + RoundedUpInWords(*forecast.seconds) : "no impact";
     case After::kTakesOver:
-      return forecast.seconds ? "down up to " + RoundedInWords(*forecast.seconds) : "failover";
+      return forecast.seconds ? "down up to " + RoundedUpInWords(*forecast.seconds) : "failover";
     case After::kByHand:
       return "manual action";
     case After::kDown:

@@ -1,31 +1,32 @@
 #include "common/pages/service_map.h"
 
 #include <algorithm>
-#include <functional>
 #include <map>
 #include <set>
 
+#include "common/pages/combined_forecasts.h"
 #include "common/pages/report_parts.h"
-#include "common/pages/site_failure.h"
 #include "common/text/quantity.h"
-#include "common/verdict/words.h"
 
 namespace {
 
 constexpr std::size_t kServersShown = 5;   // In one box.
 constexpr std::size_t kMachinesShown = 8;  // In one column.
+constexpr std::size_t kGapsShown = 2;      // The table has that of each failure.
 
 using MappedList = std::vector<const MappedForecast*>;
 
 struct MachineBox {
   std::string site;
   MappedList servers;  // The forecasts for its parts.
-  MappedList losses;   // Those for the whole machine, one for each service.
+  const Selection* loss = nullptr;
 };
 
 struct SiteColumn {
   std::vector<HtmlItem> boxes;
-  MappedList losses;
+  const Selection* loss = nullptr;
+  bool is_seen_up = false;
+  bool is_seen_down = false;
 };
 
 // Shows the first `shown` items, and collapses the rest.
@@ -47,6 +48,7 @@ std::string CollapsedAfter(const std::vector<HtmlItem>& items, std::size_t shown
 
 // The active server of a service that is down may pass its own checks, as it does behind a lock.
 bool IsAffected(const MappedForecast& server) {
+  if (!server.is_current) return false;
   return server.forecast->healthy.IsNo() || (server.service_is_down && !server.forecast->active_part.empty());
 }
 
@@ -72,19 +74,26 @@ std::pair<std::string, std::string> NameAndRole(const Forecast& server) {
 HtmlItem ServerLine(const MappedForecast& mapped) {
   const Forecast& server = *mapped.forecast;
   const bool affected = IsAffected(mapped);
-  const char* mark = affected ? "&#x2715;" : server.healthy.IsYes() ? "&#x2713;" : "&ndash;";
+  const char* mark = !mapped.is_current ? "?" : affected ? "&#x2715;" : server.healthy.IsYes() ? "&#x2713;" : "&ndash;";
   auto [name, role] = NameAndRole(server);
-  if (affected && !role.empty()) role += ", ";
-  if (affected) role += server.healthy.IsNo() ? "not healthy" : "service down";
+  const bool has_remark = affected || !mapped.is_current;
+  if (has_remark && !role.empty()) role += ", ";
+  if (has_remark) role += !mapped.is_current ? "unknown" : server.healthy.IsNo() ? "not healthy" : "service down";
   if (!affected) name = WithoutPort(name);
-  return {std::string(affected ? "<p class=affected>" : "<p>") + "<span aria-hidden=true>" + mark + "</span>" +
-              Tag("span", ServiceLabel(server)) + " " + Tag("span", name) + " " +
-              Tag(server.active_part.empty() ? "span" : "b", role) + "</p>\n",
+  const char* begin = !mapped.is_current ? "<p class=silent>" : affected ? "<p class=affected>" : "<p>";
+  return {std::string(begin) + "<span aria-hidden=true>" + mark + "</span>" + Tag("span", ServiceLabel(server)) + " " +
+              Tag("span", name) + " " + Tag(server.active_part.empty() ? "span" : "b", role) + "</p>\n",
           affected};
 }
 
-// Affected servers come first, then active ones. Two exporters may report the same one.
+// Affected servers come first, then active ones. Two exporters may report the same one, and a silent one then yields.
 std::vector<HtmlItem> ServerLines(MappedList servers) {
+  using Name = std::pair<std::string, std::string>;
+  const auto name_of = [](auto* server) { return Name(ServiceLabel(*server->forecast), server->forecast->gone); };
+  std::set<Name> current;
+  for (const MappedForecast* server : servers)
+    if (server->is_current) current.insert(name_of(server));
+  std::erase_if(servers, [&](auto* server) { return !server->is_current && current.contains(name_of(server)); });
   std::stable_sort(servers.begin(), servers.end(), [](auto* a, auto* b) {
     const auto rank = [](const MappedForecast& server) {
       return std::pair(IsAffected(server), !server.forecast->active_part.empty());
@@ -92,80 +101,64 @@ std::vector<HtmlItem> ServerLines(MappedList servers) {
     return rank(*a) > rank(*b);
   });
   std::vector<HtmlItem> lines;
-  std::set<std::pair<std::string, std::string>> listed;
+  std::set<Name> listed;
   for (const MappedForecast* server : servers)
-    if (listed.emplace(ServiceLabel(*server->forecast), server->forecast->gone).second)
-      lines.push_back(ServerLine(*server));
+    if (listed.insert(name_of(server)).second) lines.push_back(ServerLine(*server));
   return lines;
 }
 
-std::string LossWords(After after, std::optional<double> seconds, bool of_databases) {
-  const std::string time = seconds > 0 ? " up to " + RoundedInWords(*seconds) : "";
-  switch (after) {
-    case After::kWorks:
-      return time.empty() ? "no impact" : "a stall of" + time;
-    case After::kTakesOver:
-      return time.empty() ? "failover" : "failover, down" + time;
-    case After::kByHand:
-      return of_databases ? "down until a manual failover" : "manual action";
-    case After::kDown:
-      return "outage";
-    case After::kUnknown:
-      break;
-  }
-  return "unknown";
+std::string LossHtml(const Selection* loss) {
+  return loss == nullptr ? "" : "<div class=loss>If it fails: <div>" + ImpactHtml(*loss) + "</div></div>\n";
 }
 
-// One impact, and the services that it concerns.
-std::string ImpactHtml(After after, const MappedList& losses) {
-  std::optional<double> seconds;
-  std::set<std::string> services;
-  bool of_databases = true;
-  for (const MappedForecast* loss : losses) {
-    seconds = std::max(seconds, loss->forecast->seconds);
-    if (loss->forecast->after != after || (after == After::kWorks && !(loss->forecast->seconds > 0))) continue;
-    services.insert(ServiceLabel(*loss->forecast));
-    of_databases = of_databases && IsDatabase(*loss->forecast);
-  }
-  const bool bad = after > After::kTakesOver;
-  return Tag(bad ? "b class=bad" : "b", (bad ? "\u26a0\ufe0e " : "") + LossWords(after, seconds, of_databases)) +
-         (services.empty() ? "" : " " + Tag("small", Joined({services.begin(), services.end()})));
+// Exporters that disagree prove nothing, because one of them may be cut off.
+std::string SiteHeadingHtml(const std::string& name, const SiteColumn& column) {
+  if (name.empty()) return Tag("h3", "Site not known");
+  const bool is_down = column.is_seen_down && !column.is_seen_up;
+  return is_down ? Tag("h3 class=affected", "\u2715 Site " + name + " is down") : Tag("h3", "Site " + name);
 }
 
-// The worst impact, and each further one that needs an operator. The outage of a site's own cache must not hide that
-// the database stops, too.
-std::string LossHtml(const MappedList& losses) {
-  std::set<After, std::greater<>> impacts;
-  for (const MappedForecast* loss : losses) impacts.insert(loss->forecast->after);
+// Says why the impact of a machine or site is unknown.
+std::string GapsHtml(const std::vector<MappedFailure>& failures) {
+  std::set<std::string> shown;
   std::string html;
-  for (const After after : impacts)
-    if (html.empty() || after > After::kTakesOver) html += (html.empty() ? "" : "; ") + ImpactHtml(after, losses);
-  return html.empty() ? "" : "<div class=loss>If it fails: " + html + "</div>\n";
+  for (const MappedFailure& failure : failures) {
+    const std::string& gap = failure.selection.gap;
+    if (failure.by != "part" && !gap.empty() && shown.size() < kGapsShown && shown.insert(gap).second)
+      html += Tag("p class=gap", "The impact of " + std::string(failure.by) + " " + failure.name +
+                                     " is not fully known: " + gap + ".");
+  }
+  return html;
 }
 
 HtmlItem BoxHtml(const std::string& name, const MachineBox& box) {
   const std::vector<HtmlItem> lines = ServerLines(box.servers);
   const bool bad = !lines.empty() && lines.at(0).bad;
   return {std::string(bad ? "<article class=hit>" : "<article>") + Tag("h4", name) +
-              CollapsedAfter(lines, kServersShown, "servers " + name, "server") + LossHtml(box.losses) + "</article>\n",
+              CollapsedAfter(lines, kServersShown, "servers " + name, "server") + LossHtml(box.loss) + "</article>\n",
           bad};
 }
 
 }  // namespace
 
-std::string ServiceMapHtml(const std::vector<MappedForecast>& forecasts) {
+std::string ServiceMapHtml(const std::vector<MappedForecast>& forecasts, const std::vector<MappedFailure>& failures) {
   std::map<std::string, MachineBox> machines;
   std::map<std::string, SiteColumn> sites;
   for (const MappedForecast& mapped : forecasts) {
     const Forecast& forecast = *mapped.forecast;
-    if (forecast.by == "site") sites[forecast.gone].losses.push_back(&mapped);
+    if (forecast.by == "site" && mapped.is_current && !forecast.healthy.IsUnknown())
+      (forecast.healthy.IsYes() ? sites[forecast.gone].is_seen_up : sites[forecast.gone].is_seen_down) = true;
     if (mapped.machine.empty()) continue;
     MachineBox& box = machines[mapped.machine];
-    (forecast.by == "part" ? box.servers : box.losses).push_back(&mapped);
+    if (forecast.by == "part") box.servers.push_back(&mapped);
     // A configuration without sites has one named "local", which yields to any other.
     if (box.site.empty() || (box.site == "local" && !forecast.site.empty())) box.site = forecast.site;
   }
   if (machines.empty()) return "";
+  for (const MappedFailure& failure : failures) {
+    if (failure.by == "machine") machines.at(failure.name).loss = &failure.selection;
+    if (failure.by == "site") sites[failure.name].loss = &failure.selection;
+  }
   for (auto& [name, box] : machines) sites[box.site].boxes.push_back(BoxHtml(name, box));
   std::erase_if(sites, [](auto& site) { return site.second.boxes.empty(); });
   std::string columns;
@@ -174,11 +167,11 @@ std::string ServiceMapHtml(const std::vector<MappedForecast>& forecasts) {
     if (column.boxes.size() > kMachinesShown)
       std::stable_partition(column.boxes.begin(), column.boxes.end(), [](auto& box) { return box.bad; });
     const bool is_only_column = sites.size() == 1 && (name.empty() || name == "local");
-    const std::string head =
-        is_only_column ? "" : Tag("h3", name.empty() ? "Site not known" : "Site " + name) + LossHtml(column.losses);
+    const std::string head = is_only_column ? "" : SiteHeadingHtml(name, column) + LossHtml(column.loss);
     (name.empty() ? without_site : columns) +=
         "<div>" + head + "<div class=boxes>" +
         CollapsedAfter(column.boxes, kMachinesShown, "machines " + name, "machine") + "</div></div>\n";
   }
-  return "<section><h2>Machines</h2><div class=map>\n" + columns + without_site + "</div></section>\n";
+  return "<section><h2>Machines</h2><div class=map>\n" + columns + without_site + "</div>" + GapsHtml(failures) +
+         "</section>\n";
 }

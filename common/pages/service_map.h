@@ -6,4 +6,4 @@
 
 // Renders the map on /service: a column for each site, and a box for each machine with its servers and what its loss
 // would mean. Returns "" if no machine is known.
-std::string ServiceMapHtml(const std::vector<MappedForecast>& forecasts);
+std::string ServiceMapHtml(const std::vector<MappedForecast>& forecasts, const std::vector<MappedFailure>& failures);

@@ -52,31 +52,22 @@ std::vector<ServiceEntry> EntriesBySeverity(const std::vector<Reporter>& reporte
   return entries;
 }
 
-// A service that is meant to have no redundancy has no card on the next failure, but still has forecasts.
-bool FailsByDesign(const Report& report) {
-  const auto needs_action = [](const Forecast& forecast) {
-    return forecast.after == After::kDown || forecast.after == After::kByHand;
-  };
-  return report.next.survival == Survival::kNotJudged &&
-         std::any_of(report.forecasts.begin(), report.forecasts.end(), needs_action);
+std::string NameOfService(const Report& report, const Reporter& reporter) {
+  if (report.forecasts.empty()) return report.name.empty() ? "the service of " + reporter.program : report.name;
+  // One report covers all backups.
+  const Forecast& any = report.forecasts.at(0);
+  return any.service == "backup" ? "the backups" : ServiceLabel(any);
 }
 
 // The page cannot know whether it has all exporters of a service, so its title says how many it covers.
 ReportCard NoProblemCard(const std::vector<Reporter>& reporters) {
-  bool weak = false, unsure = false, exceptions = false;
+  std::vector<std::pair<std::string, const Report*>> services;
   for (auto& reporter : reporters)
-    for (auto& report : reporter.reports) {
-      if (!WouldSurvive(report)) (IsUnsure(report) ? unsure : weak) = true;
-      exceptions = exceptions || HasExceptions(report) || FailsByDesign(report);
-    }
-  ReportCard card;
-  card.grade = weak || unsure ? Grade::kWarn : Grade::kGood;
-  card.title = reporters.size() == 1 ? "No outage reported by " + reporters.at(0).program
-                                     : absl::StrFormat("No outage reported by %d exporters", reporters.size());
-  card.lead = weak         ? "But not every service below would survive the next failure."
-              : unsure     ? "It is unknown whether every service below would survive the next failure."
-              : exceptions ? "The services below would survive the next failure, with the exceptions listed."
-                           : "The services below would survive the next failure.";
+    for (auto& report : reporter.reports) services.emplace_back(NameOfService(report, reporter), &report);
+  ReportCard card =
+      HealthyCard(reporters.size() == 1 ? "No outage reported by " + reporters.at(0).program
+                                        : absl::StrFormat("No outage reported by %d exporters", reporters.size()),
+                  services);
   if (reporters.size() == 1)
     card.rows.emplace_back(
         "Scope",
@@ -156,7 +147,7 @@ std::string ServicesHtml(const std::vector<ServiceEntry>& entries) {
   std::vector<HtmlItem> rows;
   for (auto& [report, reporter] : entries) {
     rows.push_back({ExporterCellHtml(reporter) + CellHtml({report.now.title, HasProblem(report)}, "", 1) +
-                        CellHtml({report.next.title, !WouldSurvive(report)}, "", 1) + "</tr>\n",
+                        CellHtml(SurvivalCell(report), "", 1) + "</tr>\n",
                     HasProblem(report) || !WouldSurvive(report)});
   }
   return "<section><h2>Services</h2>" +
@@ -178,9 +169,10 @@ std::string ServicePage(std::vector<Report> own, const std::vector<PeerState>& p
   std::vector<Problem> problems = ProblemsOf(entries, sites.cards);
   if (problems.empty()) problems.push_back({NoProblemCard(reporters)});
   const std::vector<MappedForecast> mapped = MappedForecastsOf(reporters);
-  return LivePageHead(problems.at(0).card, paused) + "<body>\n<header><b>Service overview</b><span>UTC " +
+  const std::vector<MappedFailure> failures = FailuresOf(reporters, mapped);
+  return LivePageHead(problems.at(0).card, paused) + "<header><b>Service overview</b><span>UTC " +
          TimeHtml(now.unix_seconds, now) + "</span><a href=\"./\">" + TextHtml(exporter.program) + "</a>" +
          PauseLink(paused) + "</header>\n<main>\n" + ProblemsHtml(problems) + DetailsHtml(details) +
-         ServiceMapHtml(mapped) + ServicesHtml(entries) + CombinedForecastsHtml(mapped) +
+         ServiceMapHtml(mapped, failures) + ServicesHtml(entries) + CombinedForecastsHtml(failures) +
          "</main>\n<footer><a href=\"runbooks/\">Runbooks</a><span>All times are UTC.</span></footer>\n" + PageEnd();
 }

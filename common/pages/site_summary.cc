@@ -145,10 +145,6 @@ void DoubtWhatIsBehindLink(Report& report, Bearing bearing, const std::string& s
   if (report.forecasts.empty() || (bearing != Bearing::kDown && bearing != Bearing::kContained)) return;
   report.now = {};
   report.now.title = "The state of " + ServiceLabel(report.forecasts.at(0)) + " cannot be seen from here";
-  for (Forecast& forecast : report.forecasts) {
-    forecast.after = After::kUnknown;
-    forecast.why = "Its state cannot be seen from here.";
-  }
 }
 
 std::string WhoServes(const SiteFailure& failure) {

@@ -21,7 +21,7 @@ PeerState PeerReporting(const std::string& name, Grade now, Grade next, const st
       now, name + (now == Grade::kGood ? " works" : " is down"), "", {{"Why", "a <b>disk</b>"}}, "NoSuchRunbook"};
   report.next = next == Grade::kGood ? CardTitled(Survival::kYes, name + " would survive")
                                      : CardTitled(Survival::kNo, name + " would not survive");
-  report.forecasts = {{name, "main", "machine", "localhost", After::kWorks, "It goes on."},
+  report.forecasts = {{name, "main", "machine", "localhost", After::kWorks, "It goes on.", 0, {}, 0, true},
                       {name, "main", "machine", "10.0.0.1", next == Grade::kGood ? After::kTakesOver : After::kDown,
                        "Of " + name + "."}};
   return {"http://" + name + ":1",
@@ -63,13 +63,12 @@ TEST(ServicePage, ShowsHowEachExporterDatesAnOutage) {
 TEST(ServicePage, CombinesForecastsForTheSameMachine) {
   const std::string page = Page(
       {PeerReporting("dns", Grade::kGood, Grade::kGood, "1"), PeerReporting("pg", Grade::kGood, Grade::kWarn, "2")});
-  EXPECT_THAT(page, HasSubstr("<h1>No outage reported by 3 exporters</h1>\n<p class=lead>But not every service"));
-  EXPECT_THAT(
-      page,
-      HasSubstr("10.0.0.1 <small>the whole machine</small></th><td class=bad>main: Of pg.<br>main: Of dns.</td>"));
-  EXPECT_THAT(page, HasSubstr("watch1 <small>the whole machine</small></th><td>No impact.</td>"));
+  EXPECT_THAT(page,
+              HasSubstr("<h1>No outage reported by 3 exporters</h1>\n<p class=lead>But pg main would not survive"));
+  EXPECT_THAT(page, HasSubstr("<td>pg main: Of pg.<br>dns main: Of dns.</td>"));
+  EXPECT_THAT(page, HasSubstr("watch1 <small>the whole machine</small></th><td><b>no impact</b></td>"));
   EXPECT_THAT(Page({PeerReporting("dns", Grade::kGood, Grade::kGood, "1")}),
-              HasSubstr("below would survive the next failure."));
+              HasSubstr("Each service would survive the next failure."));
 }
 
 TEST(ServicePage, PromisesNoSurvivalForAServiceWithoutRedundancy) {
@@ -77,7 +76,12 @@ TEST(ServicePage, PromisesNoSurvivalForAServiceWithoutRedundancy) {
   const auto response = std::make_shared<PeerReports>(*peer.response);
   response->reports[0].next = {};
   peer.response = response;
-  EXPECT_THAT(Page({peer}), HasSubstr("with the exceptions listed."));
+  EXPECT_THAT(Page({peer}), HasSubstr("But redis main has no redundancy."));
+  // The status page of two such services says the same.
+  std::vector<Report> two(2, response->reports[0]);
+  two[0].name = "a";
+  two[1].name = "b";
+  EXPECT_THAT(ReportPage(two, {}, false, {Instant(), 1000}), HasSubstr("But a and b have no redundancy."));
 }
 
 TEST(ServicePage, ListsEveryAffectedServiceOfAMachineOrCountsIt) {
@@ -89,19 +93,7 @@ TEST(ServicePage, ListsEveryAffectedServiceOfAMachineOrCountsIt) {
   const std::string why = "No failover is possible, because the master has no replica that could be promoted.";
   for (int i = 1; i <= 15; ++i)
     forecasts.push_back({"redis", "master" + std::to_string(i), "machine", "10.0.0.1", After::kDown, why});
-  EXPECT_THAT(Page({peer}), HasSubstr("master12: " + why + "<br>3 more services are affected."));
-}
-
-TEST(ServicePage, ShowsNoDowntimeIfAnotherServiceWouldStayDown) {
-  PeerState peer = PeerReporting("redis", Grade::kGood, Grade::kWarn, "1");
-  const auto response = std::make_shared<PeerReports>(*peer.response);
-  peer.response = response;
-  auto& forecasts = response->reports[0].forecasts;
-  forecasts = {{"redis", "cache", "machine", "10.0.0.1", After::kTakesOver, "A replica is promoted."}};
-  forecasts[0].seconds = 39;
-  EXPECT_THAT(Page({peer}), testing::ContainsRegex("39(\\.0)? s"));
-  forecasts.push_back({"redis", "queue", "machine", "10.0.0.1", After::kDown, "It has no replica."});
-  EXPECT_THAT(Page({peer}), Not(testing::ContainsRegex("39(\\.0)? s")));
+  EXPECT_THAT(Page({peer}), HasSubstr("master12: " + why + "<br>3 more reasons."));
 }
 
 TEST(ServicePage, ShowsUnresponsivePeersAndNoPeerTwice) {
@@ -175,6 +167,13 @@ TEST(PeerReports, ThePageGrowsOnlyLinearlyWithAResponse) {
   EXPECT_LT(Page({Parsed(many_reports)}).size(), 1'000'000u);
   const std::string many_rows = R"({"reports":[{"now":{"rows":)" + Repeated(R"(["a","text #"])", 49'000) + "}}]}";
   EXPECT_THAT(Page({Parsed(many_rows)}), HasSubstr("text 48999"));
+}
+
+TEST(PeerReports, TooManyMachinesAreNotCombinedAndNotCalledHarmless) {
+  const std::string machine = R"({"by":"machine","gone":"m#","after":"works","within_objectives":true})";
+  const std::string page = Page({Parsed(R"({"reports":[{"plugs":)" + Repeated(machine, 3000) + "}]}")});
+  EXPECT_NE(page.find("cannot combine so many"), page.npos);
+  EXPECT_EQ(page.find("no impact"), page.npos);
 }
 
 // Two exporters list each other and themselves, and a third peer is broken.

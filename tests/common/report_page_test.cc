@@ -121,7 +121,8 @@ TEST(ReportPage, TheWorstReportComesFirst) {
   unsure[1].next = CardFor(Survival::kUnknown);
   EXPECT_TRUE(Has(Page(unsure), "<p class=lead>It is unknown whether b would survive the next failure.</p>"));
   unsure[1].next = CardTitled(Survival::kWithExceptions, "It would survive, except at site north");
-  EXPECT_TRUE(Has(Page(unsure), "<p class=lead>Each would survive the next failure, with the exceptions below.</p>"));
+  EXPECT_TRUE(
+      Has(Page(unsure), "<p class=lead>Each service would survive the next failure, with the exceptions below.</p>"));
 }
 
 TEST(ReportPage, OneFailedMachineIsOneHeadline) {

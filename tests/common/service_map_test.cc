@@ -23,6 +23,8 @@ Report ServiceOn(const std::string& service, const std::string& scope, const std
         service, scope, "part", scope + "-" + std::to_string(i + 1), i == 0 ? After::kTakesOver : After::kWorks,
         "Why."};
     part.seconds = i == 0 ? 50 : 0;
+    part.lost_seconds = 0;
+    part.within_objectives = true;
     part.site = i < 2 ? "north" : "south";
     Forecast whole = part;
     whole.by = "machine";
@@ -33,7 +35,7 @@ Report ServiceOn(const std::string& service, const std::string& scope, const std
     report.forecasts.insert(report.forecasts.end(), {part, whole});
   }
   report.forecasts.push_back({service, scope, "site", "north", After::kByHand, "Promote a server."});
-  report.forecasts.push_back({service, scope, "site", "south", After::kWorks, "No impact."});
+  report.forecasts.push_back({service, scope, "site", "south", After::kWorks, "No impact.", 0, {}, 0, true});
   return report;
 }
 
@@ -52,7 +54,7 @@ struct World {
     own.now = {Grade::kGood, "All backups are valid", "", {}, ""};
     const std::string page = ServicePage({own},
                                          {{"http://a", std::make_shared<PeerReports>(postgres), 1000},
-                                          {"http://b", std::make_shared<PeerReports>(redis), 1000}},
+                                          {"http://b", std::make_shared<PeerReports>(redis), 1000, redis_error}},
                                          {"backup-status-exporter"}, false, {Instant(), 1000});
     if (const char* directory = std::getenv("MAP_PAGES")) WriteText(directory + ("/" + name + ".html"), page);
     return page;
@@ -60,6 +62,7 @@ struct World {
 
   PeerReports postgres{"postgres-ha-exporter", "1", "watch1"};
   PeerReports redis{"redis-sentinel-exporter", "2", "watch1"};
+  std::string redis_error;
 };
 
 std::string BoxOf(const std::string& page, const std::string& machine) {
@@ -75,9 +78,8 @@ TEST(ServiceMap, HasAColumnForEachSiteAndOneBoxForEachMachine) {
   EXPECT_EQ(BoxOf(page, "10.1.0.1"), "");
   EXPECT_THAT(BoxOf(page, "db1"), HasSubstr("<span>postgres orders</span> <span>orders-1</span> <b>leader</b>"));
   EXPECT_THAT(BoxOf(page, "db1"), HasSubstr("cache0-2</span> <span>replica"));
-  EXPECT_THAT(BoxOf(page, "db1"),
-              HasSubstr("If it fails: <b>failover, down up to 50 s</b> <small>postgres orders</small>"));
-  EXPECT_THAT(BoxOf(page, "db3"), HasSubstr("If it fails: <b>no impact</b></div>"));
+  EXPECT_THAT(BoxOf(page, "db1"), HasSubstr("<div><b>down up to 50 s</b> <small>postgres orders</small></div>"));
+  EXPECT_THAT(BoxOf(page, "db3"), HasSubstr("If it fails: <div><b>no impact</b></div>"));
 }
 
 TEST(ServiceMap, SaysInWordsWhatHasFailedAndPromisesNoTimeForManualAction) {
@@ -92,7 +94,7 @@ TEST(ServiceMap, SaysInWordsWhatHasFailedAndPromisesNoTimeForManualAction) {
   const std::string page = world.Page("incident");
   EXPECT_THAT(BoxOf(page, "db2"), HasSubstr("orders-2</span> <span>standby, not healthy"));
   EXPECT_THAT(BoxOf(page, "db2"), HasSubstr("&lt;b&gt;"));
-  EXPECT_THAT(BoxOf(page, "db1"), HasSubstr("down until a manual failover"));
+  EXPECT_THAT(BoxOf(page, "db1"), HasSubstr("manual action"));
   EXPECT_THAT(BoxOf(page, "db1"), Not(HasSubstr("50 s")));
 }
 
@@ -101,9 +103,10 @@ TEST(ServiceMap, AnOutageDoesNotHideAFailoverThatNeedsAnOperator) {
   for (Forecast& forecast : world.redis.reports.front().forecasts) forecast.after = After::kDown;
   world.postgres.reports.front().forecasts.at(1).after = After::kByHand;
   const std::string page = world.Page("two-impacts");
-  EXPECT_THAT(BoxOf(page, "db1"), testing::ContainsRegex("outage</b> <small>redis cache0</small>; .*down until a "
-                                                         "manual failover</b> <small>postgres orders</small>"));
-  EXPECT_THAT(BoxOf(page, "db3"), HasSubstr("outage</b> <small>redis cache0</small></div>"));
+  EXPECT_THAT(BoxOf(page, "db1"),
+              testing::ContainsRegex(
+                  "DOWN</b> <small>redis cache0</small><br>.*manual action</b> <small>postgres orders</small>"));
+  EXPECT_THAT(BoxOf(page, "db3"), HasSubstr("DOWN</b> <small>redis cache0</small></div>"));
 }
 
 TEST(ServiceMap, DoesNotLookSaferWhileAServiceIsDown) {
@@ -111,10 +114,39 @@ TEST(ServiceMap, DoesNotLookSaferWhileAServiceIsDown) {
   world.postgres.reports.front().now.grade = Grade::kDown;
   const std::string page = world.Page("outage");
   EXPECT_THAT(BoxOf(page, "db2"), HasSubstr("unknown</b> <small>postgres orders</small>"));
-  EXPECT_THAT(page, Not(HasSubstr("no impact")));
-  EXPECT_THAT(page, HasSubstr("It is down already"));
+  EXPECT_THAT(page, Not(HasSubstr("If it fails: <div><b>no impact")));
+  EXPECT_THAT(page, HasSubstr("reports an outage"));
   EXPECT_THAT(BoxOf(page, "db1"), HasSubstr("<b>leader, service down</b>"));
   EXPECT_THAT(BoxOf(page, "db2"), Not(HasSubstr("class=affected")));
+}
+
+TEST(ServiceMap, KeepsTheServersOfASilentExporterAndCallsNoMachineHarmless) {
+  World world;
+  world.redis_error = "refused";
+  const std::string page = world.Page("silent");
+  EXPECT_THAT(BoxOf(page, "db2"), HasSubstr("cache0-1</span> <b>master, unknown</b>"));
+  EXPECT_THAT(BoxOf(page, "db1"), HasSubstr("<b>down up to 50 s</b> <small>postgres orders</small>"));
+  EXPECT_THAT(BoxOf(page, "db1"), HasSubstr("unknown</b>"));
+  EXPECT_THAT(page, Not(HasSubstr("no impact")));
+}
+
+TEST(ServiceMap, GivesEachServiceItsOwnDowntimeAndLossOfData) {
+  World world;
+  Forecast& redis = world.redis.reports.front().forecasts.at(3);
+  redis.after = After::kTakesOver;
+  redis.seconds = 3.2;
+  redis.lost_seconds = 0.4;
+  EXPECT_THAT(BoxOf(world.Page("figures"), "db1"),
+              HasSubstr("<b>down up to 50 s</b> <small>postgres orders</small><br>"
+                        "<b>down up to 4 s, loses up to 1 s of writes</b> <small>redis cache0</small>"));
+}
+
+TEST(ServiceMap, MarksASiteAsDownUnlessAnotherExporterSeesItUp) {
+  World world;
+  world.postgres.reports.front().forecasts.back().healthy = false;
+  EXPECT_THAT(world.Page("site-down"), HasSubstr("Site south is down</h3>"));
+  world.redis.reports.front().forecasts.back().healthy = true;
+  EXPECT_THAT(world.Page("site-disputed"), HasSubstr("<h3>Site south</h3>"));
 }
 
 TEST(ServiceMap, ShowsOnlyThePortOfAnAffectedServer) {

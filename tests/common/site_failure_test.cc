@@ -203,7 +203,7 @@ TEST(SiteFailure, ABrokenLinkIsTheOnlyCardAndNoOutage) {
                                                          HasSubstr("do not promote"), HasSubstr("card warn"))));
   const std::string page = world.Page();
   EXPECT_THAT(page, HasSubstr("The state of postgres shop cannot be seen from here"));
-  for (const char* wrong : {"shop is down", "can be promoted", "Promote that", "not healthy", "down already"})
+  for (const char* wrong : {"shop is down", "can be promoted", "Promote that", "not healthy"})
     EXPECT_THAT(page, Not(HasSubstr(wrong)));
 }
 

@@ -9,7 +9,6 @@
 #include "common/config/config.h"
 #include "common/pages/placement.h"
 #include "common/pages/report_json.h"
-#include "common/pages/standby_services.h"
 #include "common/system/errors.h"
 #include "common/verdict/words.h"
 #include "exporters/sentinelctl/command.h"
@@ -71,6 +70,7 @@ struct WhatIfAnswer {
   Result result = Result::kYes;
   std::vector<std::string> gaps = {};
   std::vector<std::pair<std::string, std::vector<ReportedForecast>>> by_name = {};  // The name is empty for all.
+  std::set<std::string> incomplete_failures = {};  // In the list of all: those whose forecasts leave a gap.
 };
 
 // For the list of all failures.
@@ -83,6 +83,23 @@ std::vector<ReportedForecast> WithDependencies(const std::vector<ReportedForecas
     all.insert(all.end(), together.begin(), together.end());
   }
   return all;
+}
+
+// The list must call no failure harmless for which the question about its name gives an unknown answer.
+std::set<std::string> IncompleteFailures(Snapshot snapshot) {
+  AddServicesOfPeers(snapshot);
+  const PlacedSnapshot placed(std::move(snapshot));
+  std::set<std::string> asked;
+  std::set<std::string> incomplete;
+  for (const ReportedForecast& forecast : placed.forecasts) {
+    if (!HasNoImpact(forecast) || !asked.insert(FailureName(forecast)).second) continue;
+    const std::string name = forecast.by == "machine" ? HostOf(forecast) : forecast.gone;
+    const bool is_complete = forecast.by == "part"
+                                 ? placed.gaps.empty()
+                                 : placed.silent_peers.empty() && IsSafe(SelectForecasts(placed, name)).IsYes();
+    if (!is_complete) incomplete.insert(FailureName(forecast));
+  }
+  return incomplete;
 }
 
 WhatIfAnswer EvaluateWhatIf(const CommandLine& command, const WhatIfOptions& options) {
@@ -101,26 +118,27 @@ WhatIfAnswer EvaluateWhatIf(const CommandLine& command, const WhatIfOptions& opt
   if (snapshot.forecasts.empty()) {
     if (answer.gaps.empty()) answer.gaps.push_back("the exporters have no forecasts");
   } else if (command.operands.empty()) {
-    PlaceForecasts(snapshot);
-    MarkStandbyServices(snapshot.forecasts);
-    answer.by_name.emplace_back("", WithDependencies(snapshot.forecasts));
+    const PlacedSnapshot placed(snapshot);
+    answer.by_name.emplace_back("", WithDependencies(placed.forecasts));
+    answer.incomplete_failures = IncompleteFailures(snapshot);
     if (std::any_of(snapshot.forecasts.begin(), snapshot.forecasts.end(),
                     [](auto& forecast) { return forecast.stale; }))
       answer.gaps.push_back("some forecasts are stale");
-    if (const std::string gap = SharedAddressGap(snapshot, "", {}); !gap.empty()) answer.gaps.push_back(gap);
+    if (const std::string gap = SharedAddressGap(placed, "", {}); !gap.empty()) answer.gaps.push_back(gap);
   } else {
     AddServicesOfPeers(snapshot);
     if (command.prometheus.empty() && !command.Has("part"))
       for (const std::string& url : snapshot.silent_peers)
         answer.gaps.push_back("the peer " + url + " has not responded yet, so its services may run anywhere");
+    const PlacedSnapshot placed(std::move(snapshot));
     const Deadline resolving = Deadline::In(kResolveTimeout);
     const Resolver resolve = [&](const std::string& host) { return NamesOf(host, resolving); };
     for (const std::string& name : command.operands) {
-      Selection selection = SelectForecasts(snapshot, name, command.Has("part"), resolve);
-      ApplyDependencies(selection.forecasts);
+      Selection selection = SelectForecasts(placed, name, command.Has("part"), resolve);
       if (command.Has("planned")) std::ranges::for_each(selection.forecasts, RequireNoActiveRole);
       answer.result = Worse(answer.result, ResultOf(selection));
-      if (!selection.gap.empty()) answer.gaps.push_back(selection.gap);
+      if (!selection.gap.empty() && std::ranges::count(answer.gaps, selection.gap) == 0)
+        answer.gaps.push_back(selection.gap);
       answer.by_name.emplace_back(name, std::move(selection.forecasts));
     }
     if (resolving.Over()) answer.gaps.push_back("name resolution timed out, so some forecasts may not have matched");
@@ -204,7 +222,7 @@ std::string WhatIfText(const WhatIfAnswer& answer, const std::vector<ReportedFor
   if (explain) {
     text = Checklists(all, columns);
   } else if (!has_names) {
-    text = FailureList(all, columns);
+    text = FailureList(all, columns, answer.incomplete_failures);
   } else {
     for (auto& [name, forecasts] : answer.by_name) {
       if (answer.by_name.size() > 1 && !forecasts.empty()) text += "If " + name + " fails:\n";

@@ -17,7 +17,7 @@ namespace {
 // A range vector has the times of the samples. An instant vector would repeat them for five minutes.
 constexpr char kRecentSamples[] =
     R"({__name__=~"ha_without.*|ha_r[tp]o_objective_seconds|ha_look_interval_seconds|ha_service_up)"
-    R"(|ha_machine_has_server|ha_unmatched_info|backup_place_state"}[%ds])";
+    R"(|ha_machine_has_server|ha_unmatched_info|backup_place_state|ha_cause_level_info"}[%ds])";
 constexpr char kEarlierForecasts[] = "last_over_time(ha_without[1d])";
 // An exporter is recognized by its earlier series. One that has none can only be recognized by a default name or port.
 constexpr char kExportersDown[] =
@@ -37,7 +37,8 @@ std::string OwnLabel(const Series& series, const std::string& name) {
 // The labels that all series of one scrape share.
 Labels TargetOf(const Series& series) {
   Labels labels = TargetLabels(series);
-  for (const std::string own : {"machine", "target_site", "kind", "name", "backup", "place", "state"}) {
+  for (const std::string own : {"machine", "target_site", "kind", "name", "backup", "place", "state", "who", "cause",
+                                "cause_level", "cause_alert"}) {
     labels.erase(own);
     labels.erase("exported_" + own);
   }
@@ -57,6 +58,11 @@ ScrapeKey KeyOf(const Series& series) {
   if (metric == "ha_machine_has_server") return {metric, OwnLabel(series, "machine")};
   if (metric == "ha_unmatched_info") return {metric, OwnLabel(series, "kind"), OwnLabel(series, "name")};
   if (metric == "backup_place_state") return {metric, OwnLabel(series, "backup"), "place " + OwnLabel(series, "place")};
+  if (metric == "ha_cause_level_info") {
+    // The outage of a route, such as postgres_rw, is one of its service.
+    const std::string service = series.Label("service");
+    return {metric, service.substr(0, service.find('_')), series.Label("scope"), series.Label("cause_level")};
+  }
   return FailureKey(metric, series);
 }
 
@@ -100,6 +106,7 @@ void ReadOutcome(const Series& series, const LastScrape& scrape, Forecast& forec
     forecast.within_objectives = true;
   else if (forecast.after == After::kUnknown || forecast.after == After::kTakesOver)
     forecast.remedy = "The exporter has the reason: use --exporter and --explain.";
+  if (scrape.contains({"ha_cause_level_info", forecast.service, forecast.scope, "outage"})) DoubtDuringOutage(forecast);
 }
 
 // Prometheus replicas repeat each forecast.

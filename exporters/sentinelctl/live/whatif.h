@@ -44,8 +44,10 @@ std::string ImpactList(const std::vector<ReportedForecast>& forecasts, const Rep
                        std::size_t columns);
 // Lists the first few assumptions that are particular to this set-up, and counts the rest.
 std::string AssumptionsText(const std::vector<ReportedForecast>& forecasts, std::size_t columns);
-// All failures, worst first. Those without impact share one line.
-std::string FailureList(const std::vector<ReportedForecast>& forecasts, std::size_t columns);
+// All failures, worst first. Those without a known impact share one line, which does not call the `incomplete` ones
+// harmless.
+std::string FailureList(const std::vector<ReportedForecast>& forecasts, std::size_t columns,
+                        const std::set<std::string>& incomplete = {});
 // Each forecast with its preconditions, assumptions and successors.
 std::string Checklists(const std::vector<ReportedForecast>& forecasts, std::size_t columns);
 // Puts `lead` before `text`, and indents the further lines to match. A switchover command stays whole, to be copied.

@@ -1,7 +1,6 @@
 #include <algorithm>
 #include <map>
 #include <set>
-#include <tuple>
 
 #include "absl/strings/ascii.h"
 
@@ -18,16 +17,6 @@ constexpr std::size_t kAssumptionsShown = 3;
 constexpr std::size_t kNarrowestText = 30;
 
 using ForecastPointers = std::vector<const ReportedForecast*>;
-
-ForecastPointers WorstFirst(const std::vector<ReportedForecast>& forecasts) {
-  ForecastPointers sorted;
-  for (const ReportedForecast& forecast : forecasts) sorted.push_back(&forecast);
-  std::ranges::stable_sort(sorted, std::greater(), [](const ReportedForecast* forecast) {
-    return std::tuple(ResultOf(*forecast) != Result::kYes, forecast->after, forecast->by == "site",
-                      forecast->by == "machine", forecast->seconds);
-  });
-  return sorted;
-}
 
 // The exporters of two sites may say the same.
 void AppendOnce(std::vector<std::string>& texts, std::string text) {
@@ -176,7 +165,8 @@ std::string AssumptionsText(const std::vector<ReportedForecast>& forecasts, std:
   return text;
 }
 
-std::string FailureList(const std::vector<ReportedForecast>& forecasts, std::size_t columns) {
+std::string FailureList(const std::vector<ReportedForecast>& forecasts, std::size_t columns,
+                        const std::set<std::string>& incomplete) {
   std::vector<std::string> failures;
   std::map<std::string, ForecastPointers> affected;
   for (auto* forecast : WorstFirst(forecasts)) {
@@ -186,13 +176,15 @@ std::string FailureList(const std::vector<ReportedForecast>& forecasts, std::siz
   }
   std::string text;
   std::vector<std::string> harmless;
+  std::vector<std::string> unknown;
   for (const std::string& failure : failures) {
     if (affected.at(failure).empty())
-      harmless.push_back(failure);
+      (incomplete.contains(failure) ? unknown : harmless).push_back(failure);
     else
       text += Wrapped("", "If " + failure + " fails:", columns) +
               Join(ServiceLines(affected.at(failure), nullptr, "  ", columns), "");
   }
+  if (!unknown.empty()) text += Wrapped("", "Failures with an unknown impact: " + Joined(unknown) + ".", columns);
   return text + (harmless.empty() ? "" : Wrapped("", "Failures with no impact: " + Joined(harmless) + ".", columns));
 }
 
@@ -227,7 +219,7 @@ std::string AnswerSentence(Result result, const std::vector<std::string>& names,
     const char* on_whom = std::ranges::any_of(forecasts, &ReportedForecast::harms_no_user) ? " on users" : "";
     if (longest == forecasts.end() || longest->seconds.value_or(0) == 0)
       return yes + ", without impact" + on_whom + ".";
-    return yes + ". Clients of " + ServiceText(*longest) + " wait up to " + RoundedInWords(*longest->seconds) + ".";
+    return yes + ". Clients of " + ServiceText(*longest) + " wait up to " + RoundedUpInWords(*longest->seconds) + ".";
   }
   const ReportedForecast* obstacle = DecidingForecast(result, forecasts);
   const std::string answer = result == Result::kNo ? "No: " : "Unknown: ";

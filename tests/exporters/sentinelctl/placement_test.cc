@@ -13,7 +13,7 @@ ReportedForecast Harmless(const std::string& service, const std::string& by, con
                           const std::string& site = "") {
   ReportedForecast forecast{{service, "main", ByNamed(by), gone, After::kWorks}, "monitor"};
   forecast.within_objectives = true;
-  forecast.preconditions = {{"quorum", true, "It remains."}};
+  forecast.is_first_hand = true;
   forecast.site = site;
   return forecast;
 }
@@ -26,7 +26,7 @@ Snapshot PostgresOnTwoSites(const std::vector<ReportedForecast>& others) {
 }
 
 Selection Ask(const Snapshot& snapshot, const std::string& name) {
-  return SelectForecasts(snapshot, name, false, [](const std::string& host) { return std::set{host}; });
+  return SelectForecasts(PlacedSnapshot(snapshot), name);
 }
 
 TEST(Placement, WithoutDeclaredMachinesEveryServiceNeedsAForecastForTheMachine) {

@@ -41,10 +41,8 @@ class StandbyServices : public testing::Test {
   // Returns the output of `whatif --planned`.
   std::string Ask(const std::string& name) const {
     const MachineList machines = {{"on-premise-host", "on-premise"}, {"cloud-host", "cloud"}};
-    const Resolver resolve = [](const std::string& host) { return std::set{host}; };
-    Selection selection = SelectForecasts({.forecasts = forecasts_, .machine_lists = {machines}}, name, false, resolve);
+    Selection selection = SelectForecasts(PlacedSnapshot({.forecasts = forecasts_, .machine_lists = {machines}}), name);
     std::vector<ReportedForecast>& found = selection.forecasts;
-    ApplyDependencies(found);
     std::ranges::for_each(found, RequireNoActiveRole);
     const Result result = ResultOf(selection);
     return ImpactList(found, DecidingForecast(result, found), 100) +

@@ -19,7 +19,7 @@ ReportedForecast Make(const std::string& by, const std::string& gone, const std:
 }
 
 Selection Select(const std::vector<ReportedForecast>& forecasts, const std::string& name, bool part_only = false) {
-  return SelectForecasts({forecasts}, name, part_only, [](const std::string& host) {
+  return SelectForecasts(PlacedSnapshot({forecasts}), name, part_only, [](const std::string& host) {
     const std::map<std::string, std::string> addresses = {
         {"pg1", "10.0.0.1"}, {"pg1.example.org", "10.0.0.1"}, {"db", "10.0.0.1"}};
     std::set<std::string> names = {host};
@@ -226,6 +226,26 @@ TEST(WhatIf, PromisesUsersNoShortOutageIfADatabaseNeedsManualAction) {
   ApplyDependencies(forecasts);
   EXPECT_EQ(forecasts[0].after, After::kByHand);
   EXPECT_THAT(FailureList({forecasts[0]}, 80), testing::Not(HasSubstr("27 s")));
+}
+
+TEST(WhatIf, PromisesUsersNothingIfADatabaseIsUnknown) {
+  std::vector<ReportedForecast> forecasts = {Failover("site", "home", "site"), Make("site", "home", "unknown")};
+  ApplyDependencies(forecasts);
+  EXPECT_EQ(ImpactText(forecasts[0]), "unknown");
+}
+
+TEST(WhatIf, NoFailureIsHarmlessToADatabaseThatHasAnOutage) {
+  const auto result = [](const std::string& service, const std::string& after) {
+    Report report;
+    report.now.grade = Grade::kDown;
+    report.forecasts = {Make("machine", "db3", after, service)};
+    Snapshot snapshot;
+    AddReports("a:1", {"exporter", "1", "a", {report}}, snapshot);
+    return ResultOf(snapshot.forecasts.at(0));
+  };
+  EXPECT_EQ(result("postgres", "works"), Result::kUnknown);
+  EXPECT_EQ(result("postgres", "down"), Result::kNo);
+  EXPECT_EQ(result("site", "works"), Result::kYes);  // Any of its checks may be the one that is down.
 }
 
 TEST(WhatIf, TwoAddressesOfOneMachineAreNotJudgedSeparately) {
