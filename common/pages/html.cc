@@ -131,6 +131,7 @@ constexpr char kStyle[] =
     "@media(max-width:44em){.text h1{font-size:1.25rem}.names li{display:block}\n"
     // On a phone, each cell has a line of its own, which begins with the heading of its column.
     ".runbook td code{display:inline-block;max-width:100%;overflow:auto;overflow-wrap:normal;vertical-align:bottom}\n"
+    ".runbook table,.runbook tbody{display:block}\n"
     ".runbook thead{display:none}.runbook tr{display:block}.runbook td{display:block;padding:0;border:0}}\n";
 
 // Returns the hash by which a Content-Security-Policy allows inline content.
