@@ -51,8 +51,9 @@ def exporter(grade, forecasts=FORECASTS, **more):
     common = {"service": "redis", "scope": "main", "why": "A reason.", "preconditions": [
         {"name": "quorum", "state": "met", "evidence": "Three respond.", "age_seconds": 1, "remedy": "Start one."}]}
     card = {"lead": "Since noon.", "rows": [["Why", "A reason."]], "runbook": "RedisNoMaster"}
+    facts = {"row_facts": [{"kind": "fault", "subject": "192.0.2.2:6379"}]}
     body = json.dumps({"program": "redis-sentinel-exporter", "host": "192.0.2.9", "reports": [{
-        "name": "main", "now": card | {"grade": grade, "title": "Redis main"},
+        "name": "main", "now": card | facts | {"grade": grade, "title": "Redis main"},
         "next": card | {"grade": "good", "title": "It would survive", "survival": "yes"},
         "plugs": [common | forecast for forecast in forecasts]}]} | more).encode()
 
