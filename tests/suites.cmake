@@ -136,6 +136,8 @@ checks(replacing_queries ${lab} exporters/postgres-ha tests/compatibility/drop-i
   COMMAND ${tests}/compatibility/drop-in/queries ${PROJECT_BINARY_DIR} PROPERTIES COST 100)
 checks(replacing_graphs ${lab} exporters/postgres-ha exporters/redis-sentinel tests/compatibility/drop-in
   COMMAND ${tests}/compatibility/drop-in/graphs ${PROJECT_BINARY_DIR} PROPERTIES COST 100 PROCESSORS ${lab_slots})
+checks(replacing_keys ${lab} exporters/redis-sentinel tests/compatibility/drop-in
+  COMMAND ${tests}/compatibility/drop-in/keys ${PROJECT_BINARY_DIR})
 checks(released_pages always COMMAND ${tests}/compatibility/pages/pages_test)
 checks(gate always COMMAND ${tests}/tools/gate_test)
 checks(docs programs COMMAND ${tests}/packaging/docs/check ${PROJECT_BINARY_DIR})

@@ -37,6 +37,7 @@ std::vector<std::string_view> RedisAdvisedKeys() {
           "persistence",
           "prefix",
           "query_timeout",
+          "read_details",
           "read_settings",
           "transient"};
 }
@@ -50,7 +51,8 @@ std::string WithAdvisedKeys(std::vector<std::string> deployment) {
       if (key.starts_with(name + ".")) entries.push_back(GivenKey(key));
     return MapOf(name, entries);
   };
-  for (const char* key : {"accept_data_loss", "persistence", "prefix", "query_timeout", "read_settings", "transient"})
+  for (const char* key :
+       {"accept_data_loss", "persistence", "prefix", "query_timeout", "read_details", "read_settings", "transient"})
     deployment.push_back(GivenKey(key));
   for (const char* name : {"application", "canary", "expected"}) deployment.push_back(section(name));
   deployment.push_back(GivenAddressMap());

@@ -67,11 +67,41 @@ void ReadServers(Fields& fields, DeploymentConfig& o) {
     if (fields.Has(key)) fields.Error(key, "cannot be combined with 'servers', which is for Redis without Sentinel");
 }
 
+// "db2=jobs", or "jobs" for database 0, as in redis_exporter. A name with one of the `wildcards` is a pattern.
+void ReadKeys(Fields& fields, std::string_view list, std::string_view wildcards, WatchedKey::Series series,
+              std::set<WatchedKey>& keys) {
+  constexpr std::size_t kMaxKeys = 1000;
+  const std::vector<std::string> texts = fields.Strings(list);
+  for (const std::string& text : texts) {
+    const std::size_t equals = text.find('=');
+    const auto database = equals == text.npos ? std::nullopt : NumberAfter("db", std::string_view(text).substr(0, equals));
+    const std::string name = database ? text.substr(equals + 1) : text;
+    if (name.empty()) fields.Error(list, "'" + text + "' names no key");
+    keys.insert({database.value_or(0), name, name.find_first_of(wildcards) != name.npos, series});
+  }
+  if (texts.size() > kMaxKeys) fields.Error(list, "has more than " + std::to_string(kMaxKeys) + " entries");
+}
+
+// These keys stand for the flags of redis_exporter.
+void ReadUsualSeries(Fields& drop_in, SeriesOptions& series) {
+  constexpr std::string_view kWildcards = "*?[]^";
+  ReadKeys(drop_in, "check_keys", kWildcards, WatchedKey::kSize, series.keys);
+  ReadKeys(drop_in, "check_single_keys", "", WatchedKey::kSize, series.keys);
+  ReadKeys(drop_in, "check_streams", kWildcards, WatchedKey::kStream, series.keys);
+  ReadKeys(drop_in, "check_single_streams", "", WatchedKey::kStream, series.keys);
+  series.skips_slow_log = drop_in.Bool("exclude_slowlog_metrics", false);
+  series.skips_command_log = drop_in.Bool("exclude_commandlog_metrics", false);
+  series.skips_latency = drop_in.Bool("exclude_latency_histogram_metrics", false);
+  series.skips_consumers = drop_in.Bool("streams_exclude_consumer_metrics", false);
+  series.skips_keys_on_master = drop_in.Bool("skip_checkkeys_for_role_master", false);
+}
+
 void ReadDropIn(Fields& fields, DeploymentConfig& o) {
   if (!fields.Has("drop_in")) return;
   Fields drop_in = fields.Map("drop_in");
   o.drop_in_timeout = drop_in.Time("timeout", 15s, 1ms, 1h);
   for (auto& name : drop_in.Strings("masters")) o.drop_in_masters.insert(name);
+  ReadUsualSeries(drop_in, o.series);
   if (o.servers.size() != 1) return fields.Error("drop_in", "needs exactly one address in 'servers'");
   o.drop_in_server = o.servers.front();
   o.sentinel = o.node;
@@ -180,22 +210,6 @@ std::optional<ApplicationOptions> ReadApplication(Fields& fields) {
   return application;
 }
 
-// "db2=jobs", or "jobs" for database 0, as in redis_exporter.
-std::set<WatchedKey> ReadKeys(Fields& fields) {
-  constexpr std::size_t kMaxKeys = 1000;
-  std::set<WatchedKey> keys;
-  for (const std::string& text : fields.Strings("keys")) {
-    const std::size_t equals = text.find('=');
-    const auto database = equals == text.npos ? std::nullopt : NumberAfter("db", std::string_view(text).substr(0, equals));
-    const WatchedKey key{database.value_or(0), database ? text.substr(equals + 1) : text};
-    if (key.name.empty()) fields.Error("keys", "'" + text + "' names no key");
-    if (key.name.find('*') != text.npos) fields.Warn("keys", "'" + text + "' is read as one name; patterns would need a scan");
-    keys.insert(key);
-  }
-  if (keys.size() > kMaxKeys) fields.Error("keys", "has more than " + std::to_string(kMaxKeys) + " entries");
-  return keys;
-}
-
 // "" when nothing confuses the two.
 std::string Confusion(const DeploymentConfig& a, const DeploymentConfig& b) {
   for (auto& seed : b.sentinels)
@@ -261,7 +275,8 @@ DeploymentConfig ReadDeployment(Fields& fields) {
   ReadAddressMap(fields, o.address_map);
   ReadRoutes(fields, o);
   ReadTargetLabels(fields, {"server_type", "master_name", "target_site"}, o.labels);
-  o.keys = ReadKeys(fields);
+  ReadKeys(fields, "keys", "*?[", WatchedKey::kSizeAndStream, o.series.keys);
+  if (fields.Has("read_details")) o.read_details = fields.Bool("read_details", false);
   o.application = ReadApplication(fields);
   if (o.application && !o.redis_nodes && o.routes.size() < std::max<std::size_t>(o.masters.size(), 1))
     fields.Error("application", "needs a route for each master, because redis_nodes is false");

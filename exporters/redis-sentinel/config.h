@@ -8,6 +8,7 @@
 #include "common/config/target_labels.h"
 #include "exporters/redis-sentinel/connection_options.h"
 #include "exporters/redis-sentinel/options.h"
+#include "exporters/redis-sentinel/series_options.h"
 
 // What the configuration says: deployments of Sentinels, each with the masters that they monitor.
 
@@ -18,8 +19,9 @@ struct DeploymentConfig : DeploymentOptions {
   RedisConnectionOptions sentinel, node;
   std::map<std::string, RedisConnectionOptions> node_of;  // of a master that has its own password
   std::optional<bool> read_settings;  // Whether to send CONFIG GET. If absent, only the default user does.
+  std::optional<bool> read_details;   // See SeriesOptions. If absent, the default user and a drop-in do.
   std::optional<ApplicationOptions> application;
-  std::set<WatchedKey> keys;
+  SeriesOptions series;
   TargetLabels labels;
   Duration drop_in_timeout{};  // Of a request for the series of drop_in_server.
 };

@@ -16,6 +16,7 @@ struct RedisConnectionOptions {
   Duration pause_after_rejection = std::chrono::seconds(30);  // The server logs each rejected login or command.
   std::optional<QueryTimeout> timeout = {};                   // See net/patience.h.
   std::optional<Duration> renew_after = {};                   // See RedisConnection::RenewIfOld().
+  bool pauses_after_denied_batch = true;                      // Also if the server denies every command of a batch.
   bool operator==(const RedisConnectionOptions&) const = default;
 };
 

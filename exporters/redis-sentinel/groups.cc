@@ -181,8 +181,11 @@ std::vector<ProbeTarget> ProbesOf(const BoardPointer& board, const DeploymentCon
                        {"master_name", master_name},
                        {"target_site", std::string(SiteOf(o.sites, name))}}});
     probes.back().labels.insert(probes.back().labels.end(), o.labels.begin(), o.labels.end());
+    SeriesOptions series = o.series;
+    // An ACL user of ours may lack the rights, and the server would log that. redis_exporter has needed them.
+    series.reads_details = o.read_details.value_or(o.drop_in_server || IsDefaultUser(connection));
     probes.back().Make<ServerProber>(board, name, connection, o.query_timeout,
-                                     type == ServerType::kNode ? o.keys : std::set<WatchedKey>(),
+                                     type == ServerType::kNode ? series : SeriesOptions(),
                                      is_drop_in ? std::optional(o.drop_in_timeout) : std::nullopt);
   };
   // It is a target whatever is discovered, even if its name stands for several servers.

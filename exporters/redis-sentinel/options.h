@@ -30,13 +30,6 @@ struct CanaryOptions {
   bool operator==(const CanaryOptions&) const = default;
 };
 
-// A key whose length /probe reports, such as a job queue.
-struct WatchedKey {
-  int database = 0;
-  std::string name;
-  auto operator<=>(const WatchedKey&) const = default;
-};
-
 // The values of the key `persistence`. "any" means AOF or RDB, and "none" marks a cache.
 inline const std::vector<std::string_view> kPersistences = {"aof", "rdb", "any", "none"};
 

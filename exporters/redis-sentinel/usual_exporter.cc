@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstdlib>
+#include <cstring>
 
 #include "absl/strings/str_cat.h"
 #include "common/app/configuration.h"
@@ -94,32 +95,40 @@ std::string RedisTlsEntry() {
                                 IsSwitchedOn("REDIS_EXPORTER_SKIP_TLS_VERIFICATION") ? "verify: none" : ""});
 }
 
-absl::StatusOr<std::string> KeysEntry(std::vector<std::string>& warnings) {
-  std::vector<std::string> keys;
-  for (const std::string variable : {"REDIS_EXPORTER_CHECK_SINGLE_KEYS", "REDIS_EXPORTER_CHECK_KEYS",
-                                     "REDIS_EXPORTER_CHECK_SINGLE_STREAMS", "REDIS_EXPORTER_CHECK_STREAMS"}) {
-    const bool may_be_patterns = variable.find("SINGLE") == variable.npos;
-    const auto list = ParseKeyList(VariableText(variable), may_be_patterns);
-    if (!list.ok()) return ErrorIn(variable.c_str(), list.status());
-    for (const WatchedKey& key : list->keys) keys.push_back(absl::StrCat("db", key.database, "=", key.name));
-    if (list->patterns > 0)
-      warnings.push_back("the patterns in " + variable + " are ignored, because they need a scan: name each key");
-    if (!list->keys.empty())
-      warnings.push_back(variable + " gives only redis_key_size and redis_stream_length, and no values or groups");
-  }
-  return keys.empty() ? "" : "keys: " + QuotedList(keys);
-}
+// The keys of `drop_in` are named after these variables.
+std::string DropInKey(std::string_view variable) { return AsciiLower(variable.substr(std::strlen("REDIS_EXPORTER_"))); }
 
-absl::StatusOr<std::string> DropInEntry() {
+absl::StatusOr<std::string> TimeoutEntry() {
   constexpr char kVariable[] = "REDIS_EXPORTER_CONNECTION_TIMEOUT";
   constexpr Duration kLongest = std::chrono::hours(1);
   const std::string text = VariableText(kVariable);
-  if (text.empty()) return "drop_in: " + MapOf({GivenMasters()});
+  if (text.empty()) return "";
   const auto given = text == "0" ? Duration() : ParseDuration(text);
   if (!given.ok()) return ErrorIn(kVariable, absl::InvalidArgumentError("is not a duration, such as 15s"));
   const Duration timeout = *given > Duration() ? std::min(*given, kLongest) : kLongest;  // Zero means no limit.
-  const auto milliseconds = std::chrono::ceil<std::chrono::milliseconds>(timeout).count();
-  return MapOf("drop_in", {absl::StrCat("timeout: ", milliseconds, "ms"), GivenMasters()});
+  return absl::StrCat("timeout: ", std::chrono::ceil<std::chrono::milliseconds>(timeout).count(), "ms");
+}
+
+absl::StatusOr<std::string> DropInEntry(std::vector<std::string>& warnings) {
+  const auto timeout = TimeoutEntry();
+  if (!timeout.ok()) return timeout;
+  std::vector<std::string> entries = {*timeout, GivenMasters()};
+  for (const std::string variable : {"REDIS_EXPORTER_CHECK_SINGLE_KEYS", "REDIS_EXPORTER_CHECK_KEYS",
+                                     "REDIS_EXPORTER_CHECK_SINGLE_STREAMS", "REDIS_EXPORTER_CHECK_STREAMS"}) {
+    const auto keys = ParseKeyList(VariableText(variable));
+    if (!keys.ok()) return ErrorIn(variable.c_str(), keys.status());
+    if (keys->empty()) continue;
+    entries.push_back(DropInKey(variable) + ": " + QuotedList(*keys));
+    if (variable.ends_with("KEYS") && !IsSwitchedOn("REDIS_EXPORTER_DISABLE_EXPORTING_KEY_VALUES"))
+      warnings.push_back("the values of the strings in " + variable +
+                         " are never read: redis_key_value and redis_key_value_as_string will be missing");
+  }
+  for (const char* variable :
+       {"REDIS_EXPORTER_EXCLUDE_SLOWLOG_METRICS", "REDIS_EXPORTER_EXCLUDE_COMMANDLOG_METRICS",
+        "REDIS_EXPORTER_EXCLUDE_LATENCY_HISTOGRAM_METRICS", "REDIS_EXPORTER_STREAMS_EXCLUDE_CONSUMER_METRICS",
+        "REDIS_EXPORTER_SKIP_CHECKKEYS_FOR_ROLE_MASTER"})
+    if (IsSwitchedOn(variable)) entries.push_back(DropInKey(variable) + ": true");
+  return "drop_in: " + MapOf(entries);
 }
 
 absl::StatusOr<UsualConfiguration> RedisExporterConfiguration() {
@@ -130,8 +139,7 @@ absl::StatusOr<UsualConfiguration> RedisExporterConfiguration() {
   UsualConfiguration configuration{.yaml = "", .targets = {ProbeName(name, ToText(server))}};
   std::vector<std::string> entries = {"name: " + Quoted(name), "servers: " + QuotedList({ToText(server)}),
                                       url->address.tls ? RedisTlsEntry() : ""};
-  for (const auto& entry :
-       {AuthEntry(*url, configuration.warnings), KeysEntry(configuration.warnings), DropInEntry()}) {
+  for (const auto& entry : {AuthEntry(*url, configuration.warnings), DropInEntry(configuration.warnings)}) {
     if (!entry.ok()) return entry.status();
     entries.push_back(*entry);
   }
@@ -148,9 +156,6 @@ bool IsGivenServer(std::string_view address) {
 
 std::vector<UsualSetting> RedisExporterSettings() {
   using enum UsualSetting::Use;
-  constexpr std::string_view kNoSeries = "its series are not served";
-  constexpr std::string_view kNoScan = "keys are never scanned; name them in REDIS_EXPORTER_CHECK_SINGLE_KEYS";
-  constexpr std::string_view kOneNode = "only the node in REDIS_ADDR and its keys are served";
   constexpr bool kSwitch = true;
   return {
       {kServer, "REDIS_ADDR", "redis.addr", "the address or URL of one node or Sentinel"},
@@ -167,6 +172,12 @@ std::vector<UsualSetting> RedisExporterSettings() {
       {kObeyed, "REDIS_EXPORTER_CHECK_KEYS", "check-keys"},
       {kObeyed, "REDIS_EXPORTER_CHECK_SINGLE_STREAMS", "check-single-streams"},
       {kObeyed, "REDIS_EXPORTER_CHECK_STREAMS", "check-streams"},
+      {kObeyed, "REDIS_EXPORTER_STREAMS_EXCLUDE_CONSUMER_METRICS", "streams-exclude-consumer-metrics", "", kSwitch},
+      {kObeyed, "REDIS_EXPORTER_SKIP_CHECKKEYS_FOR_ROLE_MASTER", "skip-checkkeys-for-role-master", "", kSwitch},
+      {kObeyed, "REDIS_EXPORTER_DISABLE_EXPORTING_KEY_VALUES", "disable-exporting-key-values", "", kSwitch},
+      {kObeyed, "REDIS_EXPORTER_EXCLUDE_SLOWLOG_METRICS", "exclude-slowlog-metrics", "", kSwitch},
+      {kObeyed, "REDIS_EXPORTER_EXCLUDE_COMMANDLOG_METRICS", "exclude-commandlog-metrics", "", kSwitch},
+      {kObeyed, "REDIS_EXPORTER_EXCLUDE_LATENCY_HISTOGRAM_METRICS", "exclude-latency-histogram-metrics", "", kSwitch},
       {kObeyed, "REDIS_EXPORTER_INCL_SYSTEM_METRICS", "include-system-metrics", "", kSwitch},  // Always served.
       {kObeyed, "REDIS_EXPORTER_DISABLE_SCRAPE_ENDPOINT", "disable-scrape-endpoint", "", kSwitch},
       {kListenAddress, "REDIS_EXPORTER_WEB_LISTEN_ADDRESS"},
@@ -186,33 +197,46 @@ std::vector<UsualSetting> RedisExporterSettings() {
        "the series lack the label instance_role; redis_instance_info has the role", kSwitch},
       {kIgnored, "REDIS_ALIAS", "redis.alias", "the series lack the label alias; set it in the scrape job"},
       {kIgnored, "REDIS_FILE", "redis.file", kForSeveralServers},
-      {kIgnored, "REDIS_EXPORTER_COUNT_KEYS", "count-keys", kNoScan},
-      {kIgnored, "REDIS_EXPORTER_CHECK_KEY_GROUPS", "check-key-groups", kNoScan},
-      {kIgnored, "REDIS_EXPORTER_SCRIPT", "script", kNoSeries},
-      {kIgnored, "REDIS_EXPORTER_IS_TILE38", "is-tile38", kNoSeries, kSwitch},
-      {kIgnored, "REDIS_EXPORTER_IS_CLUSTER", "is-cluster", kOneNode, kSwitch},
-      {kIgnored, "REDIS_EXPORTER_CLUSTER_*", "cluster-discover-hostnames", kOneNode, kSwitch},
-      {kIgnored, "REDIS_EXPORTER_EXPORT_CLIENT_*", "export-client-*", kNoSeries, kSwitch},
+      {kIgnored, "REDIS_EXPORTER_COUNT_KEYS", "count-keys",
+       "redis_keys_count will be missing; for a few keys, use --check-keys and count(redis_key_size)"},
+      {kIgnored, "REDIS_EXPORTER_CHECK_KEY_GROUPS", "check-key-groups",
+       "redis_key_group_* and redis_number_of_distinct_key_groups will be missing"},
+      {kIgnored, "REDIS_EXPORTER_SCRIPT", "script", "redis_script_values and redis_script_result will be missing"},
+      {kIgnored, "REDIS_EXPORTER_IS_TILE38", "is-tile38", "redis_tile38_* will be missing", kSwitch},
+      {kIgnored, "REDIS_EXPORTER_IS_CLUSTER", "is-cluster",
+       "redis_key_* and redis_stream_* will be missing for the keys of other nodes", kSwitch},
+      {kIgnored, "REDIS_EXPORTER_CLUSTER_*", "cluster-discover-hostnames",
+       "the series of all nodes but the one in REDIS_ADDR will be missing", kSwitch},
+      {kIgnored, "REDIS_EXPORTER_EXPORT_CLIENT_*", "export-client-*", "redis_connected_client_* will be missing",
+       kSwitch},
+      {kIgnored, "REDIS_EXPORTER_PING_ON_CONNECT", "ping-on-connect",
+       "redis_exporter_last_scrape_ping_time_seconds will be missing", kSwitch},
       {kIgnored, "REDIS_EXPORTER_INCL_METRICS_FOR_EMPTY_DATABASES", "include-metrics-for-empty-databases",
        "db0 to db15 are always served", kSwitch},
-      {kIgnored, "REDIS_EXPORTER_INCL*", "include-*", kNoSeries, kSwitch},
-      {kIgnored, "REDIS_EXPORTER_SKIP_CHECKKEYS_FOR_ROLE_MASTER", "skip-checkkeys-for-role-master",
-       "the lengths of keys are read on a master, too", kSwitch},
+      {kIgnored, "REDIS_EXPORTER_INCL_CONFIG_METRICS", "include-config-metrics",
+       "redis_config_key_value and redis_config_value will be missing", kSwitch},
+      {kIgnored, "REDIS_EXPORTER_INCL_MODULES_METRICS", "include-modules-metrics",
+       "redis_module_info and redis_search_* will be missing", kSwitch},
+      {kIgnored, "REDIS_EXPORTER_INCL_SEARCH_INDEXES_METRICS", "include-search-indexes-metrics",
+       "redis_search_index_* will be missing", kSwitch},
+      {kIgnored, "REDIS_EXPORTER_INCL_SENTINEL_PEER_INFO", "include-sentinel-peer-info",
+       "redis_sentinel_peer_info will be missing", kSwitch},
+      {kIgnored, "REDIS_EXPORTER_INCL_RDB_FILE_SIZE_METRIC", "include-rdb-file-size-metric",
+       "redis_rdb_current_size_bytes will be missing", kSwitch},
+      {kIgnored, "REDIS_EXPORTER_INCLUDE_GO_RUNTIME_METRICS", "include-go-runtime-metrics", "go_* will be missing",
+       kSwitch},
+      {kIgnored, "REDIS_EXPORTER_INCL*", "include-*", "its series will be missing", kSwitch},
 
       {kIgnored, "REDIS_EXPORTER_DEBUG", "debug", "use --log.level=debug", kSwitch},
       {kIgnored, "REDIS_EXPORTER_LOG_LEVEL", "log-level", "use --log.level"},
       {kIgnored, "REDIS_EXPORTER_LOG_FORMAT", "log-format", "use --log.format"},
       {kIgnored, "REDIS_EXPORTER_CONFIG_COMMAND", "config-command", "the usual series need no CONFIG"},
-      {kIgnored, "", "check-keys-batch-size"},
+      {kIgnored, "REDIS_EXPORTER_CHECK_KEYS_BATCH_SIZE", "check-keys-batch-size", "each SCAN covers 1000 keys"},
       {kIgnored, "", "check-search-indexes"},
       {kIgnored, "", "max-distinct-key-groups"},
-      {kIgnored, "", "streams-exclude-consumer-metrics", "", kSwitch},
       {kIgnored, "", "lua-script-read-only", "", kSwitch},
       {kIgnored, "", "set-client-name", "", kSwitch},
       {kIgnored, "", "redis-only-metrics", "", kSwitch},
-      {kIgnored, "", "ping-on-connect", "", kSwitch},
-      {kIgnored, "", "disable-exporting-key-values", "", kSwitch},
-      {kIgnored, "", "exclude-latency-histogram-metrics", "", kSwitch},
       {kIgnored, "", "redact-config-metrics", "", kSwitch},
       {kIgnored, "REDIS_EXPORTER_*"},
   };

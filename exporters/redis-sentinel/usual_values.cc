@@ -51,8 +51,8 @@ absl::StatusOr<RedisUrl> ParseRedisUrl(std::string_view text) {
   return url;
 }
 
-absl::StatusOr<KeyList> ParseKeyList(std::string_view text, bool may_be_patterns) {
-  KeyList list;
+absl::StatusOr<std::vector<std::string>> ParseKeyList(std::string_view text) {
+  std::vector<std::string> list;
   for (const std::string_view item : SplitWords(WithoutQuotes(Trim(text)), ",")) {
     const std::size_t equals = item.find('=');
     std::string_view number = equals == item.npos ? "0" : Trim(item.substr(0, equals));
@@ -63,11 +63,7 @@ absl::StatusOr<KeyList> ParseKeyList(std::string_view text, bool may_be_patterns
     if (!database || *database < 0) return absl::InvalidArgumentError("is not a list of keys, such as db2=jobs,mail");
     for (char& c : escaped)
       if (c == '+') c = ' ';
-    const std::string name = PercentDecoded(escaped);
-    if (may_be_patterns && name.find_first_of("*?[]^") != name.npos)
-      ++list.patterns;
-    else
-      list.keys.insert({*database, name});
+    list.push_back("db" + std::to_string(*database) + "=" + PercentDecoded(escaped));
   }
   return list;
 }

@@ -1,12 +1,11 @@
 #pragma once
 #include <optional>
-#include <set>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "absl/status/statusor.h"
 #include "exporters/redis-sentinel/address.h"
-#include "exporters/redis-sentinel/options.h"
 
 // Parses values in the forms of redis_exporter. No error repeats any of the text, because it may hold a password.
 
@@ -22,9 +21,5 @@ struct RedisUrl {
 // no host, which means localhost. The database is dropped, because no series depends on it.
 absl::StatusOr<RedisUrl> ParseRedisUrl(std::string_view text);
 
-// Parses "db2=jobs,3=a%2Cb,mail". With `may_be_patterns`, those are counted and left out.
-struct KeyList {
-  std::set<WatchedKey> keys;
-  int patterns = 0;
-};
-absl::StatusOr<KeyList> ParseKeyList(std::string_view text, bool may_be_patterns);
+// Converts "db2=jobs,3=a%2Cb,mail" to the form of a configuration: "db2=jobs", "db3=a,b" and "db0=mail".
+absl::StatusOr<std::vector<std::string>> ParseKeyList(std::string_view text);

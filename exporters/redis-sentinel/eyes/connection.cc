@@ -266,7 +266,7 @@ absl::StatusOr<Results> RedisConnection::Exchange(const Batch& batch, const Dead
   patience_.NoteResponse(Clock::now() - asked);
   if (reader_.held() > 0)
     return End(absl::DataLossError(name() + ": sent more replies than there were commands"));
-  if (!results.empty() && std::all_of(results.begin(), results.end(), [](auto& r) {
+  if (options_.pauses_after_denied_batch && !results.empty() && std::all_of(results.begin(), results.end(), [](auto& r) {
         return absl::IsPermissionDenied(r.status());
       }))
     Refused(Named(name(), FirstError(results))).IgnoreError();

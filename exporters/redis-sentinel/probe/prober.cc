@@ -1,9 +1,11 @@
 #include "exporters/redis-sentinel/probe/prober.h"
 
 #include <algorithm>
+#include <functional>
 
-#include "common/log.h"
 #include "common/system/errors.h"
+#include "common/text/strings.h"
+#include "exporters/redis-sentinel/probe/detail_series.h"
 #include "exporters/redis-sentinel/probe/standard_series.h"
 
 namespace {
@@ -31,48 +33,12 @@ void AddMasters(const std::vector<std::string>& names, const Results& results, P
   }
 }
 
-// The commands that measure each type in constant time.
-const std::map<std::string, std::string> kLengthCommands = {{"list", "LLEN"}, {"zset", "ZCARD"},  {"set", "SCARD"},
-                                                            {"hash", "HLEN"}, {"stream", "XLEN"}, {"string", "STRLEN"}};
-
-// One command for each key, in its database.
-class KeyBatch {
- public:
-  // `selects`: some key is outside database 0, so the session may be in any database.
-  explicit KeyBatch(bool selects) : selects_(selects) {}
-
-  void Add(const std::string& command, const WatchedKey& key) {
-    if (selects_ && (entries_.empty() || entries_.back().key.database != key.database)) {
-      select_ = batch_.size();
-      batch_.push_back({"SELECT", std::to_string(key.database)});
-    }
-    entries_.push_back({key, select_, batch_.size()});
-    batch_.push_back({command, key.name});
-  }
-
-  // Returns the replies by key, and updates `error` for the keys that are missing.
-  std::map<WatchedKey, Reply> Run(RedisConnection& connection, const Deadline& deadline, absl::Status& error) const {
-    std::map<WatchedKey, Reply> replies;
-    if (entries_.empty()) return replies;
-    const auto results = connection.Run(batch_, deadline);
-    error.Update(results.ok() ? FirstError(*results) : results.status());
-    if (!results.ok()) return replies;
-    for (auto& [key, select, position] : entries_)
-      if (results->at(select).ok() && results->at(position).ok()) replies.emplace(key, *results->at(position));
-    return replies;
-  }
-
- private:
-  struct Entry {
-    WatchedKey key;
-    std::size_t select, position;  // In the batch.
-  };
-  const bool selects_;
-  // If every command of a batch were denied, the connection would leave the server alone for a while.
-  Batch batch_ = {{"INFO", "cluster"}};
-  std::size_t select_ = 0;
-  std::vector<Entry> entries_;
-};
+// A command that an older server does not know would count as an error there.
+bool HasVersion(std::string_view info, std::string_view field, int major, int minor) {
+  const std::vector<std::string_view> parts = Split(FieldOfInfo(info, field), '.');
+  const auto number = [&](std::size_t index) { return ParseExact<int>(parts.at(index)).value_or(0); };
+  return parts.size() >= 2 && std::pair(number(0), number(1)) >= std::pair(major, minor);
+}
 
 RedisConnectionOptions ForDropIn(RedisConnectionOptions options, Duration timeout) {
   options.pause_after_rejection = {};
@@ -87,78 +53,98 @@ QueryTimeout ProbeTimeout(QueryTimeout of_polls) {
 }  // namespace
 
 ServerProber::ServerProber(std::shared_ptr<DeploymentBoard> board, std::string server, RedisConnectionOptions options,
-                           QueryTimeout poll_timeout, std::set<WatchedKey> keys,
-                           std::optional<Duration> drop_in_timeout)
+                           QueryTimeout poll_timeout, SeriesOptions series, std::optional<Duration> drop_in_timeout)
     : board_(std::move(board)),
-      server_(std::move(server)),
       is_drop_in_(drop_in_timeout.has_value()),
       timeout_(drop_in_timeout.value_or(ProbeTimeout(poll_timeout).LongestPoll())),
-      keys_(std::move(keys)),
-      connection_(drop_in_timeout ? ForDropIn(std::move(options), *drop_in_timeout)
-                                  : WithTimeout(std::move(options), ProbeTimeout(poll_timeout))) {}
+      series_(std::move(series)),
+      session_(std::move(server), drop_in_timeout ? ForDropIn(std::move(options), *drop_in_timeout)
+                                                  : WithTimeout(std::move(options), ProbeTimeout(poll_timeout))),
+      keys_(session_, series_) {}
 
 absl::Status ServerProber::Probe(const Deadline& deadline, ProbePage& out) {
   const Deadline end = deadline.AtMost(timeout_);
-  const absl::Status status = is_drop_in_ ? QueryWithoutPolls(end, out) : Query(end, out);
-  out.Add(kRedisUp, status.ok());
-  if (status.ok() && !keys_.empty()) {
-    // A key that cannot be read costs only its own series.
-    const absl::Status keys = QueryKeys(deadline.AtMost(timeout_), out);
-    if (!keys.ok() && !keys_failed_)
-      Log(Level::kWarn, "cannot read the length of a key", {{"node", server_}, {"error", std::string(keys.message())}});
-    keys_failed_ = !keys.ok();
-  }
+  const absl::StatusOr<std::string> info = is_drop_in_ ? QueryWithoutPolls(end, out) : Query(end, out);
+  out.Add(kRedisUp, info.ok());
+  const bool is_node = info.ok() && FieldOfInfo(*info, "sentinel_masters").empty();
+  if (is_node) QueryNode(*info, deadline.AtMost(timeout_), out);
   // A connection that was open during a network failure may be dead without any sign of it.
-  if (!status.ok() || is_drop_in_) connection_.Close();
-  connection_.RenewIfOld(end);
-  return status;
+  if (!info.ok() || is_drop_in_) session_.connection().Close();
+  session_.connection().RenewIfOld(end);
+  return info.status();
 }
 
-absl::Status ServerProber::QueryKeys(const Deadline& deadline, ProbePage& out) {
-  const bool selects = keys_.rbegin()->database != 0;
-  absl::Status error;
-  KeyBatch type_batch(selects), length_batch(selects);
-  for (auto& key : keys_) type_batch.Add("TYPE", key);
-  const std::map<WatchedKey, Reply> types = type_batch.Run(connection_, deadline, error);
-  for (auto& [key, type] : types) {
-    // Redis deletes a queue that becomes empty.
-    if (type.text == "none") AddKeySeries(key, type.text, 0, out);
-    if (const auto command = kLengthCommands.find(type.text); command != kLengthCommands.end())
-      length_batch.Add(command->second, key);
+void ServerProber::QueryNode(std::string_view info, const Deadline& deadline, ProbePage& out) {
+  const std::string role(FieldOfInfo(info, "role"));
+  const std::string identity = std::string(FieldOfInfo(info, "run_id")) + role;
+  if (std::exchange(run_id_and_role_, identity) != identity) {
+    session_.ForgetDenials();
+    keys_.NoteOtherServer();
   }
-  for (auto& [key, length] : length_batch.Run(connection_, deadline, error))
-    if (length.type == Reply::kInteger) AddKeySeries(key, types.at(key).text, length.integer, out);
-  return error;
+  // If the session fails here, the keys get a new one, and report their own error.
+  if (series_.reads_details) QueryDetails(info, deadline, out).IgnoreError();
+  if (role == "slave" || !series_.skips_keys_on_master) keys_.Read(Clock::now(), deadline, out);
 }
 
-absl::StatusOr<Results> ServerProber::QueryInfo(const std::vector<std::string>& masters, const Deadline& deadline,
-                                                ProbePage& out) {
-  auto results = connection_.Run(ProbeBatch(masters), deadline);
-  if (!results.ok()) return results;
-  const absl::StatusOr<Reply>& info = results->front();
-  if (!info.ok()) return Named(connection_.name() + ": INFO ALL", info.status());
-  if (info->type != Reply::kString) return absl::DataLossError(connection_.name() + ": invalid response to INFO ALL");
+absl::Status ServerProber::QueryDetails(std::string_view info, const Deadline& deadline, ProbePage& out) {
+  Batch commands;
+  std::vector<std::function<void(const Reply&, ProbePage&)>> readers;
+  const auto add = [&](Command command, auto reader) {
+    commands.push_back(std::move(command));
+    readers.emplace_back(reader);
+  };
+  if (!series_.skips_latency) {
+    // This comes first, so that it counts nearly the same calls as INFO, which has its sums.
+    if (HasVersion(info, "redis_version", 7, 0))
+      add({"LATENCY", "HISTOGRAM"}, [&](auto& reply, auto& page) { AddLatencyHistograms(reply, info, page); });
+    add({"LATENCY", "LATEST"}, AddLatencySpikes);
+  }
+  if (!series_.skips_slow_log) {
+    add({"SLOWLOG", "LEN"}, AddSlowLogLength);
+    add({"SLOWLOG", "GET", "1"}, AddLastSlowCommand);
+  }
+  if (!series_.skips_command_log && HasVersion(info, "valkey_version", 8, 1))
+    for (const char* log : {"slow", "large-request", "large-reply"})
+      add({"COMMANDLOG", "LEN", log}, std::bind_front(AddCommandLogLength, log));
+  // The keys that this session reads then do not count as used, which would keep them from being evicted.
+  if (!series_.keys.empty() && HasVersion(info, "redis_version", 7, 2))
+    add({"CLIENT", "NO-TOUCH", "ON"}, [](auto&, auto&) {});
+  const auto results = session_.SendAllowed({}, std::move(commands), ProbeSession::Retry::kAfterRestart, deadline);
+  if (!results.ok()) return results.status();
+  for (std::size_t i = 0; i < readers.size(); ++i)
+    if (results->at(i).ok()) readers[i](*results->at(i), out);
+  return absl::OkStatus();
+}
+
+absl::StatusOr<std::string> ServerProber::QueryInfo(const std::vector<std::string>& masters, const Deadline& deadline,
+                                                    ProbePage& out) {
+  RedisConnection& connection = session_.connection();
+  auto results = connection.Run(ProbeBatch(masters), deadline);
+  if (!results.ok()) return results.status();
+  absl::StatusOr<Reply>& info = results->front();
+  if (!info.ok()) return Named(connection.name() + ": INFO ALL", info.status());
+  if (info->type != Reply::kString) return absl::DataLossError(connection.name() + ": invalid response to INFO ALL");
   AddInfoSeries(info->text, Now::Read().unix_seconds, out);
   if (!masters.empty()) AddMasters(masters, *results, out);
-  return results;
+  return std::move(info->text);
 }
 
-absl::Status ServerProber::Query(const Deadline& deadline, ProbePage& out) {
-  const DeploymentBoard::LastPoll poll = board_->LastPollOf(server_);
-  return poll.failure.ok() ? QueryInfo(poll.masters, deadline, out).status() : poll.failure;
+absl::StatusOr<std::string> ServerProber::Query(const Deadline& deadline, ProbePage& out) {
+  const DeploymentBoard::LastPoll poll = board_->LastPollOf(session_.server());
+  if (!poll.failure.ok()) return poll.failure;
+  return QueryInfo(poll.masters, deadline, out);
 }
 
 // INFO shows what else there is to query. A failure of that costs only its own series.
-absl::Status ServerProber::QueryWithoutPolls(const Deadline& deadline, ProbePage& out) {
-  const auto results = QueryInfo({}, deadline, out);
-  if (!results.ok()) return results.status();
-  const std::string& info = results->front()->text;
-  if (const std::vector<std::string> masters = MonitoredMastersIn(info); !masters.empty())
-    if (const auto replies = connection_.Run(ProbeBatch(masters), deadline); replies.ok())
+absl::StatusOr<std::string> ServerProber::QueryWithoutPolls(const Deadline& deadline, ProbePage& out) {
+  auto info = QueryInfo({}, deadline, out);
+  if (!info.ok()) return info;
+  if (const std::vector<std::string> masters = MonitoredMastersIn(*info); !masters.empty())
+    if (const auto replies = session_.connection().Run(ProbeBatch(masters), deadline); replies.ok())
       AddMasters(masters, *replies, out);
-  if (IsClusterNode(info))
-    if (const auto replies = connection_.Run({{"CLUSTER", "INFO"}, {"INFO", "cluster"}}, deadline);
+  if (IsClusterNode(*info))
+    if (const auto replies = session_.SendAllowed({}, {{"CLUSTER", "INFO"}}, ProbeSession::Retry::kLater, deadline);
         replies.ok() && replies->front().ok())
       AddClusterSeries(replies->front()->text, out);
-  return absl::OkStatus();
+  return info;
 }

@@ -1,15 +1,14 @@
 #pragma once
 #include <memory>
 #include <optional>
-#include <set>
 #include <string>
 
 #include "common/scrape/scrape.h"
-#include "exporters/redis-sentinel/eyes/connection.h"
+#include "exporters/redis-sentinel/probe/key_reader.h"
 #include "exporters/redis-sentinel/verdict/deployment.h"
 
 // Serves /probe for one node or Sentinel with one batch of commands, all of which the polls need the right to as well.
-// The lengths of keys take two more batches, and their own rights.
+// What SeriesOptions adds takes further batches and rights, and its failure costs only its own series.
 // It has its own connection, opened at the first request, so it never delays a poll. It does not contact a server whose
 // last poll failed.
 class ServerProber : public Prober {
@@ -21,20 +20,23 @@ class ServerProber : public Prober {
   // With `drop_in_timeout` it acts as redis_exporter does: it ignores the polls, logs in for each request, and waits
   // for that long.
   ServerProber(std::shared_ptr<DeploymentBoard> board, std::string server, RedisConnectionOptions options,
-               QueryTimeout poll_timeout, std::set<WatchedKey> keys = {}, std::optional<Duration> drop_in_timeout = {});
+               QueryTimeout poll_timeout, SeriesOptions series = {}, std::optional<Duration> drop_in_timeout = {});
   absl::Status Probe(const Deadline& deadline, ProbePage& out) override;
 
  private:
-  absl::Status Query(const Deadline& deadline, ProbePage& out);
-  absl::Status QueryWithoutPolls(const Deadline& deadline, ProbePage& out);
-  absl::StatusOr<Results> QueryInfo(const std::vector<std::string>& masters, const Deadline& deadline, ProbePage& out);
-  absl::Status QueryKeys(const Deadline& deadline, ProbePage& out);
+  // These return the response to INFO ALL.
+  absl::StatusOr<std::string> Query(const Deadline& deadline, ProbePage& out);
+  absl::StatusOr<std::string> QueryWithoutPolls(const Deadline& deadline, ProbePage& out);
+  absl::StatusOr<std::string> QueryInfo(const std::vector<std::string>& masters, const Deadline& deadline,
+                                        ProbePage& out);
+  void QueryNode(std::string_view info, const Deadline& deadline, ProbePage& out);
+  absl::Status QueryDetails(std::string_view info, const Deadline& deadline, ProbePage& out);
 
   const std::shared_ptr<DeploymentBoard> board_;
-  const std::string server_;
   const bool is_drop_in_;
   const Duration timeout_;
-  const std::set<WatchedKey> keys_;
-  RedisConnection connection_;
-  bool keys_failed_ = false;
+  const SeriesOptions series_;
+  ProbeSession session_;
+  KeyReader keys_;
+  std::string run_id_and_role_;
 };

@@ -165,13 +165,6 @@ class InfoText {
   bool has_keyspace_ = false;
 };
 
-constexpr ProbeMetric GaugeSeries(std::string_view name, std::string_view help) {
-  return {name, ProbeType::kGauge, help};
-}
-constexpr ProbeMetric CounterSeries(std::string_view name, std::string_view help) {
-  return {name, ProbeType::kCounter, help};
-}
-
 std::optional<double> ToValue(std::string_view text) {
   if (text == "ok" || text == "err") return text == "ok";
   const auto value = ParseExact<double>(text);
@@ -348,6 +341,14 @@ std::vector<std::string> MonitoredMastersIn(std::string_view text) {
 
 bool IsClusterNode(std::string_view info) { return info.find("\ncluster_enabled:1") != info.npos; }
 
+std::string_view FieldOfInfo(std::string_view info, std::string_view name) {
+  const std::string start = "\n" + std::string(name) + ":";
+  const std::size_t found = info.find(start);
+  if (found == info.npos) return {};
+  info.remove_prefix(found + start.size());
+  return info.substr(0, info.find_first_of("\r\n"));
+}
+
 void AddClusterSeries(std::string_view text, ProbePage& out) {
   const InfoText info(text);
   for (auto& [field, value] : info.fields()) {
@@ -358,17 +359,6 @@ void AddClusterSeries(std::string_view text, ProbePage& out) {
     AddValue(GaugeSeries(name, "A field of CLUSTER INFO. The state is 1 if it is ok."), {},
              value == "fail" ? "0" : value, out);
   }
-}
-
-void AddKeySeries(const WatchedKey& key, std::string_view type, long long length, ProbePage& out) {
-  const std::string database = "db" + std::to_string(key.database);
-  const auto value = static_cast<double>(length);
-  out.Add(GaugeSeries("redis_key_size",
-                      "The number of elements of the key, or the bytes of a string. 0: it does not exist."),
-          {{"db", database}, {"key", key.name}}, value);
-  if (type == "stream")
-    out.Add(GaugeSeries("redis_stream_length", "The number of entries in the stream."),
-            {{"db", database}, {"stream", key.name}}, value);
 }
 
 void AddMasterSeries(const MonitoredMaster& master, const MasterReplies& replies, ProbePage& out) {

@@ -4,11 +4,17 @@
 #include <vector>
 
 #include "common/scrape/probe_page.h"
-#include "exporters/redis-sentinel/options.h"
 #include "exporters/redis-sentinel/sentinel_replies.h"
 
 // The series of /probe, under the names, types and labels of redis_exporter. A value that is missing or garbled costs
 // only its own series.
+
+constexpr ProbeMetric GaugeSeries(std::string_view name, std::string_view help) {
+  return {name, ProbeType::kGauge, help};
+}
+constexpr ProbeMetric CounterSeries(std::string_view name, std::string_view help) {
+  return {name, ProbeType::kCounter, help};
+}
 
 constexpr ProbeMetric kRedisUp{"redis_up", ProbeType::kGauge, "Whether the server responds to INFO."};
 
@@ -18,12 +24,11 @@ void AddInfoSeries(std::string_view info, double now_unix_seconds, ProbePage& ou
 // What such a response says about the kind of server. A Sentinel's masters are limited to the first 200.
 std::vector<std::string> MonitoredMastersIn(std::string_view info);
 bool IsClusterNode(std::string_view info);
+// Empty if there is no such field.
+std::string_view FieldOfInfo(std::string_view info, std::string_view name);
 
 // `text` is the response to CLUSTER INFO.
 void AddClusterSeries(std::string_view text, ProbePage& out);
-
-// `type` is the response to TYPE.
-void AddKeySeries(const WatchedKey& key, std::string_view type, long long length, ProbePage& out);
 
 // The responses of a Sentinel to the commands about one master.
 struct MasterReplies {

@@ -14,8 +14,7 @@ using namespace std::chrono_literals;
 namespace prober_test {
 
 // Probes a scripted node after one poll of it, which failed unless `poll` is OK.
-Page ProbeAfter(const absl::Status& poll, int port, absl::Status& status, const std::set<WatchedKey>& keys = {},
-                Duration poll_timeout = 10s) {
+Page ProbeAfter(const absl::Status& poll, int port, absl::Status& status, Duration poll_timeout = 10s) {
   const HostPort address{"127.0.0.1", port};
   DeploymentOptions options;
   options.servers = {address};
@@ -26,7 +25,7 @@ Page ProbeAfter(const absl::Status& poll, int port, absl::Status& status, const 
   RedisConnectionOptions connection;
   connection.stream = {address.host, port, {}};
   ProbePage page;
-  status = ServerProber(board, ToText(address), connection, {poll_timeout}, keys).Probe(Deadline::In(30s), page);
+  status = ServerProber(board, ToText(address), connection, {poll_timeout}).Probe(Deadline::In(30s), page);
   return ReadPage(page.Render());
 }
 
@@ -46,34 +45,8 @@ TEST(ServerProber, SendsOnlyInfoToANode) {
 TEST(ServerProber, WaitsThreeQueryTimeoutsAtMost) {
   Peer node([](const Socket& client) { AwaitClose(client); });  // It hangs up before the request's own deadline.
   absl::Status status;
-  EXPECT_EQ(ProbeAfter(absl::OkStatus(), node.port(), status, {}, 5ms).Get("redis_up"), 0);
+  EXPECT_EQ(ProbeAfter(absl::OkStatus(), node.port(), status, 5ms).Get("redis_up"), 0);
   EXPECT_TRUE(absl::IsDeadlineExceeded(status)) << status;
-}
-
-TEST(ServerProber, AKeyThatCannotBeReadCostsOnlyItsSeries) {
-  Peer node([](const Socket& client) {
-    ServeInfo(client);
-    auto hears = [&](const Batch& batch) {
-      return std::ranges::all_of(batch, [&](auto& command) { return HeardCommand(client, command); });
-    };
-    if (!hears({{"INFO", "cluster"},
-                {"SELECT", "0"},
-                {"TYPE", "denied"},
-                {"TYPE", "empty"},
-                {"TYPE", "jobs"},
-                {"SELECT", "99"},
-                {"TYPE", "jobs"}}))
-      return;
-    Say(client, Bulk("") + "+OK\r\n-NOPERM no\r\n+none\r\n+stream\r\n-ERR DB index is out of range\r\n+stream\r\n");
-    if (hears({{"INFO", "cluster"}, {"SELECT", "0"}, {"XLEN", "jobs"}})) Say(client, Bulk("") + "+OK\r\n:12\r\n");
-  });
-  absl::Status status;
-  const Page page =
-      ProbeAfter(absl::OkStatus(), node.port(), status, {{0, "denied"}, {0, "empty"}, {0, "jobs"}, {99, "jobs"}});
-  EXPECT_EQ(page.Get("redis_up"), 1);
-  EXPECT_EQ(page.All("redis_key_size").size(), 2u);
-  EXPECT_EQ(page.Get("redis_key_size", {{"db", "db0"}, {"key", "empty"}}), 0);
-  EXPECT_EQ(page.Get("redis_stream_length", {{"db", "db0"}, {"stream", "jobs"}}), 12);
 }
 
 TEST(ServerProber, ReportsAFailedPollWithoutContactingTheNode) {
@@ -144,8 +117,8 @@ TEST(ServerProber, ADropInLogsInForEachRequestEvenAfterARejection) {
 TEST(ServerProber, ADropInServesTheStateOfACluster) {
   Peer node([](const Socket& client) {
     if (HeardCommand(client, {"INFO", "ALL"})) Say(client, Bulk("# Cluster\r\ncluster_enabled:1\r\n"));
-    if (HeardCommand(client, {"CLUSTER", "INFO"}) && HeardCommand(client, {"INFO", "cluster"}))
-      Say(client, Bulk("cluster_state:fail\r\ncluster_stats_messages_sent:9\r\n") + Bulk(""));
+    if (HeardCommand(client, {"CLUSTER", "INFO"}))
+      Say(client, Bulk("cluster_state:fail\r\ncluster_stats_messages_sent:9\r\n"));
     AwaitClose(client);
   });
   const Page page = ProbeAsDropIn(node.port());

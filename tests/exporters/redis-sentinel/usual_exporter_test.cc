@@ -166,8 +166,13 @@ TEST(RedisDropIn, ReadsKeysAndTheTimeout) {
   const Read read(Values{{"REDIS_EXPORTER_CHECK_SINGLE_KEYS", "db2=jobs, 3=a%2Cb,,db1%3Dx"},
                          {"REDIS_EXPORTER_CHECK_KEYS", "celery,db0=user:*"},
                          {"REDIS_EXPORTER_CONNECTION_TIMEOUT", "1m30s"}});
-  EXPECT_EQ(read.config.keys, (std::set<WatchedKey>{{2, "jobs"}, {3, "a,b"}, {0, "db1=x"}, {0, "celery"}}));
-  EXPECT_THAT(read.warnings, testing::Contains(HasSubstr("the patterns in REDIS_EXPORTER_CHECK_KEYS are ignored")));
+  using enum WatchedKey::Series;
+  EXPECT_EQ(read.config.series.keys, (std::set<WatchedKey>{{2, "jobs", false, kSize},
+                                                           {3, "a,b", false, kSize},
+                                                           {0, "db1=x", false, kSize},
+                                                           {0, "celery", false, kSize},
+                                                           {0, "user:*", true, kSize}}));
+  EXPECT_THAT(read.warnings, testing::Each(HasSubstr("redis_key_value")));
   EXPECT_EQ(read.config.drop_in_timeout, 90s);
   EXPECT_EQ(Read(Values{}).config.drop_in_timeout, 15s);
   EXPECT_THAT(Read(Values{}).warnings, IsEmpty());
@@ -188,7 +193,7 @@ TEST(RedisDropIn, NamesWhatChangesTheScrapeAndLeavesOurOwnFlags) {
                                                "--count-keys=a*", "--namespace=x", "--log.level=info"});
   EXPECT_THAT(split.value().own, ElementsAre("exporter", "--check-config", "--log.level=info"));
   EXPECT_THAT(split.value().flag_warnings,
-              ElementsAre(HasSubstr("not served"), HasSubstr("--log.level"), HasSubstr("never scanned"),
+              ElementsAre(HasSubstr("redis_script_values"), HasSubstr("--log.level"), HasSubstr("redis_keys_count"),
                           HasSubstr("always begin with redis_")));
   EXPECT_THAT(TakeUsualFlags(exporter, {"exporter", "--redis.password=x"}).value().flag_warnings,
               ElementsAre(HasSubstr("REDIS_PASSWORD")));

@@ -8,14 +8,37 @@
 #include "common/json.h"
 #include "common/text/strings.h"
 #include "common/utf8.h"
+#include "exporters/redis-sentinel/probe/detail_series.h"
+#include "exporters/redis-sentinel/probe/key_scan.h"
 #include "exporters/redis-sentinel/probe/standard_series.h"
 
-// Whatever INFO contains, each line of the page is a comment or a distinct redis_* series with a finite value.
+// Takes each reply in `text` for the response to every command.
+static void AddReplies(std::string_view text, ProbePage& out) {
+  constexpr std::size_t kMaxNames = 3;
+  const KeyLabels key{"db0", "key"};
+  KeyScan scan("*", kMaxNames);
+  RespReader reader(text.size());
+  reader.Feed(text).IgnoreError();
+  while (const std::optional<Reply> reply = reader.Next().value_or(std::nullopt)) {
+    AddSlowLogLength(*reply, out);
+    AddLastSlowCommand(*reply, out);
+    AddLatencySpikes(*reply, out);
+    AddLatencyHistograms(*reply, text, out);
+    AddKeyMemory(key, *reply, out);
+    AddStreamSeries(key, *reply, out);
+    for (const std::string& group : AddGroupSeries(key, *reply, out)) AddConsumerSeries(key, group, *reply, out);
+    scan.Take(*reply).IgnoreError();
+    if (scan.names().size() > kMaxNames) std::abort();
+  }
+}
+
+// Whatever the server sends, each line of the page is a comment or a distinct redis_* series with a finite value.
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   ProbePage out;
   const std::string_view text(reinterpret_cast<const char*>(data), size);
   AddInfoSeries(text, 1e9, out);
   AddClusterSeries(text, out);
+  AddReplies(text, out);
   if (MonitoredMastersIn(text).size() > size) std::abort();
   const std::string page = out.Render();
   if (!IsUtf8(page)) std::abort();

@@ -8,7 +8,7 @@
 // Any client can send an address to /scrape. The server that it names must keep its meaning in a configuration.
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const std::string_view text(reinterpret_cast<const char*>(data), size);
-  ParseKeyList(text, /*may_be_patterns=*/true).IgnoreError();
+  ParseKeyList(text).IgnoreError();
   const auto url = ParseRedisUrl(text);
   if (!url.ok()) return 0;
   const auto again = ParseRedisAddress(ToText({url->address.host, url->address.port}), kRedisPort);

@@ -12,7 +12,7 @@ from rig.waiting import happens, until
 from trial import RENEWAL_SECONDS, SAME, Trial, case
 
 CANARY = {"canary": {"enabled": True}}
-KEYS = {"keys": ["queue"]}
+KEYS = {"keys": ["queue", "que*"]}
 APPLICATION = {"application": {"password": PASSWORD, "command": ["EXISTS", "config"]}}
 ROUTES = {"routes": {"rw": f"node1:{NODE_PORT}"}}
 SETUPS = {"first": {}, "all-keys": CANARY | KEYS | APPLICATION | ROUTES, "canary": CANARY, "keys": KEYS, "application": APPLICATION,
@@ -84,7 +84,9 @@ def servers(trial: Trial, keys: dict[str, Any]) -> None:
     ask(master, "RPUSH", "queue", "job")
     uses = ask(master, "OBJECT", "FREQ", "queue")
     trial.confirm("a scrape", trial.scrape)
-    trial.compare("the queue counts as used", lambda: ask(master, "OBJECT", "FREQ", "queue") > uses, unavoidable=with_key("keys", True))
+    has_no_touch = ask(master, "COMMAND", "INFO", "client|no-touch")[0]
+    trial.compare("the queue counts as used", lambda: ask(master, "OBJECT", "FREQ", "queue") > uses,
+                  unavoidable=SAME if has_no_touch else with_key("keys", True))
     ask(master, "CONFIG", "SET", "maxmemory-policy", "noeviction")
 
     with closing(connect(master.address)) as client:
