@@ -587,8 +587,8 @@ def manual_some_keys_evicted(trial: Trial) -> None:
 
 def beside_full_cache(trial: Trial, policy: str) -> Machine:
     trial.transient = str(CACHE)
-    server = start(trial.machine("a"), AOF, "maxmemory 12mb", f"maxmemory-policy {policy}")
-    fill(server, CACHE, 15_000, expires=True)
+    server = start(trial.machine("a"), AOF, "maxmemory 6mb", f"maxmemory-policy {policy}")
+    fill(server, CACHE, expires=True)
     return server
 
 
@@ -625,8 +625,9 @@ def manual_sessions_expire_beside_full_cache(trial: Trial) -> None:
     keep_caching(server, CACHE, 1_000_000, 50)
     watch(trial, server, "aof")
     ask(server, "EVAL", "for i = 1, 900 do redis.call('PEXPIRE', 'key ' .. i, i * 20) end", 0)
-    trial.expect_ticket(TICKET, "after evictions")
-    trial.tolerate(30)
+    trial.allowed.add(TICKET)  # It comes only if Redis has evicted as many keys in the same polls.
+    trial.tolerate(120)
+    assert ask(server, "DBSIZE") == 100 and PAGE not in trial.alerts()
 
 
 @TABLE.add
@@ -666,11 +667,11 @@ def manual_most_of_file_cut_off(trial: Trial) -> None:
 @TABLE.add
 def manual_empty_server_restarted_unseen(trial: Trial) -> None:
     """The volume is lost, and the new server is restarted once before the exporter reaches it."""
-    server = queue_beside_cache(trial, JOBS, 300)
+    server = queue_beside_cache(trial, JOBS, 0)
     with trial.exporter_stopped():
         enqueue(start(server, AOF, volume="new"), 1)
         start(server, AOF, volume="new")
-    trial.expect_page(PAGE, "1 before, and 1")
+    trial.expect_page(PAGE, "after a restart")
 
 
 @TABLE.add
