@@ -95,7 +95,8 @@ void CustomQueries::Run(const std::vector<Database>& databases, const SessionSou
   std::deque<Turn> turns;
   for (Task& task : tasks_)
     if (task.due_at <= begin) turns.push_back({&task, begin});
-  std::ranges::stable_sort(turns, {}, [](const Turn& turn) { return turn.task->slow_time; });
+  std::ranges::stable_sort(turns, {},
+                           [](const Turn& turn) { return std::pair(turn.task->cut_off_at, turn.task->slow_time); });
 
   const Instant last_begin = deadline.at() - 2 * kTimeForCancellation;
   std::map<std::string, absl::Status> logins;  // One that has failed is not repeated.
@@ -110,7 +111,10 @@ void CustomQueries::Run(const std::vector<Database>& databases, const SessionSou
     auto result = session.ok() ? RunCustomQuery(**session, *task.query, deadline) : login;
     const Instant answered = Clock::now();
     const bool is_slow = answered - asked >= kSlowCustomQuery;
-    if (session.ok()) task.slow_time = is_slow ? answered - asked : Duration::zero();
+    if (session.ok()) {
+      task.slow_time = is_slow ? answered - asked : Duration::zero();
+      task.cut_off_at = !result.ok() && answered > last_begin ? answered : Instant();
+    }
     const bool has_met_lock = session.ok() && absl::IsDeadlineExceeded(result.status()) && !is_slow;
     if (has_met_lock && answered + kPauseWhileLocked < last_begin)
       turns.push_back({&task, answered + kPauseWhileLocked});

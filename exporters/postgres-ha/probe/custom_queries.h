@@ -39,6 +39,7 @@ class CustomQueries {
     std::unique_ptr<CustomSeries> series = nullptr;  // Null if it has failed.
     Instant due_at = {};
     Duration slow_time = {};  // What its last run took, if that was long.
+    Instant cut_off_at = {};  // If its last run has used up the scrape's time. Such queries take turns at the very end.
     bool is_logged = false;   // Its present problem is.
   };
 
