@@ -51,9 +51,14 @@ def beside_users_jobs(jobs: dict[str, Any], settings: Settings) -> Settings:
                                                      if name not in jobs and not _is_discovered(exporter, jobs, settings)})
 
 
+def _is_relabelled_to(exporter: str, job: Any, settings: Settings) -> bool:
+    """A job of blackbox_exporter needs only the new address, and its replacement would change `instance`."""
+    return any(address in settings.targets[exporter] for address in _values(job, "relabel_configs", "replacement"))
+
+
 def _kept_jobs(jobs: dict[str, Any], settings: Settings) -> Iterator[str]:
     for exporter, name in settings.usual_jobs.items():
-        if name in jobs and not _is_discovered(exporter, jobs, settings):
+        if name in jobs and not _is_discovered(exporter, jobs, settings) and not _is_relabelled_to(exporter, jobs[name], settings):
             yield (f"your job {name!r} stays as it is. To get its series from {exporter}-exporter instead, replace it with:\n"
                    + usual_job(exporter, settings).rstrip())
 
