@@ -16,13 +16,15 @@ constexpr int kDefaultDnsPort = 53;
 constexpr std::pair<std::string_view, std::string_view> kKindsByWord[] = {
     {"http", "url"}, {"https", "url"}, {"tcp", "tcp"}, {"icmp", "ping"}, {"ping", "ping"}, {"dns", "dns"}};
 constexpr std::string_view kUnsupportedWords[] = {"post", "grpc"};
+constexpr std::string_view kTlsWords[] = {"tls", "ssl", "starttls"};
 
 // Whether the name of a module says that it is another kind of check. This can refuse a request, but never admits one.
-bool NamesOtherKind(const std::string& module, std::string_view kind) {
+bool NamesOtherKind(const std::string& module, std::string_view kind, bool lacks_tls) {
   const std::string lower = AsciiLower(module);
   std::vector<std::string_view> kinds;
   for (const std::string_view word : SplitWords(lower, "_-. 0123456789")) {
     if (std::ranges::count(kUnsupportedWords, word) > 0) return true;
+    if (lacks_tls && std::ranges::count(kTlsWords, word) > 0) return true;
     for (const auto& [known, its_kind] : kKindsByWord)
       if (word == known) kinds.push_back(its_kind);
   }
@@ -63,6 +65,13 @@ std::vector<std::string> KeysOfTarget(const std::string& target) {
   return keys;
 }
 
+// Such a check would pass without the series on the certificate.
+bool IsPlainTcp(const CheckOptions& check) {
+  const auto* tcp = std::get_if<TcpCheck>(&check.what);
+  return tcp != nullptr && tcp->greeting != Greeting::kTls &&
+         std::ranges::count(tcp->dialogue, DialogueStep::Action::kStartTls, &DialogueStep::action) == 0;
+}
+
 std::string AdviceToAdd(const std::string& module, const ProbeRequest& request) {
   return "add `{name: NAME, url: TARGET, module: " + JsonQuote(module) +
          (request.hostname.empty() ? "" : ", headers: {Host: HOSTNAME}") +
@@ -77,7 +86,8 @@ void CheckIndex::Add(const std::string& name, const CheckOptions& check) {
   by_address_.emplace(key, Entry{.name = name,
                                  .module = check.module,
                                  .host_header = http != nullptr ? http->host_header : "",
-                                 .kind = key.substr(0, key.find(' '))});
+                                 .kind = key.substr(0, key.find(' ')),
+                                 .lacks_tls = IsPlainTcp(check)});
 }
 
 absl::StatusOr<std::string> CheckIndex::Find(const ProbeRequest& request) const {
@@ -90,7 +100,7 @@ absl::StatusOr<std::string> CheckIndex::Find(const ProbeRequest& request) const 
       at_address.push_back(JsonQuote(check.name));
       if (!request.hostname.empty() && !EqualsIgnoringCase(request.hostname, check.host_header)) continue;
       if (check.module == module) of_module.push_back(&check);
-      if (!NamesOtherKind(module, check.kind)) of_kind.push_back(&check);
+      if (!NamesOtherKind(module, check.kind, check.lacks_tls)) of_kind.push_back(&check);
     }
   if (of_module.size() == 1) return of_module.front()->name;
   // Beside another check of its kind, one without `module` would get the requests of every mistyped module.

@@ -17,6 +17,7 @@ class CheckIndex : public ProbeIndex {
   struct Entry {
     std::string name, module, host_header;
     std::string kind;  // The key of its address: url, tcp, ping or dns.
+    bool lacks_tls;
   };
   std::multimap<std::string, Entry> by_address_;
 };

@@ -57,6 +57,12 @@ TEST_F(BlackboxRequest, NeverGetsAnotherKindOfCheck) {
   EXPECT_EQ(Found("", "b.example"), "b.example") << "/discovery sends only the name";
 }
 
+TEST_F(BlackboxRequest, APlainPortDoesNotStandForItsCertificate) {
+  Configure("checks: [{name: plain, tcp: 'a.example:993'}, {name: secure, tcp: 'b.example:993', greeting: tls}]");
+  EXPECT_EQ(Found("tls_connect", "a.example:993"), "refused");
+  EXPECT_EQ(Found("tls_connect", "b.example:993"), "secure");
+}
+
 TEST_F(BlackboxRequest, TheModuleTellsTheChecksOfOneTargetApart) {
   const auto with = [&](const std::string& first, const std::string& second) {
     Configure("checks: [{name: a, url: 'http://x.example', " + first + "}, {name: b, url: 'http://x.example', " +
