@@ -135,7 +135,7 @@ TEST(PiholesReport, NeverRestartsAPiholeThatResolves) {
 // The silence may be that of the path from the exporter.
 TEST(PiholesReport, AsksForALocalQueryBeforeAHungPiholeIsKilled) {
   EXPECT_THAT(RowOf(Scene(Each(kTimeout), ApiState::kTimeout).Seen().now, "Do now"),
-              testing::HasSubstr("dig pi.hole @127.0.0.1 there. If that fails too, kill"));
+              testing::HasSubstr("`dig pi.hole @127.0.0.1` there. If that fails too, kill"));
 }
 
 // Thirty rows would push the advice off the screen.

@@ -105,7 +105,7 @@ def pg_advice_empty_primary(scene: Scene) -> None:
 # Replay, slots and synchronous standbys
 
 def resume_replay(standby: Postgres) -> list[RiskyStep]:
-    return step("resume-replay", r"(?<!not )\b[Rr]un pg_wal_replay_resume\(\)",
+    return step("resume-replay", r"(?<!not )\b[Rr]un `?pg_wal_replay_resume\(\)",
                 lambda text: query(standby.host, "select " + command(text, "pg_wal_replay_resume").split()[0]))
 
 
