@@ -184,11 +184,13 @@
     let age = stopwatch();
     let sinceRequest = age;
     let isRequesting = false;
+    let isExpired = false;
     let visibleInterval = INTERVAL_MS;
     const interval = () => Math.max(visibleInterval, document.hidden && !isPaused ? HIDDEN_INTERVAL_MS : 0);
 
     const showAge = () => {
-      const isExpired = age() > MISSED_UPDATES * interval();
+      // Only an update ends this state, and not the longer interval of a hidden tab.
+      if (age() > MISSED_UPDATES * interval()) isExpired = true;
       const state = `This page is ${inWords(age())} old.`;
       const text = isPaused ? `Paused. ${state}` : isExpired ? `No update has arrived. ${state}` : "";
       const title = isExpired ? `Out of date (${inWords(age())}): ${headline.title}` : headline.title;
@@ -213,6 +215,7 @@
       headline = headlineOf(next);
       show(next);
       age = sinceRequest;
+      isExpired = false;
       const cpuTime = Number(response.headers.get("Server-Timing")?.match(/cpu;dur=([\d.]+)/)?.[1] ?? 0);
       visibleInterval = Math.min(Math.max(INTERVAL_MS, INTERVAL_PER_CPU_TIME * cpuTime), MAX_INTERVAL_MS);
     };
