@@ -169,8 +169,13 @@
     time: page.querySelector("header time")?.getAttribute("datetime"),
   });
 
-  /** @param {Document} page */
-  const codeOf = (page) => [page.querySelector("style")?.textContent, page.querySelector("#age~script")?.textContent].join();
+  /**
+   * Whether this page has the style and the script of `next`. A browser's extensions may have added their own.
+   * @param {Document} next
+   */
+  const hasCodeOf = (next) =>
+    ["style", "#age~script"].every((kind) =>
+      [...document.querySelectorAll(kind)].some((own) => own.textContent === next.querySelector(kind)?.textContent));
 
   /**
    * Keeps a status page up to date, or else says that it is not.
@@ -179,7 +184,6 @@
    */
   const keepLive = (notice, icon) => {
     const isPaused = "paused" in notice.dataset;
-    const code = codeOf(document);
     let headline = headlineOf(document);
     let age = stopwatch();
     let sinceRequest = age;
@@ -211,7 +215,7 @@
       // A proxy may respond with an error, a login form, or a copy from its cache.
       const isNews = response.ok && next.getElementById("age") && headlineOf(next).time !== headline.time;
       if (!isNews) return;
-      if (codeOf(next) !== code) return location.reload(); // The exporter was upgraded.
+      if (!hasCodeOf(next)) return location.reload(); // The exporter was upgraded.
       headline = headlineOf(next);
       show(next);
       age = sinceRequest;
