@@ -11,6 +11,11 @@
 
 namespace {
 
+constexpr char kDamagePayload[] = "sentinel/postgres-damage";
+
+// data_corrupted, index_corrupted, and the errors of the system below the server, such as a file that is gone.
+bool ShowsDamage(std::string_view state) { return state == "XX001" || state == "XX002" || state.starts_with("58"); }
+
 // An address or the name of a role or a database may contain any word, so this empties what stands in quotes. The paths
 // within a data directory stay, because they are the same in every language.
 std::string WithoutNames(const std::string& message) {
@@ -182,10 +187,20 @@ Answer StatementFailure(std::string_view state) {
   if (state == "42501") return Answer::kDenied;    // insufficient_privilege
   if (state == "53400") return Answer::kLimited;   // configuration_limit_exceeded: of our role
   if (state == "57014" || state == "55P03") return Answer::kTimeout;  // query_canceled, lock_not_available
-  // Insufficient resources, and errors of the system below it: no space left, a file that is gone.
-  if (state.starts_with("53") || state.starts_with("58")) return Answer::kFailing;
-  if (state == "XX001" || state == "XX002") return Answer::kFailing;  // data_corrupted, index_corrupted
+  if (state.starts_with("53") || ShowsDamage(state)) return Answer::kFailing;  // 53 is for insufficient resources.
   return Answer::kBroken;
+}
+
+absl::Status WithDamageNoted(absl::Status error, std::string_view state) {
+  if (ShowsDamage(state)) error.SetPayload(kDamagePayload, {});
+  return error;
+}
+
+bool IsDamage(const absl::Status& error) { return error.GetPayload(kDamagePayload).has_value(); }
+
+std::string ErrorOf(const absl::Status& status) {
+  const std::string words = ServerWords(std::string(status.message()));
+  return words.empty() && !status.ok() ? "it has failed" : words;
 }
 
 Answer FailedAs(const absl::Status& status) {

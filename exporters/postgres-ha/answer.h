@@ -32,6 +32,11 @@ PollOutcome MetBy(Answer answer);
 
 inline bool IsTimeout(Answer answer) { return answer == Answer::kTimeout || answer == Answer::kNoHandshake; }
 
+// Whether a login has met an error that a server gives only while it is neither starting nor stopping.
+inline bool IsRefusalOfRunningServer(Answer answer) {
+  return answer == Answer::kFailing || answer == Answer::kFull || answer == Answer::kLimited || answer == Answer::kDenied;
+}
+
 // The name of a state for the page: primary or standby are said by the look itself.
 std::string_view AnswerName(Answer answer);
 
@@ -83,6 +88,13 @@ bool LacksTls(const std::string& message);
 
 // Classifies the SQLSTATE of a statement that failed in a session.
 Answer StatementFailure(std::string_view state);
+
+// Adds to the error of a statement whether its SQLSTATE shows damaged data or a failing file system.
+absl::Status WithDamageNoted(absl::Status error, std::string_view state);
+bool IsDamage(const absl::Status& error);
+
+// The server's words in an error, which are never empty. It returns an empty text for a success.
+std::string ErrorOf(const absl::Status& status);
 
 // The error that goes with an answer.
 absl::Status ToStatus(Answer answer, const std::string& message);

@@ -63,6 +63,9 @@ const Cause kNoSessionLeft =
 const Cause kCertificateExpired =
     RefusedWrites("new_sessions", "its TLS certificate has expired, so clients that verify it cannot connect",
                   "Install a new certificate, and run `pg_reload_conf()`. No restart is needed.");
+const Cause kDatabaseDamaged =
+    RefusedWrites("new_sessions", "a new session finds the application's database damaged",
+                  "Read in its log which file is damaged, check its disk, and keep the older backups.");
 const Cause kCommitsUnconfirmed = RefusedWrites(
     "commits", "commits wait for a synchronous standby that no longer confirms them",
     "Check that standby at its console, and repair it. If it was promoted, this server must not accept writes again.");
@@ -190,6 +193,11 @@ const Cause kNewCluster{"new_cluster", "has a new system identifier, and the dat
                         kKeepPreviousData, kDataLost, FaultLevel::kDanger};
 const Cause kOlderCopy{"older_data", "came back with older data than it had", kKeepPreviousData, kDataLost,
                        FaultLevel::kDanger};
+const Cause kOlderSuccessor{
+    "older_data", "lacks writes that the previous leader had",
+    "Call the data's owner. Leave the previous leader's volume, the standbys and the backups as "
+    "they are: one of them may be the last copy.",
+    kDataLost, FaultLevel::kDanger};
 const Cause kArriving{"upgrade_running", "has a new system identifier, and its data has yet to arrive", "", kDataLost,
                       FaultLevel::kNote};
 const Cause kUpgradeEmpty{"empty_upgrade", "has a new major version, but the data has not arrived", kKeepPreviousData,
@@ -274,6 +282,9 @@ const Cause kDirectPathFails{"own_way_fails",
 const Cause kReadOnlyHidden{
     "read_only_hidden", "the exporter's role is read-only, which hides whether the whole server is",
     "Reset default_transaction_read_only for the exporter's role.", "PostgresNobodyLooking", FaultLevel::kNote};
+const Cause kAlwaysReadOnly{"read_only_database",
+                            "the application's database is read-only, and was never seen writable", "",
+                            "PostgresNoLeader", FaultLevel::kNote};
 const Cause kDataOld = Lag("its replication lag exceeds the objective", "");
 const Cause kWritePortFails = FailedWritePort("write_port_astray", "does not reach the leader", "");
 const Cause kReadPortFails{"read_port_astray", "does not reach a replica", "", "PostgresReadRouteDown",
@@ -398,6 +409,13 @@ const Cause kFedFromArchive{"data_old", "it lags because it is fed from an archi
 const Cause kNewSessionsUnknown = Ticket(
     "new_sessions_unknown", "the exporter's open session works, but its new connections do not get there",
     "Check DNS, firewalls and connection tracking, and whether other clients can connect.", "PostgresDetailsHidden");
+const Cause kRowsUncounted = Ticket("data_unverified", "the exporter cannot count its rows, so a loss may go unnoticed",
+                                    "Act on that error, as the runbook describes.", "PostgresDetailsHidden");
+const Cause kSizeUnmeasured =
+    Ticket("data_unverified", "the exporter cannot measure the size, so a loss may go unnoticed", kRowsUncounted.do_now,
+           "PostgresDetailsHidden");
+const Cause kQueriesFail = Ticket("query_unverified", "a query keeps failing, so its subject is not monitored",
+                                  kRowsUncounted.do_now, "PostgresDetailsHidden");
 const Cause kReadPortLacksReplica{
     "route_unverified", "serves no reads, and its site has no replica; the check /read-only admits the leader", "", "",
     FaultLevel::kNote};

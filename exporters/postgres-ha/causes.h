@@ -18,6 +18,8 @@ extern const Cause kNoSessionLeft;
 extern const Cause kCertificateExpired;
 // The variant of kCommitsHang for sessions that are seen to wait for a standby.
 extern const Cause kCommitsUnconfirmed;
+// A variant of kNewSessionsFail for a session that is admitted, and meets damage.
+extern const Cause kDatabaseDamaged;
 extern const std::vector<const Cause*> kWriteRefusals;
 
 // Split brain. If Patroni reports one of the primaries as the leader, only the others are named.
@@ -49,6 +51,8 @@ extern const Cause kForeign, kAmbiguousIdentity;
 // The leader lacks data that the cluster had: see DataStatus. Or pages of it are damaged.
 extern const Cause kNewCluster, kOlderCopy, kArriving, kUpgradeEmpty, kRestoreUnproven, kRestored, kDatabaseGone,
     kTablesGone, kCollapsed, kHalved, kMoreDatabasesLost, kWritesLost, kAcceptanceAhead, kChecksumFailures;
+// The variant of kOlderCopy for another member than the one that had the data.
+extern const Cause kOlderSuccessor;
 // The leader rejects a login that has worked.
 extern const Cause kLoginLost;
 // Nothing else explains why the state is unknown.
@@ -64,7 +68,7 @@ bool ConcernsCandidate(const Cause& why);  // Whether it is one of those.
 
 // Problems while writes work.
 extern const Cause kDirectPathFails, kReadOnlyHidden, kDataOld, kWritePortFails, kReadPortFails;
-extern const Cause kReadPortLacksReplica;
+extern const Cause kReadPortLacksReplica, kAlwaysReadOnly;
 // Why clients wait or fail while the leader accepts writes.
 extern const Cause kLockQueue, kPoolExhausted, kTlsDistrusted, kApplicationCannotConnect, kApplicationRejected,
     kApplicationTimesOut, kApplicationStatementFails, kApplicationReadOnly, kSequenceExhausted, kApplicationLockedOut,
@@ -87,7 +91,7 @@ const Cause& OfLowerLimit(std::size_t index);
 extern const Cause kReplayPausedSafely, kFedFromArchive;
 // Checks that the exporter cannot make.
 extern const Cause kNewSessionsUnknown, kPoolerUnreadable, kApplicationUnverified, kRouteUnverified, kWritePortRejects,
-    kEtcdUnreachable, kDetailsHidden, kTargetSilent;
+    kEtcdUnreachable, kDetailsHidden, kTargetSilent, kRowsUncounted, kSizeUnmeasured, kQueriesFail;
 // The variant of kDetailsHidden for servers without Patroni.
 extern const Cause kDetailsNotShown;
 // What the servers report about themselves.

@@ -101,6 +101,7 @@ struct ApplicationLook {
     kStatementFails,
     kTimesOut,
     kReadOnly,
+    kWaitsItsTurn,  // The sessions whose locks it met have finished, so a client in the queue would have been served.
     kSequenceExhausted
   };
   Result result = Result::kWorks;
@@ -109,4 +110,5 @@ struct ApplicationLook {
   std::optional<SequenceUse> sequence = {};
   HostPort address = {};
   std::optional<double> writable_server = {};  // The start time of the server, if the session could have written there.
+  std::map<std::string, std::string> errors = {};  // See SqlLook.
 };

@@ -16,10 +16,13 @@ struct DatabaseSize {
   // A reset may spare a few tables, such as that of the migrations. The OIDs of the oldest show how many are left.
   std::vector<long long> oldest_table_oids = {};
   long long newest_table_oid = 0;
-  // What its indexes would take if they were empty. It is not part of `bytes` once it is known.
+  // What its sequences and its empty indexes would take. It is not part of `bytes` once it is known.
   double index_bytes = 0;
   bool is_used = false;  // The server's statistics show that rows were added, if only to its catalogs.
   bool is_template = false;
+  // All rows that the server's statistics have seen added. It is known with `rows`, and falls when they begin anew.
+  std::optional<double> inserted_rows = {};
+  bool is_too_large = false;  // It is a user's database, and has no `bytes` because measuring it has timed out.
   bool operator==(const DatabaseSize&) const = default;
 };
 
@@ -28,11 +31,14 @@ struct DataSize {
   enum class Extent {
     kAll,
     kOwnDatabase,
-    kInterrupted,  // The survey failed or took too long.
+    kInterrupted,  // Not even the names could be read.
   };
   std::map<std::string, DatabaseSize> databases = {};
   Extent extent = Extent::kAll;
+  // Why databases could not be measured, by name. An error that concerns all of them has an empty one.
+  std::map<std::string, std::string> errors = {};
 
+  bool is_complete() const { return extent == Extent::kAll && errors.empty(); }
   double bytes() const {
     double sum = 0;
     for (auto& [name, database] : databases) sum += database.bytes.value_or(0);
@@ -45,6 +51,7 @@ struct DataSize {
 struct SizeLook {
   double start_unix_seconds = 0;  // The start of the postmaster, which identifies the server.
   std::string login_database;
-  std::string name;  // It differs from that of the login if a pooler translates it.
-  DatabaseSize size;
+  std::string name = {};  // It differs from that of the login if a pooler translates it.
+  DatabaseSize size = {};
+  std::string error = {};  // If the count has failed, only this and `login_database` are known.
 };

@@ -86,6 +86,11 @@ struct SqlLook {
   bool database_refuses = false;        // See RefusesDatabase().
   bool uses_fallback = false;           // The session is in kFallbackDatabase, see ConnectionOptions.
   bool is_leaving = false;              // A lasting session is about to move there.
+  bool bars_role = false;               // See BarsFromDatabase().
+  bool defaults_to_read_only = false;   // This session's transactions do, whoever has set that.
+  bool has_limit_of_zero = false;       // The configured database has. It is read after a limit has refused the test login.
+  // The error of each further query that this poll has made, by what the query monitors. It is empty after a success.
+  std::map<std::string, std::string> errors = {};
   // Whether it has the role of the one that is written to.
   bool Writable() const { return answer == Answer::kAnswered && !in_recovery && !read_only; }
   // Whether a lasting session is known to stay in the configured database. Otherwise short logins must leave nothing there.
@@ -124,6 +129,9 @@ struct ReportedProperties {
   bool has_access_rules = false;                // The exporter may read pg_hba.conf.
 };
 
+// What makes the transactions of a new session read-only. A setting of the exporter's role does not count.
+enum class ReadOnlyBy { kUnknown, kNothing, kDatabase, kServer };
+
 // A new session to a member, beside the one that is kept: what a client meets that connects now.
 struct CanaryLook {
   Answer answer = Answer::kTimeout;  // what did not get there proves nothing: the session that is kept works
@@ -133,7 +141,10 @@ struct CanaryLook {
   std::string error = {};
   std::shared_ptr<const ReportedProperties> properties = nullptr;
   bool disk_untested = false;  // temp_file_limit forbids that file.
-  bool database_refuses = false;  // see SqlLook
+  bool database_refuses = false, bars_role = false;  // see SqlLook
+  ReadOnlyBy read_only_by = ReadOnlyBy::kUnknown;    // It is known only on a primary, in the configured database.
+  std::string damage = {};                           // The error with which the count of its rows has met damage.
+  std::map<std::string, std::string> errors = {};    // see SqlLook
 };
 
 // A commit on a member that takes writes.

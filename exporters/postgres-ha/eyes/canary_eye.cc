@@ -1,5 +1,7 @@
 #include "exporters/postgres-ha/eyes/canary_eye.h"
 
+#include <tuple>
+
 using namespace std::chrono_literals;
 
 namespace {
@@ -122,20 +124,37 @@ absl::Status CanaryEye::OpenNew(const Deadline& deadline) {
   const absl::Status room = has_tested ? answers->at(0).status() : absl::OkStatus();
   const bool disk_full = FailedAs(room) == Answer::kFailing;
   const bool disk_untested = has_tested && room.ok() && answers->at(0)->rows == std::vector<Row>{{std::nullopt}};
+  CanaryLook canary{.answer = look.answer, .seconds = Seconds(Clock::now() - begun_), .disk_full = disk_full,
+                    .waits_for_pool = look.waits_for_pool, .error = look.error, .properties = described.properties,
+                    .disk_untested = disk_untested, .database_refuses = look.database_refuses, .bars_role = look.bars_role};
+  if (has_tested) canary.errors["free disk space"] = disk_full ? "" : ErrorOf(room);
+  if (answers.ok() && !look.in_recovery) ExamineDatabase(look, deadline, canary);
+  const auto [is_closed, refuses_writes, polls_use_fallback] = board_->With([&](const DataSet& d) {
+    return std::tuple(d.HasLimitOfZero(member_), d.FaultOfDatabase(member_, canary) != nullptr, PollsUseFallback(d));
+  });
+  if (is_closed && canary.answer == Answer::kLimited) canary.answer = Answer::kFailing;
   const bool is_reported = !IsSwitchedOff() || ConcernsPolls(look);
-  if (is_reported)
-    Post(begun_, CanaryLook{look.answer, Seconds(Clock::now() - begun_), disk_full, look.waits_for_pool, look.error,
-                            described.properties, disk_untested, look.database_refuses});
+  if (is_reported) Post(begun_, canary);
   NoteShutdown(look);
   // Given up after its minute, it begins anew with the next look.
   pending_ = look.answer == Answer::kTimeout && session_.connection().fd() >= 0;
-  refused_ = is_reported && (disk_full || Classify(MetBy(look.answer), kReached) == Result::kFail);
-  const auto [leads, polls_use_fallback] =
-      board_->With([&](const DataSet& d) { return std::pair(d.history().leader() == member_, PollsUseFallback(d)); });
-  if (leads && answers.ok()) rows_.Count(*board_, session_.connection(), deadline);
+  refused_ = is_reported && (disk_full || refuses_writes || Classify(MetBy(canary.answer), kReached) == Result::kFail);
   beating_ = heartbeat_interval_ > 0s && look.Writable() && KeepForHeartbeat(polls_use_fallback, deadline);
   if (!pending_ && !beating_) session_.connection().EndLogin(polls_use_fallback, deadline);
   return disk_full ? room : answers.status();
+}
+
+void CanaryEye::ExamineDatabase(const SqlLook& login, const Deadline& deadline, CanaryLook& canary) {
+  Connection& connection = session_.connection();
+  const bool leads = board_->With([&](const DataSet& d) { return d.history().leader() == member_; });
+  if (const auto refusal = connection.barred()) {
+    if (leads) PostFailedCount(connection.configured_database(), absl::PermissionDeniedError(*refusal), *board_);
+    return;
+  }
+  const auto read_only_by = login.defaults_to_read_only ? session_.AskWhyReadOnly(deadline) : ReadOnlyBy::kNothing;
+  canary.read_only_by = read_only_by.value_or(ReadOnlyBy::kUnknown);
+  canary.errors["the database's read-only setting"] = ErrorOf(read_only_by.status());
+  if (leads) canary.damage = rows_.Count(*board_, connection, deadline);
 }
 
 // In a pool of one, a session that is kept for the heartbeat would lock out the polls. So it must have been admitted
@@ -198,7 +217,7 @@ Next CanaryEye::Look(const Deadline& deadline) {
   const auto [answers, asked] = board_->With([&](const DataSet& d) {
     // The database of the polls decides what this login has to do.
     const bool is_settled = d.AnswersSql(member_, now) && !d.members().all().at(member_).sql->is_leaving;
-    return std::pair(is_settled, d.IsSecondOpinionWanted(member_, now));
+    return std::pair(is_settled, d.IsSecondOpinionWanted(member_, now) || d.HasLimitOfZero(member_));
   });
   refused_ = refused_ || asked;
   if (beat_hangs_) {

@@ -15,8 +15,9 @@
 // is known, and one stuck session is enough for a frozen server. The new session also finds out whether the
 // server's disk has room, which nobody can read, and reads its properties if there is a member to compare it with.
 //
-// While the polls use the fallback, only this login reaches the configured database, and it counts the rows there. So
-// the leader then gets one every 15 s at least. With the interval zero, it reports only what concerns that database.
+// While the polls use the fallback, only this login reaches the configured database. It finds out whether that is
+// read-only or damaged, and counts its rows. So the leader then gets one every 15 s at least. With the interval zero, it
+// reports only what concerns that database.
 //
 // With a heartbeat a session is kept in the database of the polls until the next one is due, and commits now and then, while the
 // member takes writes: an empty logical message in the WAL (about 100 bytes, no table, no right but to
@@ -31,6 +32,7 @@ class CanaryEye : public Collector {
 
  private:
   absl::Status OpenNew(const Deadline& deadline);
+  void ExamineDatabase(const SqlLook& login, const Deadline& deadline, CanaryLook& canary);
   bool KeepForHeartbeat(bool polls_use_fallback, const Deadline& deadline);
   absl::Status Beat(const Deadline& deadline);
   void NoteShutdown(const SqlLook& login);

@@ -40,16 +40,25 @@ std::string TransactionSetup(Duration timeout) {
 
 // Waits for a lock as long as the application would, but releases the other locks at each lock_timeout. The server
 // repeats the statement itself, because it would log each failure that reaches the client.
+//
+// Each attempt begins at the back of the queue, and may never reach the front of one that moves. So the wait also ends
+// once the transactions that held or awaited an exclusive lock at its start are over. Reading pg_locks briefly stops
+// the server's lock manager, so only every fifth attempt does.
 std::string RepeatedWhileLocked(const std::string& declare_cursor) {
-  return "do " + SqlLiteral("begin loop begin execute " + SqlLiteral(declare_cursor) +
-                            "; execute 'move 100 from sentinel_check'; execute 'close sentinel_check'; return;"
-                            " exception when lock_not_available then null; end; end loop; end");
+  const std::string lockers =
+      "array(select virtualtransaction from pg_catalog.pg_locks join pg_catalog.pg_class as c on c.oid = relation"
+      " where mode = 'AccessExclusiveLock' and relpersistence <> 't' and database ="
+      " (select oid from pg_catalog.pg_database where datname = pg_catalog.current_database()))";
+  return "do " +
+         SqlLiteral("declare ahead text[] := '{}'; present text[]; begin loop present := " + lockers +
+                    "; if ahead = '{}' then ahead := present; elsif present <> '{}' and not ahead && present then"
+                    " perform pg_catalog.set_config('sentinel.queue_moves', 'on', true); return; end if;"
+                    " for attempt in 1..5 loop begin execute " +
+                    SqlLiteral(declare_cursor) +
+                    "; execute 'move 100 from sentinel_check'; execute 'close sentinel_check'; return;"
+                    " exception when lock_not_available then null; end; end loop; end loop; end");
 }
-
-absl::Status FirstError(const Responses& responses) {
-  const auto failed = std::ranges::find_if(responses, [](auto& response) { return !response.ok(); });
-  return failed == responses.end() ? absl::OkStatus() : failed->status();
-}
+constexpr Statement kQueueMoves = {"queue_moves", "select pg_catalog.current_setting('sentinel.queue_moves', true)"};
 
 CheckResult ResultOfConnection(Answer answer) {
   if (IsTimeout(answer)) return CheckResult::kTimesOut;
@@ -84,12 +93,14 @@ absl::StatusOr<Responses> ApplicationEye::RunStatement(const Deadline& deadline)
       deadline);
   const Duration left = statement.Left();
   // A timeout that comes before that of the statement is that of a lock.
-  if (!first.ok() || !absl::IsDeadlineExceeded(FirstError(*first)) || left < std::chrono::milliseconds(1)) return first;
+  if (!first.ok() || !absl::IsDeadlineExceeded(FirstErrorOf(*first)) || left < std::chrono::milliseconds(1))
+    return first;
   setup = TransactionSetup(left);
   const std::string repeated = RepeatedWhileLocked(declare_cursor_);
-  auto second = connection_->Run({{{"setup", setup.c_str()}, kIsReadOnly, {"statement", repeated.c_str()}}}, deadline);
+  auto second = connection_->Run(
+      {{{"setup", setup.c_str()}, kIsReadOnly, {"statement", repeated.c_str()}, kQueueMoves}}, deadline);
   // The role may not be allowed to use PL/pgSQL.
-  return second.ok() && absl::IsPermissionDenied(FirstError(*second)) ? first : second;
+  return second.ok() && absl::IsPermissionDenied(FirstErrorOf(*second)) ? first : second;
 }
 
 absl::Status ApplicationEye::Check(const Deadline& deadline, ApplicationLook& look) {
@@ -98,7 +109,7 @@ absl::Status ApplicationEye::Check(const Deadline& deadline, ApplicationLook& lo
     look.result = ResultOfConnection(connection_->answer());
     return answers.status();
   }
-  if (absl::Status error = FirstError(*answers); !error.ok()) {
+  if (absl::Status error = FirstErrorOf(*answers); !error.ok()) {
     look.result = absl::IsDeadlineExceeded(error) ? CheckResult::kTimesOut : CheckResult::kStatementFails;
     return error;
   }
@@ -108,12 +119,15 @@ absl::Status ApplicationEye::Check(const Deadline& deadline, ApplicationLook& lo
     look.result = CheckResult::kReadOnly;
     return absl::FailedPreconditionError("its transactions are read-only; if that is intended, set writes: false");
   }
+  if (answers->back()->rows == std::vector<Row>{{"on"}}) look.result = CheckResult::kWaitsItsTurn;
   const auto is_exhausted = [&] { return sequence_ && sequence_->ratio >= 1; };
   if (options_.writes && (Clock::now() >= sequences_due_ || (is_exhausted() && !ignores_exhaustion_))) {
     sequences_due_ = Clock::now() + kSequencesInterval;
     const std::string setup = TransactionSetup(options_.timeout);
     const auto read = connection_->Run({{{"setup", setup.c_str()}, kFullestSequence}}, deadline);
-    if (read.ok() && read->at(1).ok()) RecordSequence(*read->at(1));
+    const absl::Status status = read.ok() ? FirstErrorOf(*read) : read.status();
+    look.errors["sequences"] = ErrorOf(status);
+    if (status.ok()) RecordSequence(*read->at(1));
   }
   // A sequence that was exhausted from the start may be unused, and must not hide other failures.
   if (!has_worked_) ignores_exhaustion_ = is_exhausted();

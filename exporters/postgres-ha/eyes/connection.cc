@@ -131,7 +131,8 @@ absl::Status StatementError(const Statement& statement, const PGresult* r) {
   if (StateOf(r).starts_with("22")) words = WithoutQuotedValue(std::move(words));
   std::string message = std::string(statement.name) + ": " + ServerMessage(words, kMaxServerMessageBytes);
   Answer answer = StatementFailure(StateOf(r));
-  return answer == Answer::kBroken ? absl::InvalidArgumentError(message) : ToStatus(answer, message);
+  if (answer == Answer::kBroken) return absl::InvalidArgumentError(message);
+  return WithDamageNoted(ToStatus(answer, message), StateOf(r));
 }
 
 }  // namespace
@@ -212,6 +213,10 @@ std::optional<std::string> Connection::fallback_refusal() const {
   return Clock::now() < fallback_barred_until_ ? fallback_error_ : std::nullopt;
 }
 
+std::optional<std::string> Connection::barred() const {
+  return barred_ ? std::optional(OneLine(ServerMessage(*barred_, kMaxServerMessageBytes))) : std::nullopt;
+}
+
 void Connection::UseFallback(bool is_wanted) {
   is_wanted = is_wanted && options_.may_fall_back && !barred_ && !fallback_refusal();
   if (is_wanted == stands_in_) return;
@@ -231,6 +236,7 @@ void Connection::Replace(Connection& successor) {
   Close();
   pq_ = std::move(successor.pq_);
   stands_in_ = std::exchange(successor.stands_in_, false);
+  has_moved_ |= stands_in_;
   has_invented_pid_ |= successor.has_invented_pid_;
   ++sessions_;
 }
@@ -410,6 +416,7 @@ absl::Status Connection::Refused(const std::string& message, const Deadline& dea
     pause = kBackOffFull;
   }
   certificate_expired_ = answer_ == Answer::kBadCertificate;
+  if (IsRefusalOfRunningServer(answer_)) goodbye_ = false;
   stands_in_ = false;
   if (!fallback_refusal()) fallback_error_.reset();
   refused_at_ = Clock::now();
@@ -441,6 +448,7 @@ absl::Status Connection::Proceed(const Deadline& deadline) {
   if (pq_->poll == PGRES_POLLING_FAILED) {
     std::string message = PQerrorMessage(conn);
     const Answer answer = ConnectFailure(message, database());
+    const bool may_serve_others = BarsFromDatabase(message) || (answer == Answer::kLimited && RefusesDatabase(message));
     if (takes_options_ && DeclinesOptions(message)) {
       takes_options_ = false;
     } else if (stands_in_ && (answer == Answer::kDenied || answer == Answer::kFailing || RefusesDatabase(message))) {
@@ -448,6 +456,8 @@ absl::Status Connection::Proceed(const Deadline& deadline) {
       fallback_error_ = ServerWords(OneLine(ServerMessage(message, kMaxServerMessageBytes)));
     } else if (options_.may_fall_back && !was_admitted_ && !barred_ && BarsFromDatabase(message)) {
       barred_ = message;
+    } else if (has_moved_ && !uses_fallback() && !fallback_error_ && may_serve_others) {
+      stands_in_ = true;
     } else {
       // If the fallback is refused too, the operator should read about the database that the configuration names.
       if (barred_ && (BarsFromDatabase(message) || LacksDatabase(message)))

@@ -2,6 +2,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <utility>
 #include <vector>
@@ -39,6 +40,12 @@ struct Statement {
 // Each group is one transaction. The responses are one for each statement, in order.
 using StatementGroups = std::vector<std::vector<Statement>>;
 using Responses = std::vector<absl::StatusOr<Rows>>;
+
+inline absl::Status FirstErrorOf(std::span<const absl::StatusOr<Rows>> responses) {
+  for (const auto& response : responses)
+    if (!response.ok()) return response.status();
+  return absl::OkStatus();
+}
 
 // A session that is opened when it is first needed, and opened again when it is lost. Everything is
 // asked in pipeline mode, so that any number of statements takes one round trip.
@@ -115,7 +122,7 @@ class Connection {
   // How the last call ended.
   Answer answer() const { return answer_; }
   // The server ended the session because it was told to stop (57P01 by command, not because its
-  // postmaster died): a goodbye. Set until the next session is open.
+  // postmaster died): a goodbye. Set until a login shows that the server runs.
   bool goodbye() const { return goodbye_; }
   // The session before ended because another one of the server crashed. Set until the next session is open.
   bool crashed() const { return crashed_; }
@@ -133,6 +140,8 @@ class Connection {
   bool stands_in() const { return stands_in_; }  // It uses the fallback because of UseFallback().
   // The server's words, for an hour after it has refused the fallback and admitted the configured database.
   std::optional<std::string> fallback_refusal() const;
+  // The server's words, while the fallback is in use because the role was never admitted to the configured database.
+  std::optional<std::string> barred() const;
   std::string database() const { return uses_fallback() ? kFallbackDatabase : options_.database; }
   const std::string& configured_database() const { return options_.database; }
   Instant pending_since() const { return pending_since_; }  // Instant::max() unless a response is overdue.
@@ -199,6 +208,7 @@ class Connection {
   Answer refused_as_ = Answer::kDenied;
   std::optional<std::string> barred_;  // How the server refused the configured database, while the fallback is in use.
   bool stands_in_ = false;
+  bool has_moved_ = false;  // So the fallback may stand in at once if the database is full or bars the role.
   std::optional<std::string> fallback_error_;
   Instant fallback_barred_until_ = Instant::min();
   std::optional<Abandoned> abandoned_;

@@ -21,6 +21,7 @@ constexpr Statement kLogins = {"logins", "select sum(pg_stat_get_db_sessions(oid
 
 constexpr Duration kWaitsInterval = 1s, kActivityInterval = 2s, kDetailsInterval = 30s;
 
+constexpr int kFirstVersionWithChecksumFailures = 120000;
 constexpr Statement kChecksums = {
     "checksums", "select extract(epoch from max(checksum_last_failure)) from pg_catalog.pg_stat_database"};
 
@@ -31,10 +32,9 @@ constexpr Statement kOwnName = {
     "select substring(setting from '(?:^|[ ?&])application_name *= *''?([A-Za-z0-9_.-]{1,63})(?:[ ''&]|$)')"
     " from pg_catalog.pg_settings where name = 'primary_conninfo'"};
 
-// The superuser who restores a database is none of its clients.
-constexpr char kClientsOfDatabase[] =
-    "select from pg_catalog.pg_stat_activity join pg_catalog.pg_roles as r on r.oid = usesysid"
-    " where not rolsuper and datname = ";
+// The subjects of SqlLook::errors.
+constexpr char kOfCommits[] = "waiting commits", kOfActivity[] = "locks and connections",
+               kOfBarriers[] = "limits of roles and databases", kOfChecksums[] = "checksum failures";
 
 #define DISK_WAITS "('walsync', 'walwrite', 'walwritelock', 'walinitsync', 'walinitwrite')"
 // Who waits for a synchronous standby or for the disk of the WAL (whose names changed in version 17), and how far both
@@ -131,9 +131,15 @@ Next PostgresEye::Look(const Deadline& due) {
   if (status.ok()) standby_ = look.in_recovery;
   if (status.ok() && waits) {
     look.commits = ToWaiters(answers->at(0));
+    look.errors[kOfCommits] = ErrorOf(answers->at(0).status());
     waits_due_ = NextMoment(begin, kWaitsInterval);
   }
-  if (status.ok() && activity) look.activity = ReadActivity(std::span(*answers).subspan(first_activity_answer));
+  if (status.ok() && standby_) look.errors = {{kOfCommits, ""}, {kOfBarriers, ""}};  // A standby is not asked for them.
+  if (status.ok() && activity) {
+    const auto responses = std::span(*answers).subspan(first_activity_answer, ActivityStatements().size());
+    look.activity = ReadActivity(responses);
+    look.errors[kOfActivity] = ErrorOf(FirstErrorOf(responses));
+  }
   if (logins && look.activity && answers->back().ok() && !answers->back()->rows.empty())
     look.activity->logins = ToInteger(answers->back()->rows[0].at(0));
   if (status.ok() && asks_name) {
@@ -143,11 +149,15 @@ Next PostgresEye::Look(const Deadline& due) {
   }
   look.address = address_;
   look.own_name = own_name_;
+  look.has_limit_of_zero = has_limit_of_zero_;
   look.heartbeats = HeartbeatsTold(session_.connection());
+  // Only the errors count, because the sizes may be those of another server by now.
+  if (const auto size = status.ok() ? std::exchange(unreported_size_, std::nullopt) : std::nullopt)
+    look.size = DataSize{.extent = DataSize::Extent::kInterrupted, .errors = size->errors};
   board_->Post({{eye_, begin, Clock::now()}, member_, look});
   session_.GiveWay(look, deadline);
   if (responded) ReadWhatIsDue(look, begin, deadline);
-  if (look.answer == Answer::kAnswered) ReturnIfLockedOut(deadline);
+  if (look.answer == Answer::kAnswered) ExamineRefusal(deadline);
   TestForShutdown(look, deadline.AtMost(kLongestWaitBetweenPolls));
   RenewSharedSession(begin);
   board_->With([&](const DataSet& d) {
@@ -176,19 +186,16 @@ Instant PostgresEye::NextPoll(const SqlLook& look, Instant begin) const {
   return NextMoment(begin, look.answer == Answer::kAnswered ? lone_interval.value_or(interval_) : interval_);
 }
 
-// If the role has no slot left for the test login, only the polls can watch the configured database.
-//
-// Polls in the fallback must not show a server as up if its database refuses the test login and has no client left, as
-// after DROP DATABASE, or after REVOKE CONNECT and the end of all sessions. They report that refusal instead.
-void PostgresEye::ReturnIfLockedOut(const Deadline& deadline) {
+// Polls in the fallback must not show a server as up if its database is gone, so they return and report that. If the
+// role has no slot left for the test login, only they can watch the configured database. But a database that is full, or
+// bars only the exporter's role, may well serve the application.
+void PostgresEye::ExamineRefusal(const Deadline& deadline) {
   Connection& connection = session_.connection();
-  if (!connection.stands_in()) return;
   const auto refusal = board_->With([&](const DataSet& d) { return d.canaries().RefusalOf(member_); });
-  if (!refusal || std::exchange(refusal_examined_, refusal->at) >= refusal->at) return;
-  if (!refusal->by_database) return connection.UseFallback(false);
-  const std::string query = kClientsOfDatabase + SqlLiteral(connection.configured_database()) + " limit 1";
-  const auto clients = connection.Run({{{"clients", query.c_str(), false}}}, deadline);
-  if (clients.ok() && clients->front().ok() && clients->front()->rows.empty()) connection.UseFallback(false);
+  if (!refusal) has_limit_of_zero_ = false;
+  if (!refusal || !connection.open() || std::exchange(refusal_examined_, refusal->at) >= refusal->at) return;
+  has_limit_of_zero_ = refusal->by_limit && session_.AskForLimitOfZero(deadline).value_or(has_limit_of_zero_);
+  if (refusal->needs_polls && !has_limit_of_zero_) connection.UseFallback(false);
 }
 
 // Only a login reveals a smart shutdown. If the canary makes too few, this one stands in while the server has no other
@@ -238,6 +245,7 @@ absl::StatusOr<Responses> PostgresEye::PollBetween(const StatementGroups& more, 
   }
   look.address = address_;
   look.own_name = own_name_;
+  look.has_limit_of_zero = has_limit_of_zero_;
   look.heartbeats = HeartbeatsTold(session_.connection());
   if (!IsTimeout(look.answer))
     board_->Post({{eye_, begin, Clock::now()}, member_, std::move(look)});
@@ -251,7 +259,12 @@ absl::StatusOr<Responses> PostgresEye::ReadDetails(bool standby, const Deadline&
   statements.push_back({kChecksums});
   return PollBetween(statements, deadline, [&](const Responses& answers, SqlLook& look) {
     look.health = ReadHealth(answers, standby);
-    if (!standby) look.health->barriers = ReadLoginBarriers(answers.at(answers.size() - 2));
+    if (!standby) {
+      const auto& barriers = answers.at(answers.size() - 2);
+      look.health->barriers = ReadLoginBarriers(barriers);
+      look.errors[kOfBarriers] = ErrorOf(barriers.status());
+    }
+    if (look.version >= kFirstVersionWithChecksumFailures) look.errors[kOfChecksums] = ErrorOf(answers.back().status());
     if (auto& checksums = answers.back(); checksums.ok() && checksums->rows.size() == 1)
       look.health->checksum_failure_unix_seconds = ToNumber(checksums->rows[0].at(0));
   });
@@ -271,7 +284,8 @@ void PostgresEye::ReadWhatIsDue(const SqlLook& look, Instant poll_begin, const D
   const auto answers = PollBetween({survey.NextStep()}, deadline, [&](const Responses& sizes, SqlLook& measured) {
     if (ServerOf(measured) == ServerOf(look)) measured.size = survey.Record(sizes.back(), Clock::now());
   });
-  if (!answers.ok()) survey.Record(answers.status(), Clock::now());
+  // A step that outlasts the poll's deadline is too slow, too. If that ends the survey, the next poll reports it.
+  if (!answers.ok()) unreported_size_ = survey.Record(answers.status(), Clock::now());
 }
 
 absl::Status PostgresEye::Collect(const Deadline& deadline, Samples& out) {

@@ -28,7 +28,7 @@ class PostgresEye : public Collector {
   void ReadWhatIsDue(const SqlLook& look, Instant poll_begin, const Deadline& deadline);
   Instant NextPoll(const SqlLook& look, Instant begin) const;
   void RenewSharedSession(Instant now);
-  void ReturnIfLockedOut(const Deadline& deadline);
+  void ExamineRefusal(const Deadline& deadline);
   void TestForShutdown(const SqlLook& look, const Deadline& deadline);
 
   const std::shared_ptr<DataSetBoard> board_;
@@ -39,9 +39,10 @@ class PostgresEye : public Collector {
   Connection shutdown_test_;
   Instant shutdown_tested_ = Clock::now(), last_login_ = Instant::min();
   Instant refusal_examined_ = Instant::min();
-  bool has_other_roles_ = false;
+  bool has_limit_of_zero_ = false, has_other_roles_ = false;
   Session session_;
   SizeSurvey survey_, own_survey_;
+  std::optional<DataSize> unreported_size_;
   bool standby_ = true;  // as the last look saw it
   int listening_ = 0;    // the session that listens for heartbeats
   bool replicates_ = true;  // It may have a standby, or wait for one.

@@ -62,7 +62,13 @@ Next RouteEye::LookFresh(const Deadline& deadline) {
   const bool is_pending = connection.fd() >= 0;
   const bool is_due = is_pending || begin >= NextLogin();
   if (is_due) {
-    if (!is_pending) last_login_ = begin;
+    if (!is_pending) {
+      last_login_ = begin;
+      // The exporter's own right to the database says nothing about the route.
+      connection.UseFallback(board_->With([&](const DataSet& d) {
+        return d.canaries().BarsRole(d.history().leader()) && !d.routes().Kept(site_.site, kind_).is_confined;
+      }));
+    }
     const SqlLook landed = Poll(deadline);
     const bool is_right = landed.answer == Answer::kAnswered && LandsRight(kind_, accepts_primary_, landed);
     if (!is_right) InvalidateAddress(connection.host());  // the name may follow the leader

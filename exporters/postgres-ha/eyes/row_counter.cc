@@ -2,14 +2,29 @@
 
 #include "exporters/postgres-ha/eyes/size_survey.h"
 
-void RowCounter::Count(DataSetBoard& board, Connection& connection, const Deadline& deadline) {
+void PostFailedCount(const std::string& database, const absl::Status& failure, DataSetBoard& board) {
+  const Instant now = Clock::now();
+  board.Post({{"rows", now, now}, {}, SizeLook{.login_database = database, .error = ErrorOf(failure)}});
+}
+
+absl::Status CountRowsOf(Connection& connection, DataSetBoard& board, const Deadline& deadline) {
+  const Instant begin = Clock::now();
+  const absl::StatusOr<SizeLook> measured = MeasureDatabase(connection, deadline);
+  if (measured.ok())
+    board.Post({{"rows", begin, Clock::now()}, {}, *measured});
+  else
+    PostFailedCount(connection.database(), measured.status(), board);
+  return measured.status();
+}
+
+std::string RowCounter::Count(DataSetBoard& board, Connection& connection, const Deadline& deadline) {
   constexpr Duration kPauseAfterFailure = std::chrono::minutes(1);
   const Instant begin = Clock::now();
-  if (begin < retry_at_ || !connection.open() || connection.answer() != Answer::kAnswered) return;
-  if (!board.With([&](const DataSet& set) { return set.data().IsCountDue(connection.database(), begin); })) return;
-  auto measured = MeasureDatabase(connection, deadline);
-  if (measured.ok())
-    board.Post({{"rows", begin, Clock::now()}, {}, *std::move(measured)});
-  else
-    retry_at_ = begin + kPauseAfterFailure;
+  if (begin < retry_at_ || !connection.open() || connection.answer() != Answer::kAnswered) return "";
+  if (!board.With([&](const DataSet& set) { return set.data().IsCountDue(connection.database(), begin); })) return "";
+  const absl::Status status = CountRowsOf(connection, board, deadline);
+  // Only further counts show whether the damage lasts.
+  if (IsDamage(status)) return ErrorOf(status);
+  if (!status.ok()) retry_at_ = begin + kPauseAfterFailure;
+  return "";
 }

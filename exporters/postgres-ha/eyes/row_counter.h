@@ -2,11 +2,17 @@
 #include "exporters/postgres-ha/eyes/connection.h"
 #include "exporters/postgres-ha/verdict/verdict.h"
 
+// Counts the rows of the session's database, and posts the result or the error.
+absl::Status CountRowsOf(Connection& connection, DataSetBoard& board, const Deadline& deadline);
+// Reports that the rows of a declared database cannot be counted.
+void PostFailedCount(const std::string& database, const absl::Status& failure, DataSetBoard& board);
+
 // Counts the rows of a declared database over a short login that another check makes anyway.
 class RowCounter {
  public:
-  // Does nothing unless the session works and a count of its database is due.
-  void Count(DataSetBoard& board, Connection& connection, const Deadline& deadline);
+  // Does nothing unless the session works and a count of its database is due. Returns the error if the count has met
+  // damage, and otherwise an empty text.
+  std::string Count(DataSetBoard& board, Connection& connection, const Deadline& deadline);
 
  private:
   Instant retry_at_;

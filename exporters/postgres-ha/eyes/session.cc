@@ -17,20 +17,21 @@ constexpr Statement kIdentity = {"identity",
                                  "   current_setting('max_worker_processes'), current_setting('max_wal_senders'),"
                                  "   current_setting('max_prepared_transactions'),"
                                  "   current_setting('max_locks_per_transaction')),"
-                                 " host(inet_client_addr())"
+                                 " host(inet_client_addr()), current_database()"
                                  " from pg_control_system()"};
 
 // One text for primary and standby. The timeline of a primary is in the name of its WAL file, that of
 // a standby in its receiver (pg_monitor); pg_control_checkpoint is late by up to minutes, but the best
 // there is for a role without rights.
 // A setting that somebody gave our role, our database or this session alone says nothing about the
-// server: its source tells, and pg_settings, which is dear, is read only where it matters.
+// server: its source tells, and pg_settings, which is dear, is read only where it matters. The test login judges the
+// setting of the configured database.
 #define OWN_SOURCES "('database', 'user', 'database user', 'client', 'session')"
 constexpr Statement kWatch = {
     "watch",
     "select r, case when current_setting('default_transaction_read_only') = 'on' then"
-    "   (select source not in " OWN_SOURCES " from pg_catalog.pg_settings"
-    "     where name = 'default_transaction_read_only') end,"
+    "   (select case when source = 'database' then source when source in " OWN_SOURCES " then 'f' else 't' end"
+    "     from pg_catalog.pg_settings where name = 'default_transaction_read_only') end,"
     " case when r then pg_last_wal_replay_lsn() else pg_current_wal_lsn() end - '0/0'::pg_lsn,"
     " case when r then pg_last_wal_receive_lsn() - '0/0'::pg_lsn end,"
     " case when r then null else pg_walfile_name(pg_current_wal_lsn()) end,"
@@ -92,13 +93,23 @@ constexpr Duration kWholeWatchInterval = std::chrono::seconds(15);
 
 // Returns the short statement that applies to the server which returned this row, or null.
 const Statement* ShortWatchFor(const Row& row, const SqlLook& look) {
-  if (look.read_only || look.hides_read_only) return nullptr;
+  if (look.defaults_to_read_only) return nullptr;
   if (look.in_recovery) return look.receiving_timeline ? &kWatchStandby : nullptr;
   const bool nears_wraparound = row.at(11).has_value();
   return nears_wraparound || !look.synchronous_standby_names.empty() ? nullptr : &kWatchPrimary;
 }
 
-constexpr Statement kRole = {"role", "select pg_catalog.pg_is_in_recovery(), extract(epoch from pg_postmaster_start_time())"};
+constexpr Statement kRole = {"role",
+                             "select pg_catalog.pg_is_in_recovery(), extract(epoch from pg_postmaster_start_time()),"
+                             " current_setting('default_transaction_read_only')"};
+
+// Returns two values: the setting of the database with this name, and the source of the session's own setting.
+std::string ReadOnlyQuery(const std::string& database) {
+  return "select (select pg_catalog.split_part(entry, '=', 2)::boolean from pg_catalog.pg_db_role_setting"
+         "   join pg_catalog.pg_database as d on d.oid = setdatabase, pg_catalog.unnest(setconfig) as entry"
+         "   where setrole = 0 and entry like 'default_transaction_read_only=%' and datname = " + database + "),"
+         " source from pg_catalog.pg_settings where name = 'default_transaction_read_only'";
+}
 
 // The start of the postmaster tells the servers behind one address apart.
 std::string ProcessOf(double start_unix_seconds) { return start_unix_seconds > 0 ? std::to_string(start_unix_seconds) : ""; }
@@ -130,7 +141,43 @@ absl::StatusOr<Row> OneRow(const absl::StatusOr<Rows>& rows, std::size_t columns
 }  // namespace
 
 Session::Session(ConnectionOptions options, Duration give_up_pending, bool is_route)
-    : connection_(options, give_up_pending), renewal_(std::move(options), is_route) {}
+    : connection_(options, give_up_pending),
+      renewal_(std::move(options), is_route),
+      database_at_server_(connection_.configured_database()) {}
+
+absl::StatusOr<Row> Session::AskOneRow(const Statement& statement, std::size_t columns, const Deadline& deadline) {
+  const auto responses = connection_.Run({{statement}}, deadline);
+  return OneRow(responses.ok() ? responses->front() : responses.status(), columns);
+}
+
+absl::StatusOr<ReadOnlyBy> Session::AskWhyReadOnly(const Deadline& deadline) {
+  const std::string query = ReadOnlyQuery("pg_catalog.current_database()");
+  const auto row = AskOneRow({"read_only_source", query.c_str(), false}, 2, deadline);
+  if (!row.ok()) return row.status();
+  const std::string source = row->at(1).value_or("");
+  if (row->at(0) == "t" || source == "database") return ReadOnlyBy::kDatabase;
+  const bool is_own = source == "user" || source == "database user" || source == "client" || source == "session";
+  return is_own ? ReadOnlyBy::kNothing : ReadOnlyBy::kServer;
+}
+
+absl::StatusOr<bool> Session::AskForLimitOfZero(const Deadline& deadline) {
+  const std::string query = "select bool_or(datconnlimit = 0) from pg_catalog.pg_database where datname = " +
+                            SqlLiteral(database_at_server_);
+  const auto row = AskOneRow({"connection_limit", query.c_str(), false}, 1, deadline);
+  if (!row.ok()) return row.status();
+  return row->at(0) == "t";
+}
+
+// The configured database may override the server's setting, which a session elsewhere or an older one does not show.
+absl::Status Session::ApplyExemption(const Deadline& deadline, SqlLook& look) {
+  if (!look.read_only || look.in_recovery) return absl::OkStatus();
+  const std::string query = ReadOnlyQuery(SqlLiteral(database_at_server_));
+  const auto row = AskOneRow({"read_only_exemption", query.c_str(), false}, 2, deadline);
+  if (connection_.answer() != Answer::kAnswered) return row.status();
+  if (row.ok()) is_exempt_ = row->at(0) == "f";
+  look.read_only = !is_exempt_;
+  return absl::OkStatus();
+}
 
 void Session::Identify(const Row& row) {
   if (ToNumber(row[1]) != start_unix_seconds_) clock_.Forget();
@@ -139,6 +186,7 @@ void Session::Identify(const Row& row) {
   version_ = ToInt(row[2]).value_or(0);
   limits_ = ToIntegers(row[3].value_or(""));
   client_address_ = row[4].value_or("");
+  if (!connection_.uses_fallback()) database_at_server_ = row[5].value_or("");
   identified_ = connection_.sessions();
   identified_at_ = asked_at_;
   // A pooler may send the clients' database elsewhere than the fallback.
@@ -170,9 +218,10 @@ absl::StatusOr<Responses> Session::AskRole(StatementGroups groups, const Deadlin
   groups.insert(groups.begin(), {kRole});
   auto results = connection_.Run(groups, deadline);
   if (!results.ok()) return results;
-  const auto row = OneRow(results->at(0), 2);
+  const auto row = OneRow(results->at(0), 3);
   if (!row.ok()) return row.status();
   look.in_recovery = row->at(0) == "t";
+  look.defaults_to_read_only = row->at(2) == "on";
   NoteNewSession(connection_.Where(), ProcessOf(ToNumber(row->at(1)).value_or(0)));
   results->erase(results->begin());
   return results;
@@ -203,7 +252,7 @@ absl::StatusOr<Responses> Session::Ask(const StatementGroups& more, const Deadli
   }
   const Now received = Now::Read();
   if (unknown) {
-    auto identity = OneRow(results->at(1), 5);
+    auto identity = OneRow(results->at(1), 6);
     if (!identity.ok()) return identity.status();
     Identify(*identity);
   }
@@ -211,6 +260,7 @@ absl::StatusOr<Responses> Session::Ask(const StatementGroups& more, const Deadli
   if (!row.ok()) return row.status();
   if (auto time = ToNumber(row->at(8))) clock_.Add(*time, sent, received);
   if (auto read = ReadWatch(*row, look); !read.ok()) return read;
+  if (auto applied = ApplyExemption(deadline, look); !applied.ok()) return applied;
   short_watch_ = ShortWatchFor(*row, look);
   look.system_identifier = system_identifier_;
   look.start_unix_seconds = start_unix_seconds_;
@@ -228,6 +278,7 @@ absl::Status ReadWatch(const Row& row, SqlLook& look) {
   look.in_recovery = row[0] == "t";
   look.read_only = row[1] == "t";
   look.hides_read_only = row[1] == "f";
+  look.defaults_to_read_only = row[1].has_value();
   look.position = ToInteger(row[2]);
   look.received = ToInteger(row[3]);
   look.timeline = look.in_recovery ? ToInt(row[5]) : TimelineOf(row[4]);
@@ -270,6 +321,7 @@ absl::StatusOr<Responses> Session::Conclude(absl::StatusOr<Responses> answers, S
   look.error = ServerWords(std::string(answers.status().message()));
   look.lacks_database = LacksDatabase(std::string(answers.status().message()));
   look.database_refuses = IsRefusal(MetBy(look.answer)) && RefusesDatabase(std::string(answers.status().message()));
+  look.bars_role = look.database_refuses && BarsFromDatabase(std::string(answers.status().message()));
   // The pooler may lack a server only for the fallback.
   if (look.waits_for_pool) connection_.UseFallback(false);
   look.uses_fallback = connection_.uses_fallback();

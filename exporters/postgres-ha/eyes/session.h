@@ -31,6 +31,10 @@ class Session {
   // Like SeeAnd(), but of the server's state `look` gets only the role. The whole poll costs a new session 3 ms of the
   // server's CPU time, because its caches of the catalogs are empty.
   absl::StatusOr<Responses> SeeRoleAnd(const StatementGroups& more, const Deadline& deadline, SqlLook& look);
+  // For an open session whose transactions default to read-only.
+  absl::StatusOr<ReadOnlyBy> AskWhyReadOnly(const Deadline& deadline);
+  // Whether the configured database has CONNECTION LIMIT 0. A refused login cannot tell that from a full database.
+  absl::StatusOr<bool> AskForLimitOfZero(const Deadline& deadline);
   // For a session that is kept, after `look` has been posted: ends or renews it if an operator may be waiting for it.
   void GiveWay(const SqlLook& look, const Deadline& deadline);
   const SessionRenewal& renewal() const { return renewal_; }
@@ -45,11 +49,15 @@ class Session {
   absl::StatusOr<Responses> Ask(const StatementGroups& more, const Deadline& deadline, SqlLook& look);
   absl::StatusOr<Responses> AskRole(StatementGroups groups, const Deadline& deadline, SqlLook& look);
   absl::StatusOr<Responses> Conclude(absl::StatusOr<Responses> answers, SqlLook& look);
+  absl::StatusOr<Row> AskOneRow(const Statement& statement, std::size_t columns, const Deadline& deadline);
+  absl::Status ApplyExemption(const Deadline& deadline, SqlLook& look);
   void Identify(const Row& row);
   bool WaitsForPool() const { return connection_.open() && connection_.shares_session() && identified_ != connection_.sessions(); }
 
   Connection connection_;
   SessionRenewal renewal_;
+  std::string database_at_server_;  // The configured one, whose name a pooler may translate.
+  bool is_exempt_ = false;          // That database was last seen to set default_transaction_read_only to off.
   Instant not_before_ = Instant();  // a statement was refused: none before
   absl::Status refusal_;
   int seen_ = 0;        // the session that was answered last

@@ -13,24 +13,25 @@ constexpr Duration kShortestPause = std::chrono::seconds(15), kPausePerDatabase 
 constexpr Duration kFurtherPauseWithoutWrites = std::chrono::seconds(105);
 // Only further surveys show that a restore has stopped, and the count of rows follows a write with a delay.
 constexpr Duration kIdleAfter = std::chrono::minutes(4);
-constexpr int kMostDoublings = 9;
+constexpr int kMostDoublings = 4;
 // An empty database exceeds template0 by its cache of the catalogs, and by the statistics on them.
 constexpr double kSurplusOfEmptyBytes = 256 << 10;
-constexpr std::size_t kSizeColumns = 10;
+constexpr std::size_t kSizeColumns = 11;
 constexpr Duration kLongestMeasurement = std::chrono::seconds(2);  // DROP DATABASE waits for five.
 
 constexpr Statement kServerStart = {"server_start", "select extract(epoch from pg_catalog.pg_postmaster_start_time())"};
 
-// An index takes a page even if its table is empty. A crash resets the count of live rows, while reltuples may be old.
-// It also empties the unlogged tables, so those do not count. Neither do the rows of an extension, such as the 8,500 of
-// PostGIS. Nothing here locks a table.
+// An index or a sequence takes a page even if its table is empty. A crash resets the count of live rows, while
+// reltuples may be old. It also empties the unlogged tables, so those do not count. Neither do the rows of an
+// extension, such as the 8,500 of PostGIS. Nothing here locks a table.
 constexpr char kSizesQuery[] =
     "select oid, datname, case when has_database_privilege(oid, 'connect') or pg_has_role('pg_read_all_stats', 'usage')"
     " then pg_database_size(oid) - 8192 * coalesce(indexes, 0) end, tables, tuples, 8192 * indexes,"
-    " pg_stat_get_db_tuples_inserted(oid) > pg_stat_get_db_tuples_deleted(oid), datistemplate, oldest, newest"
+    " pg_stat_get_db_tuples_inserted(oid) > pg_stat_get_db_tuples_deleted(oid), datistemplate, oldest, newest,"
+    " case when tables is not null then pg_stat_get_db_tuples_inserted(oid) end"
     " from (select oid, datname, datistemplate from pg_catalog.pg_database"
     "   where oid > '%d' and (%s) order by oid limit %d) as step"
-    " left join lateral (select count(*) filter (where relkind = 'i') as indexes,"
+    " left join lateral (select count(*) filter (where relkind in ('i', 'S')) as indexes,"
     "   count(*) filter (where relkind = 'r') as tables,"
     "   array_to_string((array_agg(oid order by oid) filter (where relkind = 'r'))[1:1000], ' ') as oldest,"
     "   max(oid) filter (where relkind = 'r') as newest,"
@@ -39,6 +40,11 @@ constexpr char kSizesQuery[] =
     "       and classid = 'pg_catalog.pg_class'::regclass)), 0) as tuples"
     "   from pg_catalog.pg_class where datname = current_database() and oid >= 16384 and relpersistence = 'p')"
     " as own on datname = current_database() order by oid";
+
+// The same columns for the next database, without touching its files or its catalogs.
+constexpr char kNameQuery[] =
+    "select oid, datname, null, null, null, null, false, datistemplate, null, null, null from pg_catalog.pg_database"
+    " where oid > '%d' and (%s) order by oid limit 1";
 
 // The databases that initdb creates are never half copied or half dropped, and the smallest has only the catalogs.
 double EmptyBytesOf(const std::map<std::string, DatabaseSize>& databases) {
@@ -52,18 +58,24 @@ double EmptyBytesOf(const std::map<std::string, DatabaseSize>& databases) {
 
 SizeSurvey::SizeSurvey(Duration time_limit, DataSize::Extent extent)
     : set_limit_(absl::StrFormat("select set_config('statement_timeout', '%.0f', true)", 1000 * Seconds(time_limit))),
-      extent_(extent) {}
+      extent_(extent),
+      step_(kDatabasesPerStep),
+      size_{.extent = extent} {}
 
 bool SizeSurvey::is_rare() const { return pause_ > 3 * kShortestPause / 2; }
 
 bool SizeSurvey::IsDue(const std::string& server, Instant now, std::optional<long long> position) {
   if (std::exchange(server_, server) != server) {
-    Finish(true, now);
-    due_ = now;
+    Finish(now);
+    due_ = retry_at_ = now;
     position_.reset();
+    failures_ = 0;
   }
-  const bool is_under_way = last_oid_ != 0;
-  if (is_under_way) return true;
+  if (is_under_way_) return true;
+  if (now >= retry_at_) {
+    step_ = kDatabasesPerStep;
+    failed_.clear();
+  }
   if (!position || std::exchange(position_, position) != position) written_ = now;
   const bool is_idle = failures_ == 0 && now - written_ > kIdleAfter;
   return now >= (is_idle ? due_ + kFurtherPauseWithoutWrites : due_);
@@ -71,41 +83,78 @@ bool SizeSurvey::IsDue(const std::string& server, Instant now, std::optional<lon
 
 std::vector<Statement> SizeSurvey::NextStep() {
   const char* which = extent_ == DataSize::Extent::kAll ? "true" : "oid < 16384 or datname = current_database()";
-  query_ = absl::StrFormat(kSizesQuery, last_oid_, which, kDatabasesPerStep);
+  query_ = failed_.contains(last_oid_) ? absl::StrFormat(kNameQuery, last_oid_, which)
+                                       : absl::StrFormat(kSizesQuery, last_oid_, which, step_);
   return {{"size_limit", set_limit_.c_str(), false}, {"sizes", query_.c_str(), false}};
 }
 
-std::optional<DataSize> SizeSurvey::Record(const absl::StatusOr<Rows>& response, Instant now) {
-  if (!response.ok()) return Finish(false, now);
-  for (const Row& row : response->rows) {
-    const auto oid = row.size() == kSizeColumns ? ToInteger(row[0]) : std::nullopt;
-    if (oid <= last_oid_) return Finish(false, now);
-    last_oid_ = *oid;
-    databases_[row[1].value_or("")] = {.oid = *oid,
-                                       .bytes = ToNumber(row[2]),
-                                       .tables = ToNumber(row[3]),
-                                       .rows = ToNumber(row[4]),
-                                       .oldest_table_oids = ToIntegers(row[8].value_or("")),
-                                       .newest_table_oid = ToInteger(row[9]).value_or(0),
-                                       .index_bytes = ToNumber(row[5]).value_or(0),
-                                       .is_used = row[6] == "t",
-                                       .is_template = row[7] == "t"};
+// A failed step is repeated for one database at a time, and then for only the name of the one that fails.
+std::optional<DataSize> SizeSurvey::RecordFailure(const absl::Status& error, Instant now) {
+  if (now >= retry_at_) {
+    failures_ = std::min(failures_ + 1, kMostDoublings);
+    retry_at_ = now + kShortestPause * (1 << failures_);
   }
-  if (std::ssize(response->rows) == kDatabasesPerStep) return std::nullopt;
-  return Finish(true, now);
+  if (std::exchange(step_, 1) > 1 || failed_.try_emplace(last_oid_, Failure{.error = error}).second)
+    return std::nullopt;
+  size_.extent = DataSize::Extent::kInterrupted;
+  size_.errors[""] = ErrorOf(error);
+  DataSize size = Finish(now);
+  due_ = std::max(due_, retry_at_);
+  return size;
 }
 
-DataSize SizeSurvey::Finish(bool is_complete, Instant now) {
-  DataSize size{.databases = std::exchange(databases_, {}),
-                .extent = is_complete ? extent_ : DataSize::Extent::kInterrupted};
-  const double empty_bytes = EmptyBytesOf(size.databases);
-  for (auto& [name, database] : size.databases)
-    if (database.bytes) database.bytes = std::max(0.0, *database.bytes - empty_bytes);
+std::optional<DataSize> SizeSurvey::Record(const absl::StatusOr<Rows>& response, Instant now) {
+  is_under_way_ = true;
+  if (!response.ok()) return RecordFailure(response.status(), now);
+  const auto failure = failed_.find(last_oid_);
+  for (const Row& row : response->rows) {
+    const auto oid = row.size() == kSizeColumns ? ToInteger(row[0]) : std::nullopt;
+    if (oid <= last_oid_) return RecordFailure(absl::DataLossError("a result of an unexpected shape"), now);
+    // The database that failed may have been dropped since, and then the next one must be measured.
+    if (failure != failed_.end() && failure->second.oid.value_or(*oid) != *oid) {
+      failed_.erase(failure);
+      return std::nullopt;
+    }
+    last_oid_ = *oid;
+    const std::string name = row[1].value_or("");
+    DatabaseSize& database = size_.databases[name] = {.oid = *oid,
+                                                      .bytes = ToNumber(row[2]),
+                                                      .tables = ToNumber(row[3]),
+                                                      .rows = ToNumber(row[4]),
+                                                      .oldest_table_oids = ToIntegers(row[8].value_or("")),
+                                                      .newest_table_oid = ToInteger(row[9]).value_or(0),
+                                                      .index_bytes = ToNumber(row[5]).value_or(0),
+                                                      .is_used = row[6] == "t",
+                                                      .is_template = row[7] == "t",
+                                                      .inserted_rows = ToNumber(row[10])};
+    if (failure == failed_.end()) continue;
+    failure->second.oid = *oid;
+    size_.errors[name] = ErrorOf(failure->second.error);
+    database.is_too_large = *oid >= kFirstUserOid && absl::IsDeadlineExceeded(failure->second.error);
+  }
+  if (std::ssize(response->rows) == step_) return std::nullopt;
+  if (step_ == kDatabasesPerStep) failures_ = 0;
+  return Finish(now);
+}
 
-  failures_ = is_complete ? 0 : std::min(failures_ + 1, kMostDoublings);
-  pause_ = std::max(kPausePerDatabase * std::ssize(size.databases), kShortestPause * (1 << failures_));
+DataSize SizeSurvey::Finish(Instant now) {
+  DataSize size = std::exchange(size_, {.extent = extent_});
+  const double empty_bytes = EmptyBytesOf(size.databases);
+  // Without the size of an empty database, the smallest of the others would seem to be empty.
+  const auto is_unmeasured_template = [&](auto& item) {
+    return item.second.oid < kFirstUserOid && item.second.is_template && size.errors.contains(item.first);
+  };
+  const auto unmeasured = std::ranges::find_if(size.databases, is_unmeasured_template);
+  if (unmeasured != size.databases.end()) size.errors.try_emplace("", size.errors.at(unmeasured->first));
+  for (auto& [name, database] : size.databases) {
+    if (unmeasured != size.databases.end()) database.bytes.reset();
+    if (database.bytes) database.bytes = std::max(0.0, *database.bytes - empty_bytes);
+  }
+
+  pause_ = std::max(kPausePerDatabase * std::ssize(size.databases), kShortestPause);
   due_ = now + pause_;
   last_oid_ = 0;
+  is_under_way_ = false;
   return size;
 }
 
@@ -116,8 +165,7 @@ absl::StatusOr<SizeLook> MeasureDatabase(Connection& connection, const Deadline&
   group.insert(group.begin(), kServerStart);
   const auto responses = connection.Run({group}, deadline.AtMost(kLongestMeasurement));
   if (!responses.ok()) return responses.status();
-  for (const auto& response : *responses)
-    if (!response.ok()) return response.status();
+  if (absl::Status error = FirstErrorOf(*responses); !error.ok()) return error;
   const std::vector<Row>& server = responses->front()->rows;
   const auto start = server.size() == 1 && server[0].size() == 1 ? ToNumber(server[0][0]) : std::nullopt;
   const DataSize measured = survey.Record(responses->back(), Clock::now()).value_or(DataSize());

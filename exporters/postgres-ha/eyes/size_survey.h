@@ -9,7 +9,8 @@
 // Measures how much data a server holds, with the rights of any role.
 //
 // The server has to stat each file, and the polls share the session. So each step covers only a few databases and has a
-// time limit, and a survey that covers many databases or fails is repeated less often.
+// time limit, and a survey that covers many databases is repeated less often. A database that cannot be measured is
+// listed without its size, and is tried again after pauses that double up to four minutes.
 class SizeSurvey {
  public:
   explicit SizeSurvey(Duration time_limit, DataSize::Extent extent = DataSize::Extent::kAll);
@@ -25,7 +26,12 @@ class SizeSurvey {
   bool is_rare() const;
 
  private:
-  DataSize Finish(bool is_complete, Instant now);
+  struct Failure {
+    absl::Status error;
+    std::optional<long long> oid = {};  // It is known once the name has been read.
+  };
+  std::optional<DataSize> RecordFailure(const absl::Status& error, Instant now);
+  DataSize Finish(Instant now);
 
   const std::string set_limit_;
   const DataSize::Extent extent_;
@@ -34,9 +40,14 @@ class SizeSurvey {
   Instant due_ = Instant::min();
   std::optional<long long> position_;
   Instant written_{};  // When that last changed.
-  int failures_ = 0;   // In a row.
+  // Until `retry_at_`, each step covers one database, and those that have failed are only listed.
+  Instant retry_at_ = Instant::min();
+  int step_;
+  std::map<long long, Failure> failed_;  // By the OID of the preceding database.
+  int failures_ = 0;                     // Retries in a row that have failed.
+  bool is_under_way_ = false;
   long long last_oid_ = 0;
-  std::map<std::string, DatabaseSize> databases_;  // With their catalogs.
+  DataSize size_;  // So far, and with the catalogs.
 };
 
 // Measures the database of an open session, in one round trip and within two seconds.

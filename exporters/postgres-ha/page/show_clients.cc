@@ -44,7 +44,7 @@ const MetricTable<ClientsStatus, 1> kApplicationCheck(
     {{"postgres_ha_application_up", Type::kGauge,
       "Whether the last check with the application's role, database and statement succeeded. Absent while the cluster "
       "or its write port is down.",
-      [](auto& clients) { return clients.application.value().result == ApplicationLook::Result::kWorks; }},
+      [](auto& clients) { return CauseOf(clients.application.value()) == nullptr; }},
      {"postgres_ha_application_check_duration_seconds", Type::kGauge, "How long that check took, including the login.",
       &ClientsStatus::application_seconds}});
 

@@ -78,6 +78,7 @@ ReportCell PoolerCell(const PoolerLook& pooler) {
 
 ReportCell ApplicationCell(const std::optional<ApplicationLook>& check) {
   if (!check) return {"Unknown"};
+  if (check->result == ApplicationLook::Result::kWaitsItsTurn) return {"Logs in, and meets a lock queue that moves"};
   return CauseOf(*check) == nullptr ? ReportCell{"Logs in, and its statement succeeds"}
                                     : ReportCell{check->error, true};
 }

@@ -83,8 +83,14 @@ bool CanaryFacts::Fails(const MemberId& member, Instant at) const {
 std::optional<CanaryFacts::Refusal> CanaryFacts::RefusalOf(const MemberId& member) const {
   const auto found = seen_.find(member);
   const CanaryLook* last = found == seen_.end() ? nullptr : found->second.attempt.Last();
-  if (last == nullptr || !(last->database_refuses || found->second.stays_limited)) return std::nullopt;
-  return Refusal{.at = found->second.attempt.end(), .by_database = last->database_refuses};
+  if (last == nullptr || last->bars_role) return std::nullopt;
+  const Checks& seen = found->second;
+  // A limit of 0 turns the answer into kFailing.
+  const bool by_limit = last->answer == Answer::kLimited || last->answer == Answer::kFailing;
+  if (!by_limit && !last->database_refuses) return std::nullopt;
+  return Refusal{.at = seen.attempt.end(),
+                 .by_limit = by_limit,
+                 .needs_polls = last->database_refuses ? !by_limit : seen.stays_limited};
 }
 
 std::optional<WriteTrouble> CanaryFacts::TroubleOf(const MemberId& member, Instant at) const {
@@ -92,6 +98,7 @@ std::optional<WriteTrouble> CanaryFacts::TroubleOf(const MemberId& member, Insta
   if (found == seen_.end()) return std::nullopt;
   const Checks& seen = found->second;
   if (seen.disk.Persists(at)) return WriteTrouble{seen.disk, &cause::kDiskFull};
+  if (seen.database.Persists(at)) return WriteTrouble{seen.database, seen.fault_of_database};
   if (seen.commits.Persists(at)) return WriteTrouble{seen.commits, &cause::kCommitsHang};
   if (!seen.sessions.Persists(at) || seen.Contradicted()) return seen.refusals.Trouble(at);
   return WriteTrouble{seen.sessions, CauseOfFailedSession(seen.canary.Last()->answer)};
@@ -108,6 +115,8 @@ void CanaryFacts::Step(const MemberId& member, const CanaryLook& met, Instant be
   const CanaryLook* previous = seen.attempt.Last();
   seen.stays_limited = look.answer == Answer::kLimited && previous != nullptr && previous->answer == Answer::kLimited;
   seen.attempt.See(look, end, kResultHolds);
+  seen.bars_role = look.bars_role || (seen.bars_role && look.answer != Answer::kAnswered);
+  if (look.answer == Answer::kAnswered) seen.failed_queries.RecordAll(look.errors, end);
   // A new session that did not get there, while the open one goes on, says something about names or filters here. But
   // after it was let in and hung, the server's queue of those that wait is full.
   const bool hung = look.answer == Answer::kNoHandshake && seen.sessions.since;
@@ -117,6 +126,12 @@ void CanaryFacts::Step(const MemberId& member, const CanaryLook& met, Instant be
   if (look.answer == Answer::kAnswered)
     Record(seen.disk, look.disk_full ? PollOutcome::kRefusingWork : PollOutcome::kWorking, begin, end);
   seen.canary.See(look, end, kResultHolds);
+}
+
+void CanaryFacts::StepDatabase(const MemberId& member, const Cause* fault, Instant begin, Instant end) {
+  Checks& seen = seen_[member];
+  Record(seen.database, fault != nullptr ? PollOutcome::kRefusingWork : PollOutcome::kWorking, begin, end);
+  seen.fault_of_database = fault;
 }
 
 void CanaryFacts::Step(const MemberId& member, const HeartbeatLook& look, Instant begin,
@@ -135,6 +150,11 @@ CanaryStatus CanaryFacts::StatusOf(const MemberId& member, const SiteOptions& in
   const Checks& seen = found->second;
   if (auto* attempt = seen.attempt.At(now); attempt && attempt->answer != Answer::kAnswered) status.failure = *attempt;
   status.disk_full = seen.disk.Continues(now);
+  if (auto* attempt = seen.attempt.At(now)) {
+    status.is_read_only = attempt->read_only_by == ReadOnlyBy::kDatabase && seen.fault_of_database == nullptr;
+    status.damage = attempt->damage;
+    status.failed_queries = seen.failed_queries.Lasting(now);
+  }
   const bool has_canary = intervals.canary_interval > 0s;  // Otherwise the logins only count rows.
   if (auto* canary = seen.canary.Last(); has_canary && canary && now - seen.canary.end() < HoldsFor(intervals.canary_interval)) {
     const Result proven = seen.Contradicted() ? Result::kVoid : Classify(MetBy(canary->answer), kKept);

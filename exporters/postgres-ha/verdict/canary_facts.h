@@ -44,6 +44,9 @@ struct CanaryStatus {
   // Set if the last new session failed, whether or not that proves anything about other clients.
   std::optional<CanaryLook> failure;
   bool disk_full = false, disk_untested = false;
+  bool is_read_only = false;  // The configured database is, and that is no fault.
+  std::string damage;         // See CanaryLook.
+  std::map<std::string, std::string> failed_queries;  // With their errors.
   std::optional<double> heartbeat_failures, commit_seconds;
   std::optional<Instant> committed;
   std::shared_ptr<const ReportedProperties> properties;  // Null unless they were read recently, at `described`.
@@ -55,16 +58,21 @@ class CanaryFacts {
  public:
   // `beside_poll`: the session of the polls held its place in a pool meanwhile.
   void Step(const MemberId& member, const CanaryLook& look, Instant begin, Instant end, bool beside_poll = true);
+  // Takes what a new session has found wrong with its database, or null.
+  void StepDatabase(const MemberId& member, const Cause* fault, Instant begin, Instant end);
+  // Whether the configured database refuses the exporter's role, which it had admitted.
+  bool BarsRole(const MemberId& member) const { return seen_.contains(member) && seen_.at(member).bars_role; }
   bool HasRoom(const MemberId& member) const { return seen_.contains(member) && seen_.at(member).has_room; }
   void Step(const MemberId& member, const HeartbeatLook& look, Instant begin, Instant end);
   // Somebody else's new session to the member's server, by another name of it or through a port: `way` worked, or not.
   void HearOfSession(const MemberId& member, const std::string& way, Answer answer, Instant begin);
   // Whether new sessions to the member fail.
   bool Fails(const MemberId& member, Instant at) const;
-  // The last new session, if its database has refused it, or if it and the one before have met a limit of the role.
+  // The last new session, if it has met a limit or found no database.
   struct Refusal {
     Instant at;
-    bool by_database = false;
+    bool by_limit = false;
+    bool needs_polls = false;  // There is no such database, or the role has repeatedly had no slot for the login.
   };
   std::optional<Refusal> RefusalOf(const MemberId& member) const;
   // Absent without one, and until it has lasted too long for a moment's load.
@@ -74,7 +82,9 @@ class CanaryFacts {
 
  private:
   struct Checks {
-    FailureRun sessions, commits, disk;
+    FailureRun sessions, commits, disk, database;
+    const Cause* fault_of_database = nullptr;
+    FailedMeasurements failed_queries;
     IntermittentRefusals refusals;
     Seen<CanaryLook> canary;   // The last one that got to the server.
     Seen<CanaryLook> attempt;  // The last one.
@@ -84,6 +94,7 @@ class CanaryFacts {
     std::map<std::string, std::pair<bool, Instant>> others;  // by way: whether the last new session worked, and when
     double heartbeats_failed = 0;
     bool stays_limited = false;  // The last two attempts have met a limit.
+    bool bars_role = false;
     bool has_room = false;  // for a new session beside the one that is kept
     bool Contradicted() const;  // new sessions of others work since ours fail
   };

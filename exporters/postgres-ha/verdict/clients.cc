@@ -53,6 +53,7 @@ const Cause* CauseOf(const ApplicationLook& look) {
   const auto once_verified = [&](const Cause& why) { return look.has_worked ? &why : &cause::kApplicationUnverified; };
   switch (look.result) {
     case Check::kWorks:
+    case Check::kWaitsItsTurn:
       return nullptr;
     case Check::kNoConnection:
       return &cause::kApplicationCannotConnect;
@@ -75,6 +76,7 @@ void BlockedClients::Configure(const DataSetOptions& options) {
   has_write_port_ = std::ranges::any_of(options.sites, [](auto& site) {
     return std::ranges::count(site.routes, RouteKind::kReadWrite, &RouteOptions::kind) > 0;
   });
+  failed_queries_ = {};
   application_role_ = options.application ? "role " + options.application->connection.user : "";
 }
 
@@ -246,6 +248,7 @@ void BlockedClients::Observe(const ApplicationLook& look, PollTime time) {
   const Instant since = application_.At(time.begin) ? application_.end() : time.begin;
   application_.See(look, time.end, 2 * kOverAfter);
   application_seconds_ = Seconds(time.end - time.begin);
+  for (auto& [subject, error] : look.errors) failed_queries_.Record(subject, error, time.end);
   const Cause* failure = CauseOf(look);
   if (failure == nullptr || failure == &cause::kApplicationUnverified) return;
   Blockage blockage{Layer::kApplication, failure, application_role_, look.error};
@@ -282,6 +285,7 @@ ClientsStatus BlockedClients::Status(Instant now) const {
   if (const ApplicationLook* look = application_.At(now); look != nullptr && !application_role_.empty()) {
     status.application = *look;
     status.application_seconds = application_seconds_;
+    status.failed_queries = failed_queries_.Lasting(now);
   }
   return status;
 }

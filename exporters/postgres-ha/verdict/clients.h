@@ -36,6 +36,7 @@ struct ClientsStatus {
   std::vector<PoolerLook> poolers = {};
   std::optional<ApplicationLook> application = {};
   double application_seconds = 0;
+  std::map<std::string, std::string> failed_queries = {};  // Of the application's check, with their errors.
 };
 
 // Finds clients that wait or fail although the leader accepts the exporter's writes.
@@ -115,6 +116,7 @@ class BlockedClients {
   std::optional<Instant> no_login_since_;
   Seen<ApplicationLook> application_;
   double application_seconds_ = 0;
+  FailedMeasurements failed_queries_;
   std::map<std::string, Earlier> earlier_;
   Instant restored_at_;
   int revision_ = 0;

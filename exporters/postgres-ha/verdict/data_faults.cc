@@ -14,7 +14,7 @@ constexpr std::size_t kMostListedDatabases = 3;
 const Cause& CauseOfCluster(const MissingData& missing) {
   switch (missing.kind) {
     case MissingData::Kind::kOlderCopy:
-      return cause::kOlderCopy;
+      return missing.is_successor ? cause::kOlderSuccessor : cause::kOlderCopy;
     case MissingData::Kind::kArriving:
       return missing.is_upgrade || missing.is_recent ? cause::kArriving : cause::kRestoreUnproven;
     case MissingData::Kind::kEmpty:
@@ -52,6 +52,18 @@ Causes OfMissingData(const DataStatus& data) {
                                 latest.transient_advice,
                       .judged_as = causes.back().judged_as});
   }
+  return causes;
+}
+
+Causes OfUnwatchedData(const DataStatus& data) {
+  Causes causes;
+  for (auto& [name, error] : data.uncounted) causes.push_back({&cause::kRowsUncounted, "database " + name, error});
+  // An overloaded server may fail for each of a thousand databases.
+  if (data.unmeasured.contains("") || data.unmeasured.size() > kMostListedDatabases) {
+    causes.push_back({&cause::kSizeUnmeasured, "several databases", data.unmeasured.begin()->second});
+    return causes;
+  }
+  for (auto& [name, error] : data.unmeasured) causes.push_back({&cause::kSizeUnmeasured, "database " + name, error});
   return causes;
 }
 

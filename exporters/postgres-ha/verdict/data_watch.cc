@@ -38,7 +38,9 @@ std::optional<ClusterSize> SizeAfter(const std::optional<ClusterSize>& known, st
                                      const std::vector<std::string>& transient) {
   if (!measured || measured->extent == DataSize::Extent::kOwnDatabase) return known;
   std::erase_if(measured->databases, [&](auto& item) { return IsTransient(transient, item.first); });
-  const bool is_complete = measured->extent == DataSize::Extent::kAll;
+  std::erase_if(measured->errors,
+                [&](auto& item) { return !item.first.empty() && IsTransient(transient, item.first); });
+  const bool is_complete = measured->is_complete();
   ClusterSize size = is_complete ? ClusterSize() : known.value_or(ClusterSize());
   size.bytes = std::max(size.bytes, measured->bytes());
   size.databases = std::max(size.databases, static_cast<int>(measured->databases.size()));
@@ -102,6 +104,12 @@ bool HasTakenOver(const DataMark& expected, const DataMark& present, const SqlLo
   return StartOf(look) != expected.start_microseconds && started < expected.seen_unix_seconds;
 }
 
+// Whether the leader has all that it had as a standby, whenever it was started.
+bool WasPromoted(const Member& leader, const DataMark& present) {
+  const std::optional<long long>& replayed = leader.wal.replayed_before_promotion;
+  return replayed && present.position >= *replayed;
+}
+
 bool IsBehind(const DataMark& mark, const DataMark& other) {
   return mark.timeline < other.timeline || mark.position < other.flushed;
 }
@@ -151,7 +159,8 @@ bool DataWatch::IsOnServer(double start_unix_seconds) const {
 }
 
 bool DataWatch::NeedsCount(const std::string& database) const {
-  return own_database_ && database != own_database_ && databases_.IsNamed(database);
+  const bool survey_fails = failed_sizes_.Fails(databases_.NameAtServer(database)) || failed_sizes_.Fails("");
+  return own_database_ && (database != own_database_ || survey_fails) && databases_.IsNamed(database);
 }
 
 bool DataWatch::IsCountDue(const std::string& database, Instant now) const {
@@ -164,8 +173,15 @@ bool DataWatch::NeedsCountNow(const std::string& database) const {
   return NeedsCount(database) && databases_.IsCountUrgent(database);
 }
 
+// Another login may have counted the rows.
+void DataWatch::ObserveFailedCount(const std::string& database, const std::string& error, const Now& now) {
+  if (IsCountDue(database, now.at)) failed_counts_.Record(database, error, now.at);
+}
+
 void DataWatch::ObserveCount(const SizeLook& look, const Now& now) {
+  if (!look.error.empty()) return ObserveFailedCount(look.login_database, look.error, now);
   if (!IsOnServer(look.start_unix_seconds)) return;
+  failed_counts_.Record(look.login_database, "", now.at);
   counted_[look.login_database] = now.at;
   if (site_databases_.contains(look.login_database)) last_count_ = look;
   databases_.ObserveName(look.login_database, look.name);
@@ -196,14 +212,20 @@ void DataWatch::Observe(const Members& members, const MemberId& leader, const st
   const DataMark before = std::exchange(present_, MarkOf(LabelOf(members, leader), look, present_, now));
   if (present_.position != before.position || before.is_restored) written_ = now.at;
   if (present_.system_identifier != before.system_identifier) last_count_.reset();
+  if (present_.start_microseconds != before.start_microseconds) failed_sizes_ = failed_counts_ = {};
+  if (look.size && look.size->extent != DataSize::Extent::kOwnDatabase)
+    failed_sizes_.RecordAll(look.size->errors, now.at);
+  if (!NeedsCount(database)) failed_counts_.Record(database, "", now.at);
   present_.size = SizeAfter(present_.size, WithLastCount(look), transient_);
   const std::optional<Kind> was_missing = missing_;
 
   const bool is_new = !missing_ || IsUnsettled(now);
   if (!expected_ || (is_new && IsServedElsewhere(*expected_, present_, members, now.at))) AdoptPresent();
   const bool is_between_sites = expected_->is_restored && WasOnAnotherSite(*expected_, leader, members);
-  const bool has_taken_over =
-      missing_ != Kind::kOlderCopy && HasTakenOver(*expected_, present_, look, is_between_sites);
+  const bool is_reported_failover = present_.member != expected_->member && WasPromoted(member, present_) &&
+                                    lost_writes_unix_seconds_ > expected_->seen_unix_seconds;
+  const bool has_taken_over = missing_ != Kind::kOlderCopy &&
+                              (is_reported_failover || HasTakenOver(*expected_, present_, look, is_between_sites));
   if (has_taken_over && present_.system_identifier == expected_->system_identifier) Advance();
   if (present_.system_identifier != before.system_identifier) databases_.ForgetOids();
   if (look.size) {
@@ -212,7 +234,7 @@ void DataWatch::Observe(const Members& members, const MemberId& leader, const st
     databases_.Observe(*look.size, now.unix_seconds);
     released_sum_.clear();
   }
-  missing_ = Judge(before, look.size && look.size->extent == DataSize::Extent::kAll, now);
+  missing_ = Judge(before, look.size && look.size->extent == DataSize::Extent::kAll && present_.size->is_complete, now);
   const bool is_replaced = present_.system_identifier != expected_->system_identifier;
   if ((missing_ || is_replaced) && !was_missing) missing_since_ = now.unix_seconds;
   if (!missing_ && is_replaced && !IsUpgrade()) restored_unix_seconds_ = now.unix_seconds;
@@ -316,12 +338,26 @@ DataStatus DataWatch::Status(const Now& now) const {
   status.lacks_own_database = !lacking_database_.empty() && std::ranges::any_of(status.databases, [&](auto& lost) {
     return lost.name == lacking_database_ && lost.pages();
   });
+  status.unmeasured = failed_sizes_.Lasting(now.at);
+  status.uncounted = failed_counts_.Lasting(now.at);
+  // A count also measures the size, and has more time for it.
+  std::erase_if(status.unmeasured, [&](auto& item) {
+    const std::string& name = item.first;
+    const bool is_counted = std::ranges::any_of(
+        counted_, [&](auto& count) { return databases_.NameAtServer(count.first) == name && NeedsCount(count.first); });
+    return IsTransient(transient_, name) || is_counted || status.uncounted.contains(name);
+  });
+  std::erase_if(status.uncounted, [&](auto& item) {
+    const std::string name = databases_.NameAtServer(item.first);
+    return !NeedsCount(item.first) || std::ranges::count(status.databases, name, &LostDatabase::name) > 0;
+  });
   const bool is_restored = restored_unix_seconds_ > hour_ago && !acceptance_.Covers(missing_since_, now.unix_seconds);
   const bool may_be_wrong_leader = IsUnsettled(now) && expected_->is_restored;
   if ((missing_ || is_restored) && !may_be_wrong_leader && !IsDisposable())
     status.cluster = MissingData{.kind = missing_.value_or(Kind::kRestored),
                                  .member = present_.member,
                                  .is_upgrade = IsUpgrade(),
+                                 .is_successor = present_.member != expected_->member,
                                  .is_recent = now.unix_seconds - missing_since_ < 2 * kShortestRestorePauseSeconds,
                                  .since_unix_seconds = missing_since_,
                                  .expected_bytes = missing_ ? BytesOf(*expected_) : 0,

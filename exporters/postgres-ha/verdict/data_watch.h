@@ -40,8 +40,9 @@ struct MissingData {
   };
   Kind kind;
   std::string member;
-  bool is_upgrade = false;  // It has a higher major version.
-  bool is_recent = false;   // It may yet prove to be empty, and a ticket would then only repeat the page.
+  bool is_upgrade = false;    // It has a higher major version.
+  bool is_successor = false;  // Another member had the data.
+  bool is_recent = false;     // It may yet prove to be empty, and a ticket would then only repeat the page.
   double since_unix_seconds = 0;
   double expected_bytes = 0, bytes = 0;
 };
@@ -52,6 +53,8 @@ struct DataStatus {
   bool lacks_own_database = false;  // One of them is the reason why the exporter cannot log in.
   bool has_lost_writes = false;     // In a failover or split brain of the last hour.
   bool is_acceptance_ahead = false;
+  // The errors with which the size, or the count of the rows, keeps failing. See DataSize::errors.
+  std::map<std::string, std::string> unmeasured = {}, uncounted = {};
 };
 
 // Compares each poll of the leader with the last one that had the cluster's data. That record does not advance while
@@ -64,14 +67,16 @@ class DataWatch {
   // Takes the last poll of the leader, which must have been writable, with the database of its login.
   void Observe(const Members& members, const MemberId& leader, const std::string& database, const Now& now);
   void ObserveCount(const SizeLook& look, const Now& now);
+  void ObserveFailedCount(const std::string& database, const std::string& error, const Now& now);
   // Takes any poll of the last leader, with the database of its login.
   void ObserveLogin(const SqlLook& look, const std::string& database, const Now& now);
   void ObserveLostWrites(double unix_seconds, const Loss& loss);
 
   DataStatus Status(const Now& now) const;
+  bool IsDeclared(const std::string& database) const { return databases_.IsDeclared(database); }
   // Whether the server that started then is the one whose data is watched.
   bool IsOnServer(double start_unix_seconds) const;
-  // Whether a session in this database should count its rows, because it is declared and the polls use another one.
+  // Whether a session in this database should count its rows, because it is declared and the polls do not.
   bool NeedsCount(const std::string& database) const;
   // Whether it should do so now.
   bool IsCountDue(const std::string& database, Instant now) const;
@@ -116,9 +121,10 @@ class DataWatch {
   std::set<std::string> site_databases_;     // What the key `database` names.
   std::optional<SizeLook> last_count_;       // Of one of those, in the present cluster.
   std::map<std::string, Instant> counted_;   // By the database of the login.
-  Instant written_;                          // When the WAL position last changed.
-  std::string lacking_database_;             // The last login failed because it does not exist.
-  JsonObject released_sum_;                  // What version 0.5 saved stays in the file until a survey supersedes it.
+  FailedMeasurements failed_sizes_, failed_counts_;
+  Instant written_;               // When the WAL position last changed.
+  std::string lacking_database_;  // The last login failed because it does not exist.
+  JsonObject released_sum_;       // What version 0.5 saved stays in the file until a survey supersedes it.
   Instant polled_ = Instant::min(), revised_ = Instant::min();
   long long revised_flushed_ = 0;
   int revision_ = 0;

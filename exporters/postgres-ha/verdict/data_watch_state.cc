@@ -35,6 +35,8 @@ JsonValue SaveSize(const std::optional<DatabaseSize>& size) {
   if (size->index_bytes > 0) saved.emplace_back("index_bytes", size->index_bytes);
   if (size->is_used) saved.emplace_back("used", true);
   if (size->is_template) saved.emplace_back("template", true);
+  if (size->inserted_rows) saved.emplace_back("inserted", size->inserted_rows);
+  if (size->is_too_large) saved.emplace_back("too_large", true);
   return saved;
 }
 
@@ -46,7 +48,9 @@ DatabaseSize RestoreSize(JsonView saved) {
           .newest_table_oid = saved["newest_table"].Integer().value_or(0),
           .index_bytes = saved["index_bytes"].Number().value_or(0),
           .is_used = saved["used"].Bool().value_or(false),
-          .is_template = saved["template"].Bool().value_or(false)};
+          .is_template = saved["template"].Bool().value_or(false),
+          .inserted_rows = saved["inserted"].Number(),
+          .is_too_large = saved["too_large"].Bool().value_or(false)};
 }
 
 JsonValue SaveMark(const DataMark& mark) {

@@ -23,9 +23,12 @@ bool IsMeasurable(const DatabaseSize& size) {
   return size.bytes >= (size.rows > 0 ? kSmallestBytesWithRows : kSmallestBytes);
 }
 
+bool IsLarge(const DatabaseSize& size) { return size.bytes >= kSmallestBytes || size.is_too_large; }
+
 // Unlike IsMeasurable(), it also recognises a few rows.
 bool HoldsData(const DatabaseSize& size) {
   if (size.is_template) return false;
+  if (size.is_too_large) return true;
   if (size.rows) return size.rows > 0 || (size.tables > 0 && IsMeasurable(size));
   return size.is_used || IsMeasurable(size);
 }
@@ -51,6 +54,24 @@ bool IsRepaired(const DatabaseSize& present, const DatabaseSize& usual, bool has
   if (const auto rows = RatioOf(present.rows, usual.rows))
     return IsBack(*rows, 1) || (!has_new_tables && IsMeasurable(usual) && bytes.value_or(0) >= kNearlyAllRatio);
   return IsMeasurable(usual) ? IsBack(bytes.value_or(1), 1) : HoldsData(present) || !HoldsData(usual);
+}
+
+// A crash, a failover or pg_stat_reset() begins the server's statistics anew. Tables that were never analysed then seem
+// to have no rows, while their files stay as they were.
+bool HasForgottenRows(const DatabaseSize& present, const DatabaseSize& last) {
+  const bool is_same_database = present.oid == last.oid || last.oid == 0;
+  const bool was_reset = present.inserted_rows && present.inserted_rows < last.inserted_rows;
+  return is_same_database && was_reset && !IsBack(RatioOf(present.rows, last.rows).value_or(1), 1) &&
+         IsBack(RatioOfBytes(present, last).value_or(1), 1);
+}
+
+// The new count cannot be compared with the earlier ones, so it confirms no shrinking from before.
+void CountAnew(DatabaseHistory& history, const DatabaseSize& present) {
+  history.latest.reset();
+  for (DatabaseSize* size : {&history.usual, &history.lowest}) {
+    size->rows = std::min(size->rows, present.rows);
+    size->bytes = std::min(size->bytes, present.bytes);
+  }
 }
 
 }  // namespace
@@ -89,7 +110,7 @@ bool DatabaseWatch::IsDeclared(const std::string& name) const {
   const auto found = histories_.find(name);
   if (found == histories_.end()) return false;
   const History& history = found->second;
-  return history.usual.bytes >= kSmallestBytes || (history.was_dropped && HoldsData(history.usual));
+  return IsLarge(history.usual) || (history.was_dropped && HoldsData(history.usual));
 }
 
 void DatabaseWatch::Observe(const DataSize& size, double now) {
@@ -104,7 +125,7 @@ void DatabaseWatch::Observe(const DataSize& size, double now) {
   for (auto& [name, history] : histories_) {
     const auto found = size.databases.find(name);
     const bool is_listed = found != size.databases.end();
-    if (is_listed ? !found->second.bytes || AwaitsCount(name, history, found->second, now) : !is_complete) continue;
+    if (is_listed ? !IsComparable(name, history, found->second, now) : !is_complete) continue;
     std::optional<DatabaseSize> measured = is_listed ? std::optional(found->second) : std::nullopt;
     if (name.empty()) measured = DatabaseSize{.bytes = size.bytes()};
     if (!measured) awaited_counts_.erase(name);
@@ -126,6 +147,12 @@ void DatabaseWatch::Observe(const DataSize& size, double now) {
     });
   JudgeWhatIsLeft();
   if (histories_ != before.first || has_unwatched_data_ != before.second) ++revision_;
+}
+
+// Of a database that has always been too large to measure, only its existence is followed.
+bool DatabaseWatch::IsComparable(const std::string& name, const History& history, const DatabaseSize& measured,
+                                 double now) {
+  return measured.bytes ? !AwaitsCount(name, history, measured, now) : measured.is_too_large && !history.usual.bytes;
 }
 
 // A survey has only the size of a database whose rows another session counts. The empty tables may be much of that
@@ -169,7 +196,7 @@ void DatabaseWatch::FollowRenames(const DataSize& size) {
 
 void DatabaseWatch::AddNewDatabases(const DataSize& size, double now) {
   for (auto& [name, database] : size.databases) {
-    const bool has_data = database.bytes >= kSmallestBytes || (database.bytes && HoldsData(database));
+    const bool has_data = IsLarge(database) || (database.bytes && HoldsData(database));
     if (!IsNamed(name) && !(has_data && histories_.size() < kMaxWatchedDatabases)) continue;
     const DatabaseSize usual = has_surveyed_ && !IsDeclared(name) ? DatabaseSize() : database;
     histories_.try_emplace(name, History{.usual = usual, .usual_since = now, .lowest = database, .lowest_since = now});
@@ -180,6 +207,7 @@ void DatabaseWatch::AddNewDatabases(const DataSize& size, double now) {
 void DatabaseWatch::Record(const std::string& name, History& history, std::optional<DatabaseSize> measured,
                            bool is_kept) const {
   const std::optional<DatabaseSize> last = std::exchange(history.present, measured);
+  if (last && measured && !history.lost_since && HasForgottenRows(*measured, *last)) CountAnew(history, *measured);
   if (!last || last->oid == 0) return;
   if (measured && measured->oid == last->oid) {
     history.present->is_used |= last->is_used;  // A crash or a failover resets the statistics.
@@ -204,7 +232,7 @@ void DatabaseWatch::Record(const std::string& name, History& history, std::optio
 void DatabaseWatch::Judge(const std::string& name, History& history, double now) const {
   const DatabaseSize& usual = history.usual;
   const bool is_declared = IsDeclared(name);
-  const bool had_data = is_declared ? IsMeasurable(usual) : usual.bytes >= kSmallestBytes;
+  const bool had_data = is_declared ? IsMeasurable(usual) : IsLarge(usual);
   const bool has_nothing = HasNothing(history.present, usual);
   const bool is_gone = has_nothing ? is_declared || had_data : had_data && HasCollapsed(*history.present, usual);
   const bool was_lost = history.lost_since || ((history.was_dropped || history.has_new_tables) && HoldsData(usual));
@@ -223,6 +251,8 @@ void DatabaseWatch::Judge(const std::string& name, History& history, double now)
 void DatabaseWatch::UpdateUsualSize(History& history, double now) {
   DatabaseSize& usual = history.usual;
   const DatabaseSize present = history.present.value();
+  const bool was_only_listed = usual.oid != 0 && !usual.bytes;
+  if (present.bytes && was_only_listed) usual = history.lowest = present;
   if (present.rows && !usual.rows && usual.bytes) {
     const double bytes = std::max(0.0, *usual.bytes - present.index_bytes);
     usual = history.lowest = present;
@@ -254,16 +284,16 @@ void DatabaseWatch::JudgeWhatIsLeft() {
     if (history.lost_since || !history.present || !HoldsData(*history.present)) continue;
     is_any_left = true;
     // A scratch table or an empty schema must not stand for the server's data.
-    is_much_left |= history.present->bytes >= kSmallestBytesWithRows || IsDeclared(name);
+    is_much_left |= history.present->bytes >= kSmallestBytesWithRows || IsLarge(*history.present) || IsDeclared(name);
   }
   for (auto& [name, history] : histories_) {
     if (!was_dropped(history) || last_drop - *history.lost_since >= kReloadSeconds) continue;
-    const bool is_left = history.usual.bytes >= kSmallestBytes ? is_much_left : is_any_left;
+    const bool is_left = IsLarge(history.usual) ? is_much_left : is_any_left;
     history.was_last |= !is_left && (history.may_be_reload || !may_return);
   }
   std::erase_if(histories_, [&](auto& item) {
     const auto& [name, history] = item;
-    return history.lost_since && history.usual.bytes < kSmallestBytes && !history.was_last && !IsDeclared(name);
+    return history.lost_since && !IsLarge(history.usual) && !history.was_last && !IsDeclared(name);
   });
 }
 

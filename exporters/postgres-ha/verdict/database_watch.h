@@ -61,6 +61,7 @@ class DatabaseWatch {
 
   std::vector<LostDatabase> Lost() const;       // The worst comes first.
   bool IsNamed(const std::string& name) const;  // By the configuration, also under an alias.
+  bool IsDeclared(const std::string& name) const;
   std::string NameAtServer(const std::string& alias) const;
   // Whether only the next count of its rows can show that the database is lost, or back.
   bool IsCountUrgent(const std::string& name) const;
@@ -81,12 +82,12 @@ class DatabaseWatch {
 
   void FollowRenames(const DataSize& size);
   void AddNewDatabases(const DataSize& size, double now);
+  bool IsComparable(const std::string& name, const History& history, const DatabaseSize& measured, double now);
   bool AwaitsCount(const std::string& name, const History& history, const DatabaseSize& measured, double now);
   void Record(const std::string& name, History& history, std::optional<DatabaseSize> measured, bool is_kept) const;
   void Judge(const std::string& name, History& history, double now) const;
   static void UpdateUsualSize(History& history, double now);
   void JudgeWhatIsLeft();
-  bool IsDeclared(const std::string& name) const;
 
   std::set<std::string> declared_;
   std::vector<std::string> transient_;

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "absl/strings/str_join.h"
 #include "exporters/postgres-ha/verdict/diagnosis.h"
 #include "exporters/postgres-ha/verdict/haproxy_members.h"
 #include "exporters/postgres-ha/verdict/takeover.h"
@@ -190,6 +191,11 @@ bool IsSilent(const PatroniRecord& patroni, Instant now) {
   return patroni.silent_since && now - *patroni.silent_since > kPatroniFresh;
 }
 
+Causes OfFailedQueries(const std::string& who, const std::map<std::string, std::string>& errors) {
+  if (errors.empty()) return {};
+  return {{&cause::kQueriesFail, who, absl::StrJoin(errors, "; ", absl::PairFormatter(": "))}};
+}
+
 // The checks that fail in a way that proves nothing about other clients.
 Causes OfImpossibleChecks(const ClusterSnapshot& cluster) {
   Causes causes;
@@ -199,6 +205,12 @@ Causes OfImpossibleChecks(const ClusterSnapshot& cluster) {
     causes.push_back({IsRefusal(MetBy(answer)) ? cause::Of(answer) : &cause::kNewSessionsUnknown, m.label,
                       m.canary.failure->error, &cause::kNewSessionsUnknown});
   }
+  for (auto& m : cluster.members) {
+    std::map<std::string, std::string> errors = m.failed_queries.Lasting(cluster.now.at);
+    errors.insert(m.canary.failed_queries.begin(), m.canary.failed_queries.end());
+    if (m.responds) Append(causes, OfFailedQueries(m.label, errors));
+  }
+  Append(causes, OfFailedQueries("the application's check", cluster.clients.failed_queries));
   for (auto& m : cluster.members)
     if (m.responds && IsSilent(m.patroni, cluster.now.at))
       causes.push_back({&cause::kTargetSilent, "Patroni of " + m.label});
@@ -231,6 +243,8 @@ Causes OfServers(const ClusterSnapshot& cluster) {
       causes.push_back({&cause::kDirectPathFails, m.label, m.sql->direct_path_error});
   for (auto& m : cluster.members)
     if (m.responds && m.Writable() && m.sql->hides_read_only) causes.push_back({&cause::kReadOnlyHidden, m.label});
+  for (auto& m : cluster.members)
+    if (m.responds && m.TakesWrites() && m.canary.is_read_only) causes.push_back({&cause::kAlwaysReadOnly, m.label});
   Append(causes, OfRedundancy(cluster));
   for (auto& m : cluster.members)
     if (m.responds && m.IsDistinct()) Append(causes, OfServerHealth(cluster, m));
@@ -242,6 +256,7 @@ Causes OfDegradation(const ClusterSnapshot& cluster) {
   Append(causes, OfBlockedClients(cluster));
   Append(causes, OfPort(cluster, RouteKind::kReadOnly));
   Append(causes, OfServers(cluster));
+  Append(causes, OfUnwatchedData(cluster.data));
   if (auto& check = cluster.clients.application;
       check && check->sequence && CauseOf(*check) != &cause::kSequenceExhausted)
     if (check->sequence->ratio >= kSequenceWarningRatio)

@@ -142,6 +142,8 @@ Causes OfRefusedWrites(const ClusterSnapshot& cluster) {
     const bool quote =
         m.refusal == &cause::kNewSessionsFail && m.canary.failure && !IsTimeout(m.canary.failure->answer);
     causes.push_back({m.refusal, m.label, quote ? m.canary.failure->error : ""});
+    if (m.refusal == &cause::kDatabaseDamaged) causes.back().detail = m.canary.damage;
+    if (m.refusal == &cause::kReadOnly && !m.sql->read_only) causes.back().detail = "in the application's database";
     if (m.refusal != &cause::kCommitsUnconfirmed && m.refusal != &cause::kFewSynchronous) continue;
     // The setting also names a standby that is no monitored member, as beside a drop-in.
     if (const std::string& names = m.server.synchronous_standby_names; !names.empty())

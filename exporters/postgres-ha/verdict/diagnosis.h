@@ -38,6 +38,8 @@ Causes OfLowerLimits(const ClusterSnapshot& cluster, const MemberSnapshot& stand
 const Cause& CauseOfPause(const ClusterSnapshot& cluster, const MemberSnapshot& standby, bool is_harmless);
 
 Causes OfMissingData(const DataStatus& data);
+// Names the databases whose loss might go unnoticed.
+Causes OfUnwatchedData(const DataStatus& data);
 // Adds what is missing of the data, which applies whether or not the cluster is up.
 Causes WithMissingData(const ClusterSnapshot& cluster, Causes causes);
 // Reports checksum failures, unless they are from before the exporter's first start.

@@ -64,8 +64,12 @@ void RecordStopSigns(StopSigns& stop, const SqlLook& look) {
   const bool responded = look.answer == Answer::kAnswered;
   // A server that is starting up, and then has its old start time, has recovered from a crash.
   const bool recovering = look.answer == Answer::kStarting && !look.goodbye;
-  stop.shut_down_as_primary = !look.Writable() && (stop.shut_down_as_primary || look.goodbye);
-  stop.shut_down = !responded && (stop.shut_down || look.goodbye);
+  // pg_terminate_backend() ends a session with the same error as a shutdown, but the server goes on running.
+  const bool runs = IsRefusalOfRunningServer(look.answer);
+  const bool never_stopped = runs && stop.shut_down && !stop.was_gone;
+  stop.shut_down_as_primary = !look.Writable() && !never_stopped && (stop.shut_down_as_primary || look.goodbye);
+  stop.shut_down = !responded && !runs && (stop.shut_down || look.goodbye);
+  stop.was_gone = !responded && (stop.was_gone || look.answer == Answer::kRefused || !ReachedHost(look));
   stop.crashed = !responded && (stop.crashed || look.crashed || recovering);
 }
 
@@ -92,6 +96,7 @@ void RecordWal(WalProgress& wal, const SqlLook& look) {
     wal.replayed = look.position;
     wal.received = look.received;
   } else if (look.Writable()) {
+    if (wal.replayed) wal.replayed_before_promotion = wal.replayed;
     wal.replayed.reset();
     wal.received.reset();
   }
@@ -121,6 +126,7 @@ void RecordPoll(Member& m, const SqlLook& look, PollTime time) {
   RecordWrites(m.writes, look, time);
   if (look.answer != Answer::kAnswered) return;
   m.last_present = time.end;
+  for (auto& [subject, error] : look.errors) m.failed_queries.Record(subject, error, time.end);
   if (look.activity) m.activity.See(*look.activity, time.end, m.poll.fresh_for + std::chrono::seconds(10));
   if (look.health) m.health.See(*look.health, time.end, kHealthHolds);
   if (m.server.system_identifier != look.system_identifier) m.wal.flushed.reset();

@@ -10,6 +10,7 @@
 #include "exporters/postgres-ha/config.h"
 #include "exporters/postgres-ha/evidence.h"
 #include "exporters/postgres-ha/causes.h"
+#include "exporters/postgres-ha/verdict/failed_measurements.h"
 
 // The name of the eye on a member's PostgreSQL: the verdict waits for the evidence of these.
 inline std::string PostgresEyeName(const MemberId& id) {
@@ -57,6 +58,7 @@ struct ServerIdentity {
 struct WalProgress {
   std::optional<long long> flushed;             // On a primary. No crash can undo this much.
   std::optional<long long> replayed, received;  // On a standby.
+  std::optional<long long> replayed_before_promotion;  // On a primary that was seen as a standby.
   std::optional<Instant> advanced_at;           // When furthest() last changed.
   std::optional<Instant> streamed_at;           // When the leader last listed the member as a streaming standby.
   // The timeline that was last known for certain, and the position at that time.
@@ -87,6 +89,7 @@ struct WriteRecord {
 struct StopSigns {
   bool shut_down_as_primary = false;  // A shutdown was requested since the member was last writable.
   bool shut_down = false;             // A shutdown was requested since the member last responded.
+  bool was_gone = false;              // A poll has found no server since the member last responded.
   bool crashed = false;               // A session crashed and ended all others.
 };
 
@@ -117,6 +120,7 @@ struct Member {
   PatroniRecord patroni;
   Seen<Activity> activity;
   Seen<ServerHealth> health;
+  FailedMeasurements failed_queries;  // See SqlLook::errors.
 
   bool Fresh(Instant now) const { return sql && now - poll.last.end < poll.fresh_for; }
   bool Answers(Instant now) const { return Fresh(now) && sql->answer == Answer::kAnswered; }

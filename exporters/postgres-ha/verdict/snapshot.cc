@@ -101,6 +101,7 @@ MemberSnapshot DataSet::SnapshotOfMember(const MemberId& id, const Now& now) con
   m.lag = stuck_standbys_.Lag(id, members_.all(), history_, now.at);
   m.lags = m.lag.replay_seconds > members_.options().objectives.replication_lag_seconds + m.server.replay_delay_seconds;
   m.canary = write_checks_.canaries.StatusOf(id, members_.options().sites.front(), now.at);
+  m.canary.is_read_only &= NamesDatabase(id);
   m.store_contact_unix_seconds = patroni_.StoreContactOf(id, now.at);
   return m;
 }

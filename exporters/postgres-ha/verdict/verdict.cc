@@ -48,6 +48,7 @@ void DataSet::ConfigureChecks(const DataSetOptions& options) {
       if (route.kind == RouteKind::kReadWrite) ports += login_of(site.connection) + ToText({route.host, route.port}) + " ";
   write_port_.Configure(ports);
   login_.Configure(login_of(options.sites.front().connection));
+  writable_database_.Configure("database " + options.sites.front().connection.database);
   data_.Configure(options);
   if (auto& check = options.application)
     application_.Configure(login_of(check->connection) + (check->writes ? "rw " : "ro ") + check->statement);
@@ -92,13 +93,7 @@ void DataSet::Observe(const Evidence& e, const Now& now) {
   if (auto* patroni = std::get_if<PatroniLook>(&e.seen)) Observe(e, *patroni, now);
   if (auto* route = std::get_if<RouteLook>(&e.seen)) Observe(e, *route, now);
   if (auto* anchor = std::get_if<AnchorLook>(&e.seen)) availability_.ObserveAnchor(e, anchor->reached);
-  if (auto* canary = std::get_if<CanaryLook>(&e.seen)) {
-    const bool beside_poll = AnswersSql(e.member, e.end) && !members_.all().at(e.member).sql->yields_to_pool;
-    canaries.Step(e.member, *canary, e.begin, e.end, beside_poll);
-    logins_.ObserveCanary(e.member, canary->answer, e.end);
-    clients_.ObserveLogin(e.member, canary->answer, canary->error, e.end);
-    for (auto& other : members_.OtherNames(e.member)) canaries.HearOfSession(other, e.eye, canary->answer, e.begin);
-  }
+  if (auto* canary = std::get_if<CanaryLook>(&e.seen)) Observe(e, *canary, now);
   // A commit may still have been pending when its member was removed.
   if (auto* beat = std::get_if<HeartbeatLook>(&e.seen); beat && members_.all().contains(e.member)) {
     canaries.Step(e.member, *beat, e.begin, e.end);
@@ -121,17 +116,13 @@ void DataSet::Observe(const Evidence& e, const Now& now) {
     backends_.Observe(*backend, members_.LandedOn(backend->landed), e.end);
   if (auto* application = std::get_if<ApplicationLook>(&e.seen)) {
     clients_.Observe(*application, {e.begin, e.end});
-    if (CauseOf(*application) == nullptr) application_.Succeeded();
+    if (application->result == ApplicationLook::Result::kWorks) application_.Succeeded();
     if (auto login = routes_.ConfirmedBy(*application, {e.begin, e.end})) Observe(*login, std::get<RouteLook>(login->seen), now);
   }
   if (auto* size = std::get_if<SizeLook>(&e.seen)) data_.ObserveCount(*size, now);
   if (auto* name = std::get_if<NameLook>(&e.seen))
     for (auto& removed : members_.ObserveName(*name, {e.begin, e.end})) history_.Forget(removed);
-  for (const FailoverFact& change : postgres().failovers()) data_.ObserveLostWrites(change.unix_seconds, change.loss);
-  for (const char* kind : {"split_brain", "timeline_regression"}) {
-    const Incident& incident = history_.incidents().by_kind().at(kind);
-    data_.ObserveLostWrites(incident.unix_seconds, incident.loss);
-  }
+  ReportLostWrites();
   history_.Expire(e.end);
   for (auto& removed : members_.Expire(history_.leader(), e.end)) history_.Forget(removed);
   if (members_.revision() != members_revision) {
@@ -143,6 +134,14 @@ void DataSet::Observe(const Evidence& e, const Now& now) {
   expected_.Expire(e.end);
   pace_ = e.end < fast_until_ ? Pace::kFast : Pace::kCalm;
   AdaptPolls();
+}
+
+void DataSet::ReportLostWrites() {
+  for (const FailoverFact& change : postgres().failovers()) data_.ObserveLostWrites(change.unix_seconds, change.loss);
+  for (const char* kind : {"split_brain", "timeline_regression"}) {
+    const Incident& incident = history_.incidents().by_kind().at(kind);
+    data_.ObserveLostWrites(incident.unix_seconds, incident.loss);
+  }
 }
 
 // The eyes are woken when a standby appears, because they would sleep for the intervals of a single server.
@@ -171,6 +170,8 @@ void DataSet::Observe(const Evidence& e, const SqlLook& polled, const Now& now) 
   const auto change = members_.ObserveSql(id, look, time, last_leader);
   if (change != ClusterIdentity::Change::kNone) history_.Reset(change);
   logins_.ObservePoll(id, look, e.end);
+  // The test login must confirm it at once.
+  if (look.has_limit_of_zero && !(before.sql && before.sql->has_limit_of_zero)) ++looks_revision_;
   if (ReachedHost(look)) availability_.ObserveContact(e.begin);
   availability_.ObserveUpstream(members_, e.end, now);
 
@@ -195,6 +196,7 @@ void DataSet::Observe(const Evidence& e, const SqlLook& polled, const Now& now) 
       rerouting_until_ = e.end + kFastFor;
     }
     if (look.Writable() && id == history_.leader()) {
+      ReportLostWrites();
       data_.Observe(members_.all(), id, database, now);
       stuck_standbys_.Observe(members_.all(), history_, e.end);
       if (look.activity) unlisted_standby_.Observe(members_, *look.activity, now);
@@ -208,6 +210,42 @@ void DataSet::Observe(const Evidence& e, const SqlLook& polled, const Now& now) 
     data_.ObserveLogin(look, database, now);
   }
   history_.IgnoreHeartbeats(id, look.heartbeats);
+}
+
+void DataSet::Observe(const Evidence& e, const CanaryLook& look, const Now& now) {
+  CanaryFacts& canaries = write_checks_.canaries;
+  const bool beside_poll = AnswersSql(e.member, e.end) && !members_.all().at(e.member).sql->yields_to_pool;
+  canaries.Step(e.member, look, e.begin, e.end, beside_poll);
+  logins_.ObserveCanary(e.member, look.answer, e.end);
+  clients_.ObserveLogin(e.member, look.answer, look.error, e.end);
+  for (auto& other : members_.OtherNames(e.member)) canaries.HearOfSession(other, e.eye, look.answer, e.begin);
+  if (look.answer == Answer::kAnswered) canaries.StepDatabase(e.member, FaultOfDatabase(e.member, look), e.begin, e.end);
+  if (e.member != history_.leader()) return;
+  if (look.read_only_by == ReadOnlyBy::kNothing) writable_database_.Succeeded();
+  if (!look.error.empty()) data_.ObserveFailedCount(LeadingSite().connection.database, look.error, now);
+}
+
+// Most users connect to `postgres` and `template1` only because they are always there.
+bool DataSet::NamesDatabase(const MemberId& id) const {
+  const SiteOptions* site = options().Site(id.site);
+  if (site == nullptr) return false;
+  const std::string& name = site->connection.database;
+  return !name.empty() && name != "template1" && (name != kFallbackDatabase || data_.IsDeclared(name));
+}
+
+bool DataSet::HasLimitOfZero(const MemberId& id) const {
+  const auto member = members_.all().find(id);
+  return member != members_.all().end() && member->second.sql && member->second.sql->has_limit_of_zero &&
+         NamesDatabase(id);
+}
+
+// The polls report a read-only server, unless a setting of the fallback hides it from them.
+const Cause* DataSet::FaultOfDatabase(const MemberId& id, const CanaryLook& look) const {
+  const auto member = members_.all().find(id);
+  if (member == members_.all().end() || !member->second.Writable() || !NamesDatabase(id)) return nullptr;
+  if (!look.damage.empty()) return &cause::kDatabaseDamaged;
+  const bool has_become_read_only = look.read_only_by == ReadOnlyBy::kDatabase && writable_database_.has_worked();
+  return has_become_read_only || look.read_only_by == ReadOnlyBy::kServer ? &cause::kReadOnly : nullptr;
 }
 
 void DataSet::Observe(const Evidence& e, const PatroniLook& look, const Now& now) {
@@ -355,7 +393,7 @@ int DataSet::DetailsRevision() const {
   return history_.incidents().revision() + outage_.revision() + members_.identity().revision() + discovered_.revision() +
          expected_.revision() + members_.names().revision() + write_port_.revision() + application_.revision() +
          data_.revision() + login_.revision() + clients_.revision() + stuck_standbys_.revision() +
-         unlisted_standby_.revision() + availability_.revision();
+         unlisted_standby_.revision() + availability_.revision() + writable_database_.revision();
 }
 
 JsonObject DataSet::SaveDetails(const Now& now) const {
@@ -367,7 +405,8 @@ JsonObject DataSet::SaveDetails(const Now& now) const {
           {"leader_timeline", history_.Save()}, {"expected", expected_.Save(now)},
           {"data", data_.Save()}, {"login", login}, {"watched_since", watched_since_unix_seconds_},
           {"blocked_clients", clients_.Save(now.at)}, {"stuck_standbys", stuck_standbys_.Save(now.at)},
-          {"unlisted_standby", unlisted_standby_.Save()}, {"is_standby", availability_.is_standby()}};
+          {"unlisted_standby", unlisted_standby_.Save()}, {"is_standby", availability_.is_standby()},
+          {"verified_writable", writable_database_.Save()}};
 }
 
 void DataSet::RestoreDetails(JsonView file, const Now& now) {
@@ -376,6 +415,7 @@ void DataSet::RestoreDetails(JsonView file, const Now& now) {
   write_port_.Restore(file["verified_write_port"]);
   history_.Restore(file["leader_timeline"]);
   application_.Restore(file["verified_application"]);
+  writable_database_.Restore(file["verified_writable"]);
   data_.Restore(file["data"], now);
   const JsonView login = file["login"];
   login_.Restore(login["verified"]);

@@ -72,6 +72,10 @@ class DataSet final : public ServiceVerdict {
   LoginStall StallOf(const LoginPace::Route& route, Instant pending_since, Instant now) const;
   // Whether new sessions fail by another name of the member's server: then this one is to try, too.
   bool IsSecondOpinionWanted(const MemberId& id, Instant now) const;
+  // Whether the polls have found the application's database closed by CONNECTION LIMIT 0.
+  bool HasLimitOfZero(const MemberId& id) const;
+  // Why the application's database accepts no writes although this new session was admitted, or null.
+  const Cause* FaultOfDatabase(const MemberId& id, const CanaryLook& look) const;
   // Whether the member's address may have moved while its session stayed open: Patroni does not list the member, and
   // another one leads to the same server.
   bool MayHaveMoved(const MemberId& id) const;
@@ -82,7 +86,10 @@ class DataSet final : public ServiceVerdict {
   void Observe(const Evidence& evidence, const SqlLook& look, const Now& now);
   void Observe(const Evidence& evidence, const PatroniLook& look, const Now& now);
   void Observe(const Evidence& evidence, const RouteLook& look, const Now& now);
+  void Observe(const Evidence& evidence, const CanaryLook& look, const Now& now);
+  bool NamesDatabase(const MemberId& id) const;
   void FinishRound(const Availability::RoundResult& round, Instant end, const Now& now);
+  void ReportLostWrites();
   void PollFaster(Instant from);
   void AdaptPolls();
   void ConfigureChecks(const DataSetOptions& options);
@@ -119,7 +126,7 @@ class DataSet final : public ServiceVerdict {
   HaproxyFacts haproxy_;
   Backends backends_;
   EtcdFacts etcd_;
-  VerifiedCheck write_port_, application_;
+  VerifiedCheck write_port_, application_, writable_database_;
   OutageExplanation outage_;
   std::optional<Instant> failover_ruled_out_since_;
   bool site_was_silent_ = false;

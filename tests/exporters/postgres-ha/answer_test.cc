@@ -205,4 +205,11 @@ TEST(BarsFromDatabase, IsNoWrongPasswordAndNoMissingDatabase) {
   EXPECT_FALSE(BarsFromDatabase(R"(FATAL:  3D000: database "shop" does not exist)"));
 }
 
+TEST(Damage, IsNoLackOfResources) {
+  for (const char* state : {"XX001", "XX002", "58P01", "58030"})
+    EXPECT_TRUE(IsDamage(WithDamageNoted(absl::UnavailableError("sizes"), state))) << state;
+  for (const char* state : {"53100", "53200", "57014", "XX000"})
+    EXPECT_FALSE(IsDamage(WithDamageNoted(absl::UnavailableError("sizes"), state))) << state;
+}
+
 }  // namespace answer_test

@@ -172,6 +172,22 @@ TEST(OlderCopy, IsNoFailoverToAStandbyThatLagsALittle) {
   }
 }
 
+TEST(OlderCopy, IsNoStandbyThatWasStartedAndPromoted) {
+  for (const bool is_restored : {false, true}) {
+    WatchedCluster c(true);
+    c.Run(30);
+    const long long replayed = *c.servers["pg2"].position;
+    c.servers["pg2"] = Failed(Answer::kRefused);
+    c.Run(30);
+    c.leader() = Failed(Answer::kRefused);
+    c.Run(10);
+    c.servers["pg2"] = Primary(replayed - (is_restored ? 20'000 : 0), 2, kOrigin + c.at);
+    c.Run(10);
+    EXPECT_EQ(c.Causes().contains(kOlder), is_restored);
+    EXPECT_TRUE(c.Causes().contains(kLostWrites));
+  }
+}
+
 // pg2 is down until it is started from pg1's disk, or from a copy of it.
 TEST(SharedDisk, FailoverKeepsTheTimelineAndLosesNothing) {
   enum class Disk { kSame, kOlderCopy, kRunningCopy };
@@ -327,16 +343,15 @@ TEST(SizeSurvey, CountsOnlyWhatExceedsAnEmptyDatabase) {
   std::string first_step;
   for (int oid = 1; oid <= 10; ++oid)
     first_step += std::to_string(oid) + "|db" + std::to_string(oid) + (oid == 4 ? "|7000000" : "|7150000") +
-                  "|NULL|NULL|NULL|f|f|NULL|NULL\n";
+                  "|NULL|NULL|NULL|f|f|NULL|NULL|NULL\n";
   EXPECT_FALSE(survey.Record(Recorded(first_step), At(0)));
   EXPECT_THAT(survey.NextStep().back().text, HasSubstr("oid > '10'"));
-  const auto size =
-      survey
-          .Record(
-              Recorded("20000|closed|NULL|NULL|NULL|NULL|f|t|NULL|NULL\n20001|shop|9262144|3|500|16384|t|f|NULL|NULL\n"
-                       "20002|half copied|100|NULL|NULL|NULL|f|f|NULL|NULL"),
-              At(1))
-          .value();
+  const auto size = survey
+                        .Record(Recorded("20000|closed|NULL|NULL|NULL|NULL|f|t|NULL|NULL|NULL\n20001|shop|9262144|3|"
+                                         "500|16384|t|f|NULL|NULL|NULL\n"
+                                         "20002|half copied|100|NULL|NULL|NULL|f|f|NULL|NULL|NULL"),
+                                At(1))
+                        .value();
   EXPECT_EQ(size.databases.size(), 13U);
   EXPECT_EQ(size.bytes(), 2e6);
   EXPECT_EQ(
@@ -351,24 +366,81 @@ TEST(SizeSurvey, CountsOnlyWhatExceedsAnEmptyDatabase) {
 TEST(SizeSurvey, IsRepeatedLessOftenWithoutWrites) {
   SizeSurvey survey(100ms);
   ASSERT_TRUE(survey.IsDue("a", At(0), 1000));
-  ASSERT_TRUE(survey.Record(Recorded("1|a|7000000|NULL|NULL|NULL|f|f|NULL|NULL"), At(0)));
+  ASSERT_TRUE(survey.Record(Recorded("1|a|7000000|NULL|NULL|NULL|f|f|NULL|NULL|NULL"), At(0)));
   EXPECT_TRUE(survey.IsDue("a", At(15), 1000));
-  ASSERT_TRUE(survey.Record(Recorded("1|a|7000000|NULL|NULL|NULL|f|f|NULL|NULL"), At(240)));
+  ASSERT_TRUE(survey.Record(Recorded("1|a|7000000|NULL|NULL|NULL|f|f|NULL|NULL|NULL"), At(240)));
   EXPECT_FALSE(survey.IsDue("a", At(359), 1000));
   ASSERT_TRUE(survey.IsDue("a", At(360), 1000));
-  ASSERT_TRUE(survey.Record(Recorded("1|a|7000000|NULL|NULL|NULL|f|f|NULL|NULL"), At(360)));
+  ASSERT_TRUE(survey.Record(Recorded("1|a|7000000|NULL|NULL|NULL|f|f|NULL|NULL|NULL"), At(360)));
   EXPECT_FALSE(survey.IsDue("a", At(374), 2000));
   EXPECT_TRUE(survey.IsDue("a", At(375), 2000));
 }
 
-TEST(SizeSurvey, BacksOffWhileItFails) {
+// Plays a server on which the databases with the OIDs in `slow` take too long to measure.
+struct SlowServer {
+  DataSize Survey(double at) {
+    EXPECT_TRUE(survey.IsDue("a", At(at)));
+    std::optional<DataSize> size;
+    while (!size) size = survey.Record(Respond(survey.NextStep().back().text), At(at));
+    return *size;
+  }
+  absl::StatusOr<Rows> Respond(const std::string& query) {
+    const bool measures = query.find("pg_database_size") != query.npos;
+    int left = std::stoi(query.substr(query.find("limit ") + 6));
+    Rows rows;
+    for (auto oid = oids.upper_bound(std::stoi(query.substr(query.find("oid > '") + 7)));
+         oid != oids.end() && left-- > 0; ++oid) {
+      if (measures && slow.contains(*oid)) {
+        ++timeouts;
+        return absl::DeadlineExceededError("canceled");
+      }
+      Row& row = rows.rows.emplace_back(11);
+      row[0] = row[1] = std::to_string(*oid);
+      if (measures) row[2] = *oid == 1 ? "7000000" : "9262144";
+      row[7] = *oid == 1 ? "t" : "f";
+    }
+    return rows;
+  }
+
+  SizeSurvey survey{100ms};
+  std::set<int> oids = {1, 20'000, 20'001}, slow = {20'000};
+  int timeouts = 0;
+};
+
+TEST(SizeSurvey, OnlyListsASlowDatabaseAndRetriesItLessOften) {
+  SlowServer server;
+  for (int at = 0; at < 600; at += 15) {
+    const DataSize size = server.Survey(at);
+    ASSERT_EQ(size.extent, DataSize::Extent::kAll);
+    ASSERT_THAT(size.errors, ElementsAre(testing::Pair("20000", "canceled")));
+    ASSERT_TRUE(size.databases.at("20000").is_too_large);
+    ASSERT_EQ(size.databases.at("20001").bytes, 2e6);
+  }
+  EXPECT_EQ(server.timeouts, 10);
+  server.oids.erase(20'000);
+  const DataSize size = server.Survey(600);
+  EXPECT_TRUE(size.is_complete());
+  EXPECT_EQ(size.bytes(), 2e6);
+}
+
+TEST(SizeSurvey, HasNoSizesWithoutThatOfAnEmptyDatabase) {
+  SlowServer server;
+  server.slow = {1};
+  const DataSize size = server.Survey(0);
+  EXPECT_EQ(size.databases.at("20000").bytes, std::nullopt);
+  EXPECT_TRUE(size.errors.contains(""));
+}
+
+TEST(SizeSurvey, BacksOffWhileNotEvenTheNamesCanBeRead) {
   SizeSurvey survey(100ms);
-  ASSERT_TRUE(survey.IsDue("a", At(0)));
-  for (const double pause : {30, 60, 120}) {
-    EXPECT_EQ(survey.Record(absl::DeadlineExceededError("canceled"), At(0)).value().extent,
-              DataSize::Extent::kInterrupted);
-    EXPECT_FALSE(survey.IsDue("a", At(pause - 1)));
-    EXPECT_TRUE(survey.IsDue("a", At(pause)));
+  double at = 0;
+  for (const double pause : {30, 60, 120, 240, 240}) {
+    ASSERT_TRUE(survey.IsDue("a", At(at)));
+    std::optional<DataSize> size;
+    while (!size) size = survey.Record(absl::DeadlineExceededError("canceled"), At(at));
+    EXPECT_EQ(size->extent, DataSize::Extent::kInterrupted);
+    at += pause;
+    EXPECT_FALSE(survey.IsDue("a", At(at - 1)));
   }
 }
 

@@ -259,6 +259,57 @@ TEST_F(Databases, WhatWasNotMeasuredIsNotLost) {
   EXPECT_THAT(After(46), ElementsAre(kPage));
 }
 
+TEST_F(Databases, OneThatWasNeverMeasuredIsMissedAndReturns) {
+  const DatabaseSize wiki{.oid = 20'000, .is_too_large = true};
+  databases()["wiki"] = wiki;
+  EXPECT_THAT(After(1), IsEmpty());
+  databases().erase("wiki");
+  EXPECT_THAT(After(46), ElementsAre(kTicket));
+  databases()["wiki"] = wiki;
+  EXPECT_THAT(After(1), IsEmpty());
+}
+
+TEST_F(Databases, FirstMeasurementAfterFailedOnesIsTheUsualSize) {
+  databases()["shop"] = {.oid = 16384, .is_too_large = true};
+  Run(1);
+  Shop(20e6, 20'000);
+  Run(1);
+  Shop(0, 0);
+  EXPECT_THAT(After(46), ElementsAre(kPage));
+}
+
+TEST_F(Databases, LastingFailureToMeasureIsATicket) {
+  const auto reported = [&] {
+    return std::ranges::count(CausesOf(set->Snapshot(NowAt(at))), "database wiki", &Diagnosis::who);
+  };
+  databases()["wiki"].bytes.reset();
+  leader().size->errors["wiki"] = "statement timeout";
+  Run(110);
+  EXPECT_EQ(reported(), 0);
+  Run(20);
+  EXPECT_EQ(reported(), 1);
+  EXPECT_THAT(RowOf(Page().now, "Why"), HasSubstr("statement timeout"));
+  leader().size->errors.clear();
+  Run(1);
+  EXPECT_EQ(reported(), 0);
+}
+
+TEST_F(Databases, CountOfResetStatisticsConfirmsNoEarlierShrinking) {
+  const std::tuple<double, double, std::set<std::string>> cases[] = {
+      {8e6, 0, {}}, {8e6, 30'000, {kPage}}, {3e6, 0, {kPage}}};
+  for (const auto& [size_bytes, inserted_rows, causes] : cases) {
+    set.emplace(options);
+    Shop(20e6, 20'000);
+    Run(1);
+    Shop(8e6, 8000);
+    databases()["shop"].inserted_rows = 30'000;
+    After(1);
+    Shop(size_bytes, 0);
+    databases()["shop"].inserted_rows = inserted_rows;
+    EXPECT_EQ(After(46), causes) << size_bytes << " " << inserted_rows;
+  }
+}
+
 TEST_F(Databases, OwnOneThatIsDroppedIsTheOnlyCause) {
   Run(1);
   SqlLook server = std::exchange(leader(), Failed(Answer::kDenied));

@@ -22,17 +22,17 @@ struct Table {
 
 class OrdinaryWork : public WatchedCluster {
  public:
-  explicit OrdinaryWork(unsigned seed) : random_(seed) {
+  explicit OrdinaryWork(unsigned seed) : random_(seed), has_autovacuum_(seed % 3 != 0) {
     options.sites[0].connection.database = "shop";
     set->Configure(options);
     AddTables(1 + Below(12));
     for (Table& table : tables_) Insert(table, 100 + Below(50'000));
-    Analyse();
+    if (has_autovacuum_) Analyse();
     Survey();
   }
 
   void Step() {
-    const int event = Below(12);
+    const int event = Below(13);
     Table& table = tables_[Below(tables_.size())];
     if (event == 0) Insert(table, Below(20'000));
     if (event == 1 || event == 2) CleanUp();
@@ -44,6 +44,7 @@ class OrdinaryWork : public WatchedCluster {
     if (event == 8) Restart(/*is_another_server=*/Below(2) == 0);
     if (event == 9) StartExporter();
     if (event == 10) at += Below(7200);
+    if (event == 11) TakeLocksInTurn();
     Survey();
   }
 
@@ -65,6 +66,7 @@ class OrdinaryWork : public WatchedCluster {
     table.rows += rows;
     table.stored_rows = std::max(table.stored_rows, table.rows);
     table.counted_rows += rows;
+    inserted_rows_ += rows;
     most_rows_ = std::max(most_rows_, Rows());
   }
   void CleanUp() {
@@ -95,8 +97,22 @@ class OrdinaryWork : public WatchedCluster {
     SqlLook server = leader();
     *server.timeline += is_another_server;
     Replace(server);
-    if (is_another_server || Below(2) == 0)
-      for (Table& table : tables_) table.counted_rows = 0;
+    if (!is_another_server && Below(2) == 0) return;
+    for (Table& table : tables_) table.counted_rows = 0;
+    inserted_rows_ = 0;
+  }
+  // lasting_sessions_test shows on a real server what the application's check reports meanwhile.
+  void TakeLocksInTurn() {
+    const int workers = 2 + Below(20), turn_seconds = 1 + Below(3);
+    for (int second = 0; second < 90; ++second) {
+      leader().activity.emplace().lock_queue = {workers, 4711, "worker", "active",
+                                                std::to_string(second / turn_seconds)};
+      const ApplicationLook check{.result = ApplicationLook::Result::kWaitsItsTurn, .has_worked = true};
+      Deliver(*set, EvidenceOf("application", {}, at, 0, check));
+      Run(1);
+    }
+    EXPECT_TRUE(set->Snapshot(NowAt(at)).clients.blockages.empty());
+    leader().activity.reset();
   }
   void Survey() {
     DatabaseSize shop{.oid = kFirstUserOid, .bytes = 0, .tables = static_cast<double>(tables_.size()), .rows = 0};
@@ -107,18 +123,21 @@ class OrdinaryWork : public WatchedCluster {
       shop.oldest_table_oids.push_back(table.oid);
     }
     shop.newest_table_oid = tables_.back().oid;
+    shop.inserted_rows = inserted_rows_;
     databases()["shop"] = shop;
     Run(1);
     at += 50;  // That outlasts the wait for a reload.
     Run(1);
     for (Table& table : tables_)  // Autovacuum analyses a table once a tenth of it has changed.
-      if (std::abs(table.rows - table.analysed_rows) > table.analysed_rows / 10) table.analysed_rows = table.rows;
+      if (has_autovacuum_ && std::abs(table.rows - table.analysed_rows) > table.analysed_rows / 10)
+        table.analysed_rows = table.rows;
   }
 
   std::mt19937 random_;
+  const bool has_autovacuum_;
   std::vector<Table> tables_;
   long long next_oid_ = 20'000;
-  double most_rows_ = 0;
+  double most_rows_ = 0, inserted_rows_ = 0;
 };
 
 TEST(PostgresLostData, OrdinaryWorkNeverPages) {

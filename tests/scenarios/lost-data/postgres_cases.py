@@ -1,13 +1,14 @@
 """PostgreSQL with a drop-in, which shares the application's role without privileges, and with the manual's first set-up."""
 import glob
 import json
+import os
 import pathlib
 import re
 from typing import Any, Sequence
 
 from rig.client import Client
 from rig.patroni import Cluster
-from rig.postgres import PASSWORD, Postgres, add_postgres, members_entry, postgres_config, sql
+from rig.postgres import PASSWORD, Postgres, add_postgres, hold_sessions, members_entry, postgres_config, sql
 from rig.waiting import until
 from table import ANY_TIME, Store, Table
 from trial import Trial
@@ -450,6 +451,81 @@ def split_brain_cured(trial: Trial) -> None:
     trial.expect_once("PostgresSplitBrain")
     new.stop("postgres")
     trial.expect_once(PAGE, 150)
+
+
+@TABLE.add
+def stale_standby_promoted(trial: Trial) -> None:
+    """The standby is stopped, the primary fails, and the standby is started and promoted. Only the failover has lost data."""
+    primary = Postgres(trial.machine("a", "postgres"))
+    standby = Postgres(trial.machine("b", "postgres"), follows=primary)
+    trial.watch(postgres_config(members_entry(primary, standby)))
+    trial.allowed |= {PAGE, "PostgresFailover", "PostgresStandbyMissing", "PostgresNoFailoverCandidate", "PostgresNoLeader"}
+    standby.host.stop("postgres")
+    primary.sql(table("later", ROWS))
+    trial.tolerate(15)
+    primary.host.kill("postgres")
+    standby.start()
+    until("the exporter has seen the standby",
+          lambda: trial.exporter.scrape().get("postgres_ha_member_state", member=standby.name, state="standby") == 1)
+    standby.sql("select pg_promote()")
+    trial.expect_once(PAGE)
+    causes = {labels["cause"] for labels, _ in trial.exporter.scrape().all("ha_cause_info")}
+    assert "writes_lost" in causes and "older_data" not in causes, causes
+
+
+@TABLE.add
+def rows_forgotten_in_crash(trial: Trial) -> None:
+    """No table was ever analysed, and a clean-up has halved the size."""
+    shop = Shop(trial, table("users", ROWS // 4))
+    until("the rows are counted", lambda: usual_size(trial, "shop")["rows"] >= ROWS)
+    shop.sql("drop table orders")
+    await_survey(shop, tables=1)
+    shop.host.kill("postgres")
+    shop.server.start()
+    await_survey(shop, rows=0)
+    trial.expect_quiet(75)
+    shop.lose()
+    trial.expect_page(PAGE, shop.OBSERVATION)
+
+
+def await_unwatched(trial: Trial, words: str) -> None:
+    """The ticket itself waits for ten minutes."""
+    until(f"the status says {words}", lambda: words in trial.status(), 240, pause=2)
+    until("the ticket is on its way", lambda: Shop.TICKET in trial.alerts("pending"), 90, pause=2)
+
+
+@TABLE.add
+def full_pool_keeps_the_count_out(trial: Trial) -> None:
+    shop = BusyShop(trial, database="shop")
+    shop.await_count()
+    hold_sessions(shop.server.address, 1, user="app", dbname="shop")
+    shop.server.sql("alter database shop connection limit 1")
+    await_unwatched(trial, "cannot count its rows")
+    shop.server.sql("alter database shop connection limit -1")
+    trial.expect_end()
+
+
+@TABLE.add
+def unmeasured_database_hides_no_drop(trial: Trial) -> None:
+    """A link that leads to itself fails each measurement of `archive`, as too many tables do."""
+    shop = BusyShop(trial, database="shop")
+    with trial.exporter_stopped():
+        for name in "archive", "crm":
+            shop.server.sql(f"create database {name}")
+            shop.server.sql(table("people", ROWS), dbname=name)
+        (oid,), = shop.server.sql("select oid from pg_database where datname = 'archive'")
+        os.symlink("loop", shop.server.host.path(f"data/base/{oid}/loop"))
+        os.remove(*glob.glob(trial.exporter.host.path(trial.exporter.service + "/*.json")))
+    await_unwatched(trial, "cannot measure the size")
+    shop.server.sql("drop database crm")
+    trial.expect_ticket(TICKET, "database crm: no longer exists")
+
+
+@TABLE.add
+def query_keeps_failing(trial: Trial) -> None:
+    shop = BusyShop(trial)
+    shop.server.sql("revoke execute on function pg_blocking_pids from public")
+    await_unwatched(trial, "locks and connections")
 
 
 # The rest of the manual's table.
