@@ -53,6 +53,56 @@ bool ClusterIdentity::IsContested(const Members& members, const DataSetOptions& 
   });
 }
 
+// The old leader had only stalled, and no standby follows the server that was taken for its upgrade.
+bool ClusterIdentity::RefutesUpgrade(const Member& member, const Members& members,
+                                     const DataSetOptions& options) const {
+  return upgrade_is_guess_ && member.server.system_identifier == before_upgrade_ && member.Writable() &&
+         ClaimOf(identifier_, members, options).source < Source::kStandby;
+}
+
+// A standby that was initialised anew must not pass for an upgrade when the leader fails later.
+bool ClusterIdentity::WasMember(const MemberId& id, const Claim& claim) const {
+  return members_.contains(id) && (!unrelated_.contains(id) || claim.source >= Source::kStandby);
+}
+
+// Whether the member is a primary on the leader's site, while the data set has none.
+bool ClusterIdentity::TakesLeadersPlace(const MemberId& id, const Members& members) const {
+  const bool has_primary = AnyHas(members, identifier_, [](const Member& m) { return m.Writable(); });
+  const bool on_leader_site = leader_site_.empty() || id.site == leader_site_;
+  return !identifier_.empty() && members.at(id).Writable() && on_leader_site && !has_primary;
+}
+
+bool ClusterIdentity::YieldsTo(const std::string& reported, const Claim& claim, const Members& members) const {
+  if (claim.source == Source::kNone) return false;
+  // The members were replaced, by a reload or while the exporter was stopped.
+  const bool is_abandoned =
+      AllHaveResponded(members) && !AnyHas(members, identifier_) && claim_.source != Source::kPatroni;
+  return is_abandoned || (claim > claim_ && reported != before_upgrade_);
+}
+
+void ClusterIdentity::BeginAnew(const std::string& identifier, const Claim& claim) {
+  identifier_ = identifier;
+  claim_ = claim;
+  leader_site_.clear();
+  has_led_ = false;
+  members_.clear();
+}
+
+// Takes a member that has the identifier of the data set, and sorts the others by theirs.
+void ClusterIdentity::Confirm(const Member& member, const Claim& claim, const Members& members) {
+  claim_ = std::max(claim_, claim);
+  has_led_ = has_led_ || member.Writable();
+  for (auto& [id, other] : members) {
+    if (other.server.system_identifier == identifier_) {
+      members_.insert(id);
+      unrelated_.erase(id);
+      if (other.Writable()) leader_site_ = id.site;
+    } else if (member.Writable() && other.Writable()) {
+      unrelated_.insert(id);
+    }
+  }
+}
+
 ClusterIdentity::Change ClusterIdentity::Observe(const MemberId& id, bool was_leader, const Members& members,
                                                  const DataSetOptions& options, const PatroniLists& lists,
                                                  Instant now) {
@@ -60,47 +110,24 @@ ClusterIdentity::Change ClusterIdentity::Observe(const MemberId& id, bool was_le
   const std::string& reported = member.server.system_identifier;
   const Claim claim = ClaimOf(reported, members, options);
   const std::pair saved(Confirmed(), has_led_);
+
   Change change = Change::kNone;
   if (reported != identifier_) {
-    // A standby that was initialised anew must not pass for an upgrade when the leader fails later.
-    const bool was_member = members_.contains(id) && (!unrelated_.contains(id) || claim.source >= Source::kStandby);
-    const bool belongs = (was_leader && has_led_) || was_member || lists.IsLeader(id, member, now).IsYes();
-    const bool has_primary = AnyHas(members, identifier_, [](const Member& m) { return m.Writable(); });
-    const bool on_leader_site = leader_site_.empty() || id.site == leader_site_;
-    // The members were replaced, by a reload or while the exporter was stopped.
-    const bool abandoned = AllHaveResponded(members) && !AnyHas(members, identifier_) &&
-                           claim.source != Source::kNone && claim_.source != Source::kPatroni;
-    const bool refutes_upgrade = upgrade_is_guess_ && reported == before_upgrade_ && member.Writable() &&
-                                 ClaimOf(identifier_, members, options).source < Source::kStandby;
-    if (refutes_upgrade) {
+    const bool belongs = (was_leader && has_led_) || WasMember(id, claim) || lists.IsLeader(id, member, now).IsYes();
+    if (RefutesUpgrade(member, members, options)) {
       change = Change::kCorrection;
       identifier_ = std::exchange(before_upgrade_, "");
-    } else if (!identifier_.empty() && member.Writable() && belongs && on_leader_site && !has_primary) {
+    } else if (belongs && TakesLeadersPlace(id, members)) {
       change = Change::kUpgrade;
       upgrade_is_guess_ = AnyStalls(members);
       before_upgrade_ = std::exchange(identifier_, reported);
-    } else if (abandoned || (claim.source != Source::kNone && claim > claim_ && reported != before_upgrade_)) {
+    } else if (YieldsTo(reported, claim, members)) {
       change = Change::kCorrection;
-      identifier_ = reported;
-      claim_ = claim;
-      leader_site_.clear();
-      has_led_ = false;
-      members_.clear();
+      BeginAnew(reported, claim);
     }
   }
-  if (reported == identifier_) {
-    claim_ = std::max(claim_, claim);
-    has_led_ = has_led_ || member.Writable();
-    for (auto& [other, m] : members) {
-      if (m.server.system_identifier != identifier_) {
-        if (member.Writable() && m.Writable()) unrelated_.insert(other);
-        continue;
-      }
-      members_.insert(other);
-      unrelated_.erase(other);
-      if (m.Writable()) leader_site_ = other.site;
-    }
-  }
+  if (reported == identifier_) Confirm(member, claim, members);
+
   std::erase_if(members_, [&](const MemberId& known) { return !members.contains(known); });
   std::erase_if(unrelated_, [&](const MemberId& known) { return !members_.contains(known); });
   contested_ = IsContested(members, options);

@@ -45,6 +45,12 @@ class ClusterIdentity {
   };
   static Claim ClaimOf(const std::string& identifier, const Members& members, const DataSetOptions& options);
   bool IsContested(const Members& members, const DataSetOptions& options) const;
+  bool RefutesUpgrade(const Member& member, const Members& members, const DataSetOptions& options) const;
+  bool WasMember(const MemberId& id, const Claim& claim) const;
+  bool TakesLeadersPlace(const MemberId& id, const Members& members) const;
+  bool YieldsTo(const std::string& reported, const Claim& claim, const Members& members) const;
+  void BeginAnew(const std::string& identifier, const Claim& claim);
+  void Confirm(const Member& member, const Claim& claim, const Members& members);
 
   std::string identifier_;
   Claim claim_;

@@ -232,7 +232,6 @@ void DataWatch::Observe(const Members& members, const MemberId& leader, const st
     for (auto& [name, size] : look.size->databases)
       if (size.rows) databases_.ObserveName(database, name);
     databases_.Observe(*look.size, now.unix_seconds);
-    released_sum_.clear();
   }
   missing_ = Judge(before, look.size && look.size->extent == DataSize::Extent::kAll && present_.size->is_complete, now);
   const bool is_replaced = present_.system_identifier != expected_->system_identifier;

@@ -124,7 +124,6 @@ class DataWatch {
   FailedMeasurements failed_sizes_, failed_counts_;
   Instant written_;               // When the WAL position last changed.
   std::string lacking_database_;  // The last login failed because it does not exist.
-  JsonObject released_sum_;       // What version 0.5 saved stays in the file until a survey supersedes it.
   Instant polled_ = Instant::min(), revised_ = Instant::min();
   long long revised_flushed_ = 0;
   int revision_ = 0;

@@ -94,7 +94,6 @@ JsonValue DataWatch::Save() const {
                                            {"bytes", arrival_.bytes},
                                            {"measured", arrival_.measured_unix_seconds}}},
                     {"databases", databases_.Save()},
-                    {"lasting", released_sum_},
                     {"acceptance", acceptance_.Save()},
                     {"restored", restored_unix_seconds_},
                     {"lost_writes", lost_writes_unix_seconds_}};
@@ -124,8 +123,6 @@ void DataWatch::Restore(JsonView saved, const Now& now) {
   const JsonView lasting = saved["lasting"];
   const auto earlier_bytes = lasting["earlier_bytes"].Number(), recent_bytes = lasting["recent_bytes"].Number();
   if (!earlier_bytes || !recent_bytes) return;
-  released_sum_ = {
-      {"earlier_bytes", earlier_bytes}, {"recent_bytes", recent_bytes}, {"recent", lasting["recent"].Number()}};
   const auto lost_since = saved["missing"].String() == "collapsed" ? std::optional(missing_since_) : std::nullopt;
   if (!saved["databases"].IsObject()) databases_.RestoreSum(std::min(*earlier_bytes, *recent_bytes), lost_since);
 }

@@ -203,10 +203,7 @@ void DataSet::Observe(const Evidence& e, const SqlLook& polled, const Now& now) 
     }
   }
   if (LabelOf(members_.all(), id) == postgres().last_holder()) {
-    if (look.answer == Answer::kAnswered) {
-      login_.Succeeded();
-      released_login_.clear();
-    }
+    if (look.answer == Answer::kAnswered) login_.Succeeded();
     data_.ObserveLogin(look, database, now);
   }
   history_.IgnoreHeartbeats(id, look.heartbeats);
@@ -397,8 +394,7 @@ int DataSet::DetailsRevision() const {
 }
 
 JsonObject DataSet::SaveDetails(const Now& now) const {
-  JsonObject login = released_login_;
-  login.emplace_back("verified", login_.Save());
+  const JsonObject login = {{"verified", login_.Save()}};
   return {{"system_identifier", members_.identity().Confirmed()}, {"discovered", discovered_.Save(now)},
           {"identifier_has_led", members_.identity().has_led()}, {"names_of_several", members_.names().Save()},
           {"verified_write_port", write_port_.Save()}, {"verified_application", application_.Save()},
@@ -417,10 +413,7 @@ void DataSet::RestoreDetails(JsonView file, const Now& now) {
   application_.Restore(file["verified_application"]);
   writable_database_.Restore(file["verified_writable"]);
   data_.Restore(file["data"], now);
-  const JsonView login = file["login"];
-  login_.Restore(login["verified"]);
-  released_login_ = {{"locked_out", login["locked_out"].Bool()}, {"stopped", login["stopped"].Bool()},
-                     {"rejected", login["rejected"].Number()}};
+  login_.Restore(file["login"]["verified"]);
   unlisted_standby_.Restore(file["unlisted_standby"]);
   availability_.RestoreIsStandby(file["is_standby"].Bool().value_or(false));
   watched_since_unix_seconds_ = file["watched_since"].Number();

@@ -120,7 +120,6 @@ class DataSet final : public ServiceVerdict {
   UnlistedStandby unlisted_standby_;
   DataWatch data_;
   VerifiedCheck login_;
-  JsonObject released_login_;  // What version 0.5 also saved of it stays in the file until the next login works.
   std::optional<double> watched_since_unix_seconds_;
   PatroniFacts patroni_;
   HaproxyFacts haproxy_;

@@ -25,6 +25,8 @@ GROWING = (".episodes[].begin_ago", ".episodes[].failed_seconds", ".episodes[].o
 MOVED = {"lost_unix_seconds": "losses"}
 # No rule draws the first conclusion any more. Only the median of a new survey ever decided anything, never a saved one.
 OBSOLETE = (".databases.histories[].nearly_all", ".median_table")
+# Version 0.5 wrote them. No rule reads the state of its login, and its sum of all databases is among their histories.
+OBSOLETE += (".login.locked_out", ".login.stopped", ".login.rejected", ".data.lasting")
 MASK = ".losses[].databases"  # Its bits are now a list of numbers.
 ROUNDED = ".seen_unix_seconds"  # Each save rounds it down to a whole second.
 TOLERANCE = 0.01
