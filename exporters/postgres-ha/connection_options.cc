@@ -22,15 +22,17 @@ constexpr std::pair<const char*, const char*> kSessionSettings[] = {{"statement_
                                                                     {"search_path", "pg_catalog"},
                                                                     {"default_transaction_isolation", "read committed"}};
 
-// A setting for the role takes precedence over one for the database, and one for both over either.
+// A setting for the role takes precedence over one for the database, and one for both over either. One for the session's
+// own database comes last. It hides the server's value, so PostgreSQL's default replaces it.
 std::string AdoptSynchronousCommit(const std::string& database) {
-  return "(select pg_catalog.set_config('synchronous_commit', value, false) from (select"
-         "   pg_catalog.split_part(setting, '=', 2) as value"
-         "   from pg_catalog.pg_db_role_setting, pg_catalog.unnest(setconfig) as setting"
-         "   where setting like 'synchronous_commit=%'"
+  return "(select pg_catalog.set_config('synchronous_commit', case when is_own then 'on' else value end, false)"
+         " from (select pg_catalog.split_part(setting, '=', 2) as value,"
+         "   datname is not distinct from pg_catalog.current_database() as is_own"
+         "   from pg_catalog.pg_db_role_setting left join pg_catalog.pg_database as d on d.oid = setdatabase,"
+         "   pg_catalog.unnest(setconfig) as setting where setting like 'synchronous_commit=%'"
          "   and setrole in (0, (select oid from pg_catalog.pg_roles where rolname = session_user))"
-         "   and setdatabase in (0, (select oid from pg_catalog.pg_database where datname = " + SqlLiteral(database) + "))"
-         "   order by setrole desc, setdatabase desc limit 1) as chosen)";
+         "   and (setdatabase = 0 or datname in (pg_catalog.current_database(), " + SqlLiteral(database) + "))"
+         "   order by is_own, setrole desc, setdatabase desc limit 1) as chosen)";
 }
 
 }  // namespace

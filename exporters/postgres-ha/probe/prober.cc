@@ -9,8 +9,8 @@
 #include "common/endpoint/host_port.h"
 #include "common/text/strings.h"
 #include "exporters/postgres-ha/eyes/connection.h"
+#include "exporters/postgres-ha/eyes/row_counter.h"
 #include "exporters/postgres-ha/eyes/shutdowns.h"
-#include "exporters/postgres-ha/eyes/size_survey.h"
 #include "exporters/postgres-ha/groups.h"
 #include "exporters/postgres-ha/probe/custom_queries.h"
 #include "exporters/postgres-ha/probe/database_sizes.h"
@@ -414,10 +414,7 @@ void PostgresProber::CountRows(Connection& connection, const Deadline& deadline)
   const auto is_needed = [&](const DataSet& d) {
     return d.data().IsOnServer(start_unix_seconds_) && d.data().NeedsCount(connection.database());
   };
-  if (!board_->With(is_needed)) return;
-  const Instant begin = Clock::now();
-  if (auto measured = MeasureDatabase(connection, deadline); measured.ok())
-    board_->Post({{"rows", begin, Clock::now()}, {}, *std::move(measured)});
+  if (board_->With(is_needed)) CountRowsOf(connection, *board_, deadline).IgnoreError();  // It has posted the error.
 }
 
 void PostgresProber::ReadTablesOf(const TableStatistics::Reading& reading, Instant begin, const Deadline& deadline) {
