@@ -156,7 +156,7 @@ class PostgresProber : public Prober {
   void EndVisit(const Deadline& deadline);
   absl::Status QueryDatabase(Results& results, const Deadline& deadline);
   absl::Status MeasureSizes(const Results& results, const Deadline& deadline);
-  void CountRows(Connection& connection, const Deadline& deadline);
+  bool NeedsCount(const std::string& database) const;
   void ReadTablesOf(const TableStatistics::Reading& reading, Instant begin, const Deadline& deadline);
   absl::Status AddTables(const Results& results, const Deadline& deadline, ProbePage& out);
   absl::StatusOr<Collectors> AddResults(Results& results, const Deadline& deadline, ProbePage& out);
@@ -410,20 +410,23 @@ absl::Status PostgresProber::MeasureSizes(const Results& results, const Deadline
   return answers.status();
 }
 
-void PostgresProber::CountRows(Connection& connection, const Deadline& deadline) {
-  const auto is_needed = [&](const DataSet& d) {
-    return d.data().IsOnServer(start_unix_seconds_) && d.data().NeedsCount(connection.database());
-  };
-  if (board_->With(is_needed)) CountRowsOf(connection, *board_, deadline).IgnoreError();  // It has posted the error.
+bool PostgresProber::NeedsCount(const std::string& database) const {
+  return board_->With(
+      [&](const DataSet& d) { return d.data().IsOnServer(start_unix_seconds_) && d.data().NeedsCount(database); });
 }
 
 void PostgresProber::ReadTablesOf(const TableStatistics::Reading& reading, Instant begin, const Deadline& deadline) {
   const auto session = SessionIn(reading.database, deadline);
-  if (!session.ok()) return tables_.Record(reading, session.status(), begin);
-  const TableStatistics::Results results = ReadTables(**session, reading, probe_.skipped_collectors, deadline);
+  const TableStatistics::Results results =
+      session.ok() ? ReadTables(**session, reading, probe_.skipped_collectors, deadline) : session.status();
   tables_.Record(reading, results, begin);
-  const bool may_last = *session == connection_.get() && connection_->owns_session();
-  if (results.ok() && !may_last) CountRows(**session, deadline);
+  const bool may_last = session.ok() && *session == connection_.get() && connection_->owns_session();
+  if (!may_last && NeedsCount(reading.database)) {
+    if (results.ok())
+      CountRowsOf(**session, *board_, deadline).IgnoreError();  // It has posted the error.
+    else
+      PostFailedCount(reading.database, results.status(), *board_);
+  }
   if (may_last && tables_.TablesOf(reading.database) > kMostTablesOfKeptSession) connection_->Close();
 }
 

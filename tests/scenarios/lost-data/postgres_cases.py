@@ -506,6 +506,15 @@ def full_pool_keeps_the_count_out(trial: Trial) -> None:
 
 
 @TABLE.add
+def scrape_cannot_count(trial: Trial) -> None:
+    shop = BusyShop(trial, table_statistics=["shop"])
+    shop.await_count()
+    hold_sessions(shop.server.address, 1, user="app", dbname="shop")
+    shop.server.sql("alter database shop connection limit 1")
+    await_unwatched(trial, "cannot count its rows")
+
+
+@TABLE.add
 def unmeasured_database_hides_no_drop(trial: Trial) -> None:
     """A link that leads to itself fails each measurement of `archive`, as too many tables do."""
     shop = BusyShop(trial, database="shop")
