@@ -51,6 +51,14 @@ bool ServerNames::MayHideServers() const {
                              [](auto& entry) { return entry.second.IsExpanded() && entry.second.lookup_fails; });
 }
 
+std::vector<std::string> ServerNames::Unresolvable(Instant now) const {
+  std::vector<std::string> failing;
+  for (auto& [text, name] : names_)
+    if (name.IsExpanded() && name.lookup_fails && now - name.resolved.value() >= std::chrono::minutes(1))
+      failing.push_back(text);
+  return failing;
+}
+
 JsonValue ServerNames::Save() const {
   JsonArray saved;
   for (auto& [text, name] : names_)

@@ -49,6 +49,8 @@ class ServerNames {
   std::vector<HostPort> Expand(const HostPort& name) const;
   // Whether the lookup of an expanded name fails.
   bool MayHideServers() const;
+  // The expanded names whose lookups have failed for a minute, as host:port.
+  std::vector<std::string> Unresolvable(Instant now) const;
   int revision() const { return revision_; }  // Grows when the result of Expand() or Save() changes.
 
   // The names of several servers survive a restart, so that the labels stay the same even if only one server is left.

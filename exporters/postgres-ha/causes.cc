@@ -406,6 +406,9 @@ const Cause& OfLowerLimit(std::size_t index) {
 const Cause kFedFromArchive{"data_old", "it lags because it is fed from an archive", "", "PostgresReplicationLag",
                             FaultLevel::kNote};
 
+const Cause kLookupFails =
+    Ticket("lookup_fails", "the lookup of this name keeps failing, so new servers are not monitored",
+           "Check DNS on the exporter's host. The log has the error.", "PostgresDetailsHidden");
 const Cause kNewSessionsUnknown = Ticket(
     "new_sessions_unknown", "the exporter's open session works, but its new connections do not get there",
     "Check DNS, firewalls and connection tracking, and whether other clients can connect.", "PostgresDetailsHidden");

@@ -94,6 +94,8 @@ extern const Cause kNewSessionsUnknown, kPoolerUnreadable, kApplicationUnverifie
     kEtcdUnreachable, kDetailsHidden, kTargetSilent, kRowsUncounted, kSizeUnmeasured, kQueriesFail;
 // The variant of kDetailsHidden for servers without Patroni.
 extern const Cause kDetailsNotShown;
+// A name for several servers cannot be looked up.
+extern const Cause kLookupFails;
 // What the servers report about themselves.
 extern const Cause kLoginLimit, kLoginsDisabled, kPasswordExpired, kLongLockWait, kArchivingFails, kSlotRetains,
     kSlotUnusable, kSequenceRunsOut, kArchivingSlow, kManyConnections, kPoolNearLimit, kOldTransaction, kWraparoundNear,

@@ -257,6 +257,7 @@ Causes OfDegradation(const ClusterSnapshot& cluster) {
   Append(causes, OfPort(cluster, RouteKind::kReadOnly));
   Append(causes, OfServers(cluster));
   Append(causes, OfUnwatchedData(cluster.data));
+  for (auto& name : cluster.unresolvable) causes.push_back({&cause::kLookupFails, name});
   if (auto& check = cluster.clients.application;
       check && check->sequence && CauseOf(*check) != &cause::kSequenceExhausted)
     if (check->sequence->ratio >= kSequenceWarningRatio)

@@ -136,6 +136,7 @@ ClusterSnapshot DataSet::Snapshot(const Now& now) const {
     cluster.clients.blockages.push_back(*std::move(blockage));
   cluster.data = data_.Status(now);
   cluster.login_has_worked = login_.has_worked();
+  cluster.unresolvable = members_.names().Unresolvable(now.at);
   cluster.watched_since_unix_seconds = watched_since_unix_seconds_.value_or(now.unix_seconds);
   for (auto& [address, backend] : backends_.all()) cluster.backends.push_back(backend);
   cluster.write_port_has_worked = write_port_.has_worked();

@@ -180,6 +180,7 @@ std::vector<Found> UnwatchedOf(const SetSnapshot& set) {
   for (auto& name : MemberNodes(set))
     if (set.nodes.Answer(name) != nullptr) add(name, set.nodes.all.at(name).last->failed);
   for (auto* view : set.views) add(view->sentinel, view->failed);
+  for (auto& name : set.unresolvable) add(name, {{"new servers", "the lookup of this name keeps failing"}});
   return causes;
 }
 

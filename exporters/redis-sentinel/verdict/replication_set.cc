@@ -345,6 +345,7 @@ SetSnapshot ReplicationSet::Snapshot(const Now& now) const {
       .path_blocked = availability_.path_blocked(now.at),
       .canary_failed_for = availability_.CanaryFailedFor(now.at),
       .canary_rejection = availability_.CanaryRejection(now.at),
+      .unresolvable = members_.names.Unresolvable(now.at),
       .blocking_clients = clients_.Blocking(members_, now.at),
       .last_failure = availability_.intermittent() ? last_failure_ : std::vector<Found>(),
       .client_troubles = clients_.Troubles(now.at),

@@ -48,6 +48,7 @@ struct SetSnapshot {
   bool path_blocked;                      // The master responds to its Sentinels, but not to the exporter.
   Duration canary_failed_for;             // See Availability.
   std::string canary_rejection;           // Likewise.
+  std::vector<std::string> unresolvable;  // See ServerNames.
 
   std::vector<Found> blocking_clients;  // See NewClients.
   std::vector<Found> last_failure;      // During an intermittent outage, the cause of its latest failure.

@@ -224,6 +224,20 @@ TEST(Pods, StayMembersWhileTheyRespondWhateverTheNameSays) {
   EXPECT_EQ(c.State().up, true);
 }
 
+TEST(Pods, LookupThatKeepsFailingIsReported) {
+  const auto names_it = testing::HasSubstr(R"(cause="lookup_fails")");
+  Cluster c;
+  c.Run();
+  c.resolves = false;
+  c.Run(50);
+  EXPECT_THAT(PageOf(c.set, c.t), testing::Not(names_it));
+  c.Run(20);
+  EXPECT_THAT(PageOf(c.set, c.t), names_it);
+  c.resolves = true;
+  c.Run();
+  EXPECT_THAT(PageOf(c.set, c.t), testing::Not(names_it));
+}
+
 TEST(Pods, SilenceIsUnknownWhileTheResolverFails) {
   Cluster c;
   c.Run();

@@ -295,6 +295,24 @@ TEST(Standalone, ReplicaBehindANameProvesNoOutageBeforeTheLookup) {
   EXPECT_FALSE(servers.service().open_outage());
 }
 
+TEST(Standalone, LookupThatKeepsFailingIsReported) {
+  Servers servers({kPods});
+  const auto run = [&](int rounds, const std::optional<std::vector<std::string>>& nodes) {
+    for (int round = 0; round < rounds; ++round) {
+      Resolve(servers, nodes);
+      servers.Run({{k1, MasterOf(k2)}, {k2, ReplicaOf(k1)}});
+    }
+    std::string faults;
+    for (auto& fault : servers.Status().now.faults) faults += fault.text;
+    return faults;
+  };
+  const auto names_it = HasSubstr("cannot watch new servers");
+  run(1, {{k1, k2}});
+  EXPECT_THAT(run(5, std::nullopt), testing::Not(names_it));
+  EXPECT_THAT(run(6, std::nullopt), names_it);
+  EXPECT_THAT(run(1, {{k1, k2}}), testing::Not(names_it));
+}
+
 TEST(Standalone, PodIsMissingUntilItIsReplaced) {
   Servers servers({kPods});
   Resolve(servers, {{k1, k2}});
