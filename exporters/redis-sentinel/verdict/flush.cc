@@ -47,11 +47,13 @@ Flush FindFlush(const Dataset& before, const Info& info, const TransientList& tr
     return {.databases = emptied, .is_inferred = true};
   if (calls == 0) return {.may_follow = emptied_keys + cleared_keys > 0 && info.objects_to_free > 0};
 
+  // The few keys of a cache also come and go without a flush, so they explain no call that has freed much memory.
+  const bool is_unexplained = calls > cleared_caches || (has_count && cleared_keys <= kFewKeys &&
+                                                         HasShrunk(before.memory_bytes, MemoryBytes(info)));
   // Unless one is empty, any database may have been hit that clients can have filled again.
   DatabaseNumbers hit = emptied;
   for (const int number : lasting)
-    if (emptied.empty() && calls > cleared_caches && changes >= CountKeys(*before.databases, {number}).all)
-      hit.insert(number);
+    if (emptied.empty() && is_unexplained && changes >= CountKeys(*before.databases, {number}).all) hit.insert(number);
 
   // While the exporter was stopped, a cache may have been cleared and filled again.
   const bool was_watched = before.run_id == info.run_id && !before.is_from_state_file;

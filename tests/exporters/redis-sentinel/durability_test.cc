@@ -753,6 +753,8 @@ TEST(Durability, FlushdbPagesOnlyIfItIsSeenToHaveHitLastingData) {
       {.what = "as a cached key expires", .lasting = emptied, .cached = {8, 7}, .freed_mb = 25, .faults = kFlushPage},
       {.what = "its keys are back, and no cache has any", .lasting = kept, .freed_mb = 9, .faults = kFlushPage},
       {.what = "they are back beside a cache", .lasting = kept, .cached = full, .freed_mb = 25},
+      {.what = "they are back as a cache's only key expires", .lasting = kept, .cached = {1, 0}, .freed_mb = 25},
+      {.what = "that key was large", .lasting = kept, .cached = {1, 0}, .changes = 1, .freed_mb = 25, .faults = ""},
       {.what = "a short queue", .lasting = emptied, .cached = full, .freed_mb = 1},
       {.what = "many keys as the cache loses its own", .lasting = sessions, .cached = cleared, .freed_mb = 25},
       {.what = "the exporter is stopped", .lasting = sessions, .freed_mb = 25, .is_exporter_stopped = true},
