@@ -363,12 +363,11 @@ HttpResponse Running::Route(const HttpRequest& request) {
   if (path == "/report") {
     const Now now = Now::Read();
     std::vector<Report> reports = scraper_.Reports(now);
-    const bool is_brief = request.query == "brief";
-    if (is_brief) DropPreconditions(reports);
-    const std::vector<PeerState> peers = is_brief ? std::vector<PeerState>() : peers_.Known();
-    return {200, "application/json", ReportJson(reports, OwnState(reports, now), now, peers)};
+    if (request.query == "brief") DropPreconditions(reports);
+    return {200, "application/json", ReportJson(reports, OwnState(reports, now), now, peers_.Known())};
   }
-  if (path == "/service/") return TextResponse(308, "", "Location: ../service\r\n");
+  if (path == "/service/")
+    return TextResponse(308, "", request.query == "pause" ? "Location: ../service?pause\r\n" : "Location: ../service\r\n");
   if (path == "/" || path == "/service") {
     // page.js updates a page less often if it is expensive.
     const double before = ThreadCpuMilliseconds();

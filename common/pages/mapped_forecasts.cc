@@ -1,5 +1,7 @@
 #include "common/pages/mapped_forecasts.h"
 
+#include <algorithm>
+#include <iterator>
 #include <map>
 #include <set>
 
@@ -77,6 +79,7 @@ class MachineLabels {
 // An exporter that is silent may have moved its servers since its last response, so it leaves a gap everywhere.
 Snapshot SnapshotOf(const std::vector<Reporter>& reporters) {
   Snapshot snapshot;
+  std::vector<Forecast> whereabouts;
   for (const Reporter& reporter : reporters) {
     if (reporter.responds) {
       AddReports(reporter.program, *reporter.response, snapshot);
@@ -86,11 +89,24 @@ Snapshot SnapshotOf(const std::vector<Reporter>& reporters) {
     if (!reporter.response) continue;
     for (Forecast& forecast : WhereaboutsOf(*reporter.response)) {
       forecast.why = "Its exporter does not respond.";
-      snapshot.peer_forecasts.push_back(std::move(forecast));
+      whereabouts.push_back(std::move(forecast));
     }
   }
+  for (Forecast& forecast : snapshot.peer_forecasts) forecast.remedy = "List that exporter under this one's peers.";
+  // The first entry for a service counts, and a silent peer is listed already.
+  std::ranges::move(snapshot.peer_forecasts, std::back_inserter(whereabouts));
+  snapshot.peer_forecasts = std::move(whereabouts);
   AddServicesOfPeers(snapshot);
+  snapshot.reporters = reporters;  // These also say where each exporter runs, and when it last responded.
   return snapshot;
+}
+
+Selection SelectionForWhole(const PlacedSnapshot& snapshot, const std::string& name) {
+  Selection selection = SelectForecasts(snapshot, name);
+  if (selection.gap.empty() && !snapshot.silent_peers.empty())
+    selection.gap = *snapshot.silent_peers.begin() +
+                    " has never responded to another exporter that lists it, so its services may run anywhere";
+  return selection;
 }
 
 // Two sites may each have a pg1, so parts are told apart by their machines.
@@ -119,7 +135,7 @@ std::vector<MappedForecast> MappedForecastsOf(const std::vector<Reporter>& repor
         mapped.push_back({.forecast = &forecast,
                           .machine = labels.Of(forecast, reporter),
                           .host = HostIn(forecast, reporter),
-                          .service_is_down = report.now.grade == Grade::kDown,
+                          .report = &report,
                           .is_current = reporter.responds});
   return mapped;
 }
@@ -134,15 +150,17 @@ std::vector<MappedFailure> FailuresOf(const std::vector<Reporter>& reporters,
       if (one.forecast->by == "site") questions.try_emplace({"site", one.forecast->gone}, one.forecast->gone);
       if (!one.machine.empty()) questions.try_emplace({"machine", one.machine}, one.host);
     }
-  const bool is_too_large = mapped.size() > kMaxForecasts || mapped.size() * questions.size() > kMaxForecastsRead;
-  const PlacedSnapshot snapshot(is_too_large ? Snapshot() : SnapshotOf(reporters));
+  Snapshot all = mapped.size() > kMaxForecasts ? Snapshot() : SnapshotOf(reporters);
+  const std::size_t count = std::max(mapped.size(), all.forecasts.size());  // The peers of peers add some.
+  const bool is_too_large = count > kMaxForecasts || count * questions.size() > kMaxForecastsRead;
+  const PlacedSnapshot snapshot(is_too_large ? Snapshot() : std::move(all));
   const Selection unanswered{{}, "this page cannot combine so many forecasts; use sentinelctl whatif"};
   std::vector<MappedFailure> failures;
   for (auto& [failure, host] : questions) {
     const auto& [by, label] = failure;
     const DeclaredMachine* machine = by == "machine" ? snapshot.declared.Find(host) : nullptr;
     const std::string& name = machine != nullptr ? machine->written_name : host;
-    failures.push_back({by, label, is_too_large ? unanswered : SelectForecasts(snapshot, name)});
+    failures.push_back({by, label, is_too_large ? unanswered : SelectionForWhole(snapshot, name)});
   }
   AddFailuresOfParts(snapshot, failures);
   return failures;

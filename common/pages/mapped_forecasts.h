@@ -11,7 +11,7 @@ struct MappedForecast {
   const Forecast* forecast;
   std::string machine;  // One name for it in all services. Empty for a site, and if the machine is unknown.
   std::string host;     // What its own exporter calls that machine.
-  bool service_is_down;
+  const Report* report;
   bool is_current;  // Otherwise it is from the last response of an exporter that is silent now.
 };
 
@@ -25,5 +25,6 @@ struct MappedFailure {
 };
 
 // Answers for each machine, site and part as sentinelctl whatif would, if it queried all these exporters.
+// SummarizeSites() must not have edited `reporters` yet.
 std::vector<MappedFailure> FailuresOf(const std::vector<Reporter>& reporters,
                                       const std::vector<MappedForecast>& mapped);

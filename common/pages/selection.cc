@@ -7,6 +7,7 @@
 #include "common/net/net.h"
 #include "common/pages/placement.h"
 #include "common/pages/site_failure.h"
+#include "common/pages/site_summary.h"
 #include "common/pages/standby_services.h"
 #include "common/text/strings.h"
 #include "common/verdict/words.h"
@@ -169,9 +170,31 @@ const ReportedForecast* BlockingDatabase(const ReportedForecast& users, const Fo
   return unknown;
 }
 
+// An exporter that is cut off from the active servers judges each failure as if the service were down already.
+void DoubtForecastsBehindLinks(Snapshot& snapshot) {
+  const std::set<const Report*> hidden = ReportsBehindLinks(snapshot.reporters);
+  std::set<std::tuple<std::string, std::string, std::string>> services;
+  for (const Reporter& reporter : snapshot.reporters)
+    for (const Report& report : reporter.reports)
+      if (hidden.contains(&report))
+        for (const Forecast& forecast : report.forecasts)
+          services.emplace(reporter.host, forecast.service, forecast.scope);
+  if (services.empty()) return;
+  for (ReportedForecast& forecast : snapshot.forecasts) {
+    if (!services.contains({forecast.exporter_host, forecast.service, forecast.scope})) continue;
+    forecast.after = After::kUnknown;
+    forecast.why = "Its state cannot be seen from here, because the link to its site is down.";
+    forecast.remedy = "Restore the link first.";
+    forecast.seconds = forecast.measured_unix_seconds = forecast.lost_seconds = std::nullopt;
+    forecast.within_objectives.reset();
+    forecast.preconditions.clear();
+  }
+}
+
 }  // namespace
 
 PlacedSnapshot::PlacedSnapshot(Snapshot snapshot) : Snapshot(std::move(snapshot)), declared(PlaceForecasts(*this)) {
+  DoubtForecastsBehindLinks(*this);
   MarkStandbyServices(forecasts);
 }
 

@@ -25,8 +25,6 @@ struct MachineBox {
 struct SiteColumn {
   std::vector<HtmlItem> boxes;
   const Selection* loss = nullptr;
-  bool is_seen_up = false;
-  bool is_seen_down = false;
 };
 
 // Shows the first `shown` items, and collapses the rest.
@@ -49,7 +47,8 @@ std::string CollapsedAfter(const std::vector<HtmlItem>& items, std::size_t shown
 // The active server of a service that is down may pass its own checks, as it does behind a lock.
 bool IsAffected(const MappedForecast& server) {
   if (!server.is_current) return false;
-  return server.forecast->healthy.IsNo() || (server.service_is_down && !server.forecast->active_part.empty());
+  const bool service_is_down = server.report->now.grade == Grade::kDown;
+  return server.forecast->healthy.IsNo() || (service_is_down && !server.forecast->active_part.empty());
 }
 
 // "10.0.0.1:2379" becomes "10.0.0.1". The table of forecasts has the whole name.
@@ -111,10 +110,8 @@ std::string LossHtml(const Selection* loss) {
   return loss == nullptr ? "" : "<div class=loss>If it fails: <div>" + ImpactHtml(*loss) + "</div></div>\n";
 }
 
-// Exporters that disagree prove nothing, because one of them may be cut off.
-std::string SiteHeadingHtml(const std::string& name, const SiteColumn& column) {
+std::string SiteHeadingHtml(const std::string& name, bool is_down) {
   if (name.empty()) return Tag("h3", "Site not known");
-  const bool is_down = column.is_seen_down && !column.is_seen_up;
   return is_down ? Tag("h3 class=affected", "\u2715 Site " + name + " is down") : Tag("h3", "Site " + name);
 }
 
@@ -141,13 +138,12 @@ HtmlItem BoxHtml(const std::string& name, const MachineBox& box) {
 
 }  // namespace
 
-std::string ServiceMapHtml(const std::vector<MappedForecast>& forecasts, const std::vector<MappedFailure>& failures) {
+std::string ServiceMapHtml(const std::vector<MappedForecast>& forecasts, const std::vector<MappedFailure>& failures,
+                           const std::set<std::string>& lost_sites) {
   std::map<std::string, MachineBox> machines;
   std::map<std::string, SiteColumn> sites;
   for (const MappedForecast& mapped : forecasts) {
     const Forecast& forecast = *mapped.forecast;
-    if (forecast.by == "site" && mapped.is_current && !forecast.healthy.IsUnknown())
-      (forecast.healthy.IsYes() ? sites[forecast.gone].is_seen_up : sites[forecast.gone].is_seen_down) = true;
     if (mapped.machine.empty()) continue;
     MachineBox& box = machines[mapped.machine];
     if (forecast.by == "part") box.servers.push_back(&mapped);
@@ -167,7 +163,8 @@ std::string ServiceMapHtml(const std::vector<MappedForecast>& forecasts, const s
     if (column.boxes.size() > kMachinesShown)
       std::stable_partition(column.boxes.begin(), column.boxes.end(), [](auto& box) { return box.bad; });
     const bool is_only_column = sites.size() == 1 && (name.empty() || name == "local");
-    const std::string head = is_only_column ? "" : SiteHeadingHtml(name, column) + LossHtml(column.loss);
+    const std::string head =
+        is_only_column ? "" : SiteHeadingHtml(name, lost_sites.contains(name)) + LossHtml(column.loss);
     (name.empty() ? without_site : columns) +=
         "<div>" + head + "<div class=boxes>" +
         CollapsedAfter(column.boxes, kMachinesShown, "machines " + name, "machine") + "</div></div>\n";

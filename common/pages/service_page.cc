@@ -161,18 +161,18 @@ std::string ServicesHtml(const std::vector<ServiceEntry>& entries) {
 std::string ServicePage(std::vector<Report> own, const std::vector<PeerState>& peers, const ExporterState& exporter,
                         bool paused, const Now& now) {
   std::vector<Reporter> reporters = ReportersOf(std::move(own), peers, exporter, now);
-  const SiteSummary sites = SummarizeSites(reporters);
+  const std::vector<MappedForecast> mapped = MappedForecastsOf(reporters);
+  const std::vector<MappedFailure> failures = FailuresOf(reporters, mapped);
+  const SiteSummary sites = SummarizeSites(reporters);  // The map shows its edits, because `mapped` has pointers.
   std::vector<ServiceEntry> entries;
   std::vector<ServiceEntry> details;
   for (const ServiceEntry& entry : EntriesBySeverity(reporters))
     (sites.details.contains(&entry.report) ? details : entries).push_back(entry);
   std::vector<Problem> problems = ProblemsOf(entries, sites.cards);
   if (problems.empty()) problems.push_back({NoProblemCard(reporters)});
-  const std::vector<MappedForecast> mapped = MappedForecastsOf(reporters);
-  const std::vector<MappedFailure> failures = FailuresOf(reporters, mapped);
   return LivePageHead(problems.at(0).card, paused) + "<header><b>Service overview</b><span>UTC " +
          TimeHtml(now.unix_seconds, now) + "</span><a href=\"./\">" + TextHtml(exporter.program) + "</a>" +
          PauseLink(paused) + "</header>\n<main>\n" + ProblemsHtml(problems) + DetailsHtml(details) +
-         ServiceMapHtml(mapped, failures) + ServicesHtml(entries) + CombinedForecastsHtml(failures) +
+         ServiceMapHtml(mapped, failures, sites.lost_sites) + ServicesHtml(entries) + CombinedForecastsHtml(failures) +
          "</main>\n<footer><a href=\"runbooks/\">Runbooks</a><span>All times are UTC.</span></footer>\n" + PageEnd();
 }

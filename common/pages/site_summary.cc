@@ -138,11 +138,13 @@ void WithdrawAdvice(Report& report, Bearing bearing) {
   report.next = {};
 }
 
+bool DependsOnSite(Bearing bearing) { return bearing == Bearing::kDown || bearing == Bearing::kContained; }
+
 // What is silent behind a broken link may well be up.
 void DoubtWhatIsBehindLink(Report& report, Bearing bearing, const std::string& site) {
   for (Forecast& forecast : report.forecasts)
     if (forecast.site == site && forecast.healthy.IsNo()) forecast.healthy = Tri();
-  if (report.forecasts.empty() || (bearing != Bearing::kDown && bearing != Bearing::kContained)) return;
+  if (report.forecasts.empty() || !DependsOnSite(bearing)) return;
   report.now = {};
   report.now.title = "The state of " + ServiceLabel(report.forecasts.at(0)) + " cannot be seen from here";
 }
@@ -251,6 +253,7 @@ SiteSummary SummarizeSites(std::vector<Reporter>& reporters) {
         if (failure.extent == FailureExtent::kLink) DoubtWhatIsBehindLink(report, bearing, failure.site);
         if (bearing != Bearing::kOwnFault) summary.details.insert(&report);
       }
+    if (failure.extent == FailureExtent::kSite && failure.up.IsNo()) summary.lost_sites.insert(failure.site);
     ReportCard& card = summary.cards.emplace_back(CardOfFailure(failure, consequences));
     if (!consequences.failed_elsewhere.empty())
       card.rows.emplace_back("Also not healthy", ListOf(consequences.failed_elsewhere) + ".");
@@ -258,4 +261,16 @@ SiteSummary SummarizeSites(std::vector<Reporter>& reporters) {
   std::stable_partition(summary.cards.begin(), summary.cards.end(),
                         [](auto& card) { return card.grade == Grade::kDown; });
   return summary;
+}
+
+std::set<const Report*> ReportsBehindLinks(const std::vector<Reporter>& reporters) {
+  std::set<const Report*> reports;
+  for (const SiteFailure& failure : SiteFailuresOf(reporters)) {
+    if (failure.extent != FailureExtent::kLink) continue;
+    for (const Reporter& reporter : reporters)
+      for (const Report& report : reporter.reports)
+        if (report.now.grade != Grade::kGood && DependsOnSite(BearingOf(report, reporter, failure)))
+          reports.insert(&report);
+  }
+  return reports;
 }

@@ -204,6 +204,21 @@ TEST(Peers, PollEachOtherWithoutLoopsAndNotForVisitors) {
   EXPECT_LE(broken.connections(), polls + 2);  // Regular polls continue.
 }
 
+TEST(Peers, PassOnTheirOwnPeersToTheMap) {
+  Peer broken([](const Socket& s) { ReadRequest(s); });
+  const std::string to_broken = "http://127.0.0.1:" + std::to_string(broken.port());
+  Exporting exporter("targets: [a]\npeers: {urls: ['" + to_broken + "']}\n");
+  const PeerState peer = Parsed(Ask(exporter.port(), "/report?brief").body);
+  EXPECT_THAT(peer.response->silent_peers, testing::ElementsAre(to_broken));
+  EXPECT_THAT(Page({PeerReporting("dns", Grade::kGood, Grade::kGood, "1"), peer}), Not(HasSubstr("no impact")));
+}
+
+TEST(ServicePage, StaysPausedAfterItsRedirect) {
+  Exporting exporter("targets: [a]\n");
+  EXPECT_THAT(Ask(exporter.port(), "/service/?pause").head, HasSubstr("Location: ../service?pause"));
+  EXPECT_THAT(Ask(exporter.port(), "/service/").head, Not(HasSubstr("pause")));
+}
+
 TEST(PeerForecasts, IncludeNoPartsExceptBackupFolders) {
   Report report;
   report.forecasts = {{"backup", "orders", "part", "place disk"}, {"postgres", "orders", "part", "pg1"}};

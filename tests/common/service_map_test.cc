@@ -141,14 +141,6 @@ TEST(ServiceMap, GivesEachServiceItsOwnDowntimeAndLossOfData) {
                         "<b>down up to 4 s, loses up to 1 s of writes</b> <small>redis cache0</small>"));
 }
 
-TEST(ServiceMap, MarksASiteAsDownUnlessAnotherExporterSeesItUp) {
-  World world;
-  world.postgres.reports.front().forecasts.back().healthy = false;
-  EXPECT_THAT(world.Page("site-down"), HasSubstr("Site south is down</h3>"));
-  world.redis.reports.front().forecasts.back().healthy = true;
-  EXPECT_THAT(world.Page("site-disputed"), HasSubstr("<h3>Site south</h3>"));
-}
-
 TEST(ServiceMap, ShowsOnlyThePortOfAnAffectedServer) {
   World world;
   std::vector<Forecast>& redis = world.redis.reports.front().forecasts;

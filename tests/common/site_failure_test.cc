@@ -12,6 +12,7 @@
 #include "common/forecast/next_failure.h"
 #include "common/forecast/without.h"
 #include "common/pages/report_json.h"
+#include "common/pages/selection.h"
 #include "common/pages/service_page.h"
 #include "tests/support/files.h"
 
@@ -84,6 +85,13 @@ struct World {
     }
     Report report = ReportOf("postgres", "shop", parts, postgres);
     report.failed_machines = failed_machines;
+    if (postgres.grade != Grade::kDown) return report;
+    for (Forecast& forecast : report.forecasts) {
+      forecast.after = After::kDown;
+      forecast.why = "The cluster is down already.";
+      forecast.within_objectives = false;
+      forecast.preconditions = {{"leader", false, forecast.why}};
+    }
     return report;
   }
 
@@ -118,6 +126,16 @@ struct World {
     const bool responds = At(site).exporters_respond;
     return {"http://" + kAddresses.at(site) + ":1/" + program, std::make_shared<PeerReports>(std::move(response)),
             responds ? kNow : kNow - silent_seconds, responds ? "" : "timed out"};
+  }
+
+  // What sentinelctl whatif answers on the cloud site.
+  Selection WhatIf(const std::string& name) const {
+    Snapshot snapshot;
+    for (const PeerState& peer :
+         {Peer(kCloud, "postgres-ha-exporter", Postgres()), Peer(kCloud, "redis-sentinel-exporter", Redis(kCloud)),
+          Peer(kCloud, "site-probe-exporter", Probe())})
+      AddReports(peer.url, *peer.response, snapshot);
+    return SelectForecasts(PlacedSnapshot(std::move(snapshot)), name);
   }
 
   // MAP_PAGES names a directory in which the pages are kept, to look at them.
@@ -203,8 +221,18 @@ TEST(SiteFailure, ABrokenLinkIsTheOnlyCardAndNoOutage) {
                                                          HasSubstr("do not promote"), HasSubstr("card warn"))));
   const std::string page = world.Page();
   EXPECT_THAT(page, HasSubstr("The state of postgres shop cannot be seen from here"));
-  for (const char* wrong : {"shop is down", "can be promoted", "Promote that", "not healthy"})
+  for (const char* wrong :
+       {"shop is down", "can be promoted", "Promote that", "not healthy", "down already", "DOWN</b>"})
     EXPECT_THAT(page, Not(HasSubstr(wrong)));
+}
+
+TEST(SiteFailure, WhatIfIsUnknownBehindABrokenLinkButNoForALostSite) {
+  for (const auto& [site, address] : kAddresses)
+    for (const std::string& name : {site, address}) {
+      EXPECT_TRUE(IsSafe(BrokenLink().WhatIf(name)).IsUnknown()) << name;
+      EXPECT_TRUE(IsSafe(LostSite(false).WhatIf(name)).IsNo()) << name;
+    }
+  EXPECT_THAT(LostSite(false).Page(), HasSubstr("down already"));
 }
 
 TEST(SiteFailure, TheLeadersSiteSeesTheBrokenLinkToo) {
@@ -257,6 +285,7 @@ TEST(SiteFailure, ALostSiteIsTheOnlyCardAndNamesThePromotionAfterItsCheck) {
     EXPECT_THAT(cards.at(0), HasSubstr("cloud/pg: this member can be promoted manually (nothing would be lost)."));
     EXPECT_THAT(cards.at(0), HasSubstr("Wait for the DNS provider."));
     EXPECT_THAT(world.Page(), Not(HasSubstr("Start the master")));
+    EXPECT_THAT(world.Page(), AllOf(HasSubstr("Site on-premise is down</h3>"), HasSubstr("<h3>Site cloud</h3>")));
   }
 }
 
@@ -275,6 +304,7 @@ TEST(SiteFailure, ASiteWhoseDatabaseRespondsIsNotLost) {
   world.home.serves = world.home.check_responds = false;
   world.probe = LostSite(true).probe;
   EXPECT_THAT(CardsOf(world), testing::ElementsAre(HasSubstr("Status page of site-probe-exporter")));
+  EXPECT_THAT(world.Page(), HasSubstr("<h3>Site on-premise</h3>"));
 }
 
 TEST(SiteFailure, ALostStandbySiteIsNoOutage) {

@@ -32,6 +32,7 @@ struct World {
       if (declares_machines)
         for (auto& [machine, site] : kSites) peer.declared_machines.push_back({machine, site, {}, machine});
     }
+    peers_of_peers.resize(peers.size());
   }
 
   unsigned Any(unsigned count) { return random() % count; }
@@ -64,6 +65,30 @@ struct World {
     return report;
   }
 
+  // Each exporter but the first may list one that the page does not.
+  void AddPeersOfPeers() {
+    for (std::size_t i = 1; i < peers.size(); ++i) {
+      if (Any(2) > 0) continue;
+      PeerState far{"http://far" + std::to_string(i)};
+      Report report = AnyReport("redis");
+      for (Forecast& forecast : report.forecasts) forecast.scope = "far";
+      if (Any(3) > 0) far.response = std::make_shared<PeerReports>(PeerReports{"far", "far", "far", {report}});
+      const PeerReports passed_on = ReadReportJson(ReportJson({}, {}, kNow, {far})).value();
+      peers.at(i).peer_forecasts = passed_on.peer_forecasts;
+      peers.at(i).silent_peers = passed_on.silent_peers;
+      peers_of_peers.at(i) = {far};
+    }
+  }
+
+  // Of a silent exporter, only its own services are remembered, and not those of its peers.
+  bool IsRemembered(const std::vector<State>& states) const {
+    for (std::size_t i = 0; i < states.size(); ++i) {
+      const bool is_lost = states.at(i) == State::kSilent && !peers.at(i).peer_forecasts.empty();
+      if (is_lost || states.at(i) == State::kNeverResponded) return false;
+    }
+    return true;
+  }
+
   // The first exporter serves the page, so it always responds.
   std::vector<PeerState> Polled(const std::vector<State>& states) const {
     std::vector<PeerState> polled;
@@ -93,17 +118,19 @@ struct World {
         snapshot.gaps.push_back("refused");
         continue;
       }
-      const std::vector<PeerState> polled = i == 0 ? Polled(states) : std::vector<PeerState>();
+      const std::vector<PeerState> polled = i == 0 ? Polled(states) : peers_of_peers.at(i);
       DeclareMachines(peer.declared_machines);
       AddReports(peer.id, ReadReportJson(ReportJson(peer.reports, {peer.program}, kNow, polled)).value(), snapshot);
     }
     DeclareMachines({});
     AddServicesOfPeers(snapshot);
+    for (const std::string& url : snapshot.silent_peers) snapshot.gaps.push_back(url + " has not responded yet");
     return PlacedSnapshot(std::move(snapshot));
   }
 
   std::mt19937 random;
   std::vector<PeerReports> peers;
+  std::vector<std::vector<PeerState>> peers_of_peers;
 };
 
 // Returns "" if the page lacks `anchor`.
@@ -152,8 +179,9 @@ void ExpectAgreement(const std::string& impact, const Selection& selection) {
 
 TEST(MapAndWhatIf, AgreeAndAreNeverReassuredBySilence) {
   std::map<Result, int> results;
-  for (unsigned seed = 0; seed < 200 && !HasFailure(); ++seed) {
+  for (unsigned seed = 0; seed < 300 && !HasFailure(); ++seed) {
     World world(seed);
+    if (seed >= 200) world.AddPeersOfPeers();
     std::vector<State> states(world.peers.size(), State::kResponds);
     std::string before;
     // The peers fall silent one after the other.
@@ -161,14 +189,15 @@ TEST(MapAndWhatIf, AgreeAndAreNeverReassuredBySilence) {
       if (silent > 0) states.at(1 + (seed + silent) % 3) = world.Any(3) > 0 ? State::kSilent : State::kNeverResponded;
       const std::string page = world.Page(states);
       const PlacedSnapshot snapshot = world.Queried(states);
-      const bool remembers_all = std::ranges::count(states, State::kNeverResponded) == 0;
+      const bool remembers_all = world.IsRemembered(states);
       for (const std::string name : {"192.0.2.1", "192.0.2.2", "192.0.2.3", "north", "south"}) {
         SCOPED_TRACE("seed " + std::to_string(seed) + ", " + std::to_string(silent) + " silent, " + name);
         const Selection selection = SelectForecasts(snapshot, name);
         const std::string impact = ImpactOnMap(page, name);
         ++results[ResultOf(selection)];
         EXPECT_EQ(impact, ImpactInTable(page, name));
-        EXPECT_EQ(impact.empty(), selection.forecasts.empty());
+        // The map has no box for a machine that only the peer of a peer knows.
+        EXPECT_EQ(impact.empty(), std::ranges::all_of(selection.forecasts, [](auto& f) { return f.scope == "far"; }));
         if (!impact.empty()) ExpectAgreement(impact, selection);
         if (silent == 0) continue;
         EXPECT_NE(ResultOf(selection), Result::kYes);
