@@ -620,6 +620,9 @@ def manual_queue_drains_beside_full_cache(trial: Trial) -> None:
 @TABLE.add
 def manual_sessions_expire_beside_full_cache(trial: Trial) -> None:
     server = beside_full_cache(trial, "volatile-lru")
+    # Redis counts idle time in seconds, and would evict the sessions if the cache were as young as they are.
+    idle_seconds = "return redis.call('OBJECT', 'IDLETIME', redis.call('RANDOMKEY'))"
+    until("the cache has aged", lambda: ask_in(server, CACHE, "EVAL", idle_seconds, 0) >= 3, 30)
     fill(server, keys=1000, expires=True)
     repeat(lambda: ask(server, "TOUCH", *(f"key {number + 1}" for number in range(1000))), pause=1)
     keep_caching(server, CACHE, 1_000_000, 50)
@@ -627,7 +630,8 @@ def manual_sessions_expire_beside_full_cache(trial: Trial) -> None:
     ask(server, "EVAL", "for i = 1, 900 do redis.call('PEXPIRE', 'key ' .. i, i * 20) end", 0)
     trial.allowed.add(TICKET)  # It comes only if Redis has evicted as many keys in the same polls.
     trial.tolerate(120)
-    assert ask(server, "DBSIZE") == 100 and PAGE not in trial.alerts()
+    assert ask(server, "DBSIZE") == 100, "Redis has evicted the sessions"
+    assert PAGE not in trial.alerts()
 
 
 @TABLE.add
