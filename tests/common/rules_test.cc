@@ -257,7 +257,8 @@ TEST(Rules, OnlyWhoKeepsAPaceRests) {
   const std::set<std::string> may = {"common/app/check.cc", "common/app/running.cc", "common/net/net.cc",
                                      "exporters/backup-status/eyes/bucket.cc", "exporters/backup-status/eyes/command.cc",
                                      "exporters/backup-status/eyes/read_whole.cc",
-                                     "exporters/pihole/eyes/dns_eye.cc", "exporters/sentinelctl/live/live_commands.cc"};
+                                     "exporters/pihole/eyes/dns_eye.cc", "exporters/postgres-ha/probe/custom_queries.cc",
+                                     "exporters/sentinelctl/live/live_commands.cc"};
   for (auto& source : All())
     for (auto& line : source.lines) {
       const bool rests = line.find(".Sleep()") != line.npos || line.find(" Wait(-1") != line.npos;
