@@ -171,10 +171,10 @@ checks(dashboards_demo release COMMAND ${tests}/dashboards/demo_test ${PROJECT_B
 set_tests_properties(dashboards_demo PROPERTIES RUN_SERIAL ON TIMEOUT 1800)
 checks(entry_point basic COMMAND ${tests}/packaging/entry_point_test)
 checks(install packaging CMakeLists.txt COMMAND ${tests}/packaging/install_test ${PROJECT_BINARY_DIR})
-checks(quickstart servers packaging/QUICKSTART.md alerts/src/insertion.py alerts/src/patching.py alerts/src/wiring.py
-  packaging/README.md tests/packaging/quickstart_test
+checks(quickstart servers packaging/QUICKSTART.md alerts/src/rule_installer/insertion.py alerts/src/rule_installer/patching.py
+  alerts/src/rule_installer/wiring.py packaging/README.md tests/packaging/quickstart_test
   COMMAND ${tests}/packaging/quickstart_test ${PROJECT_BINARY_DIR})
-checks(planned_work servers alerts/README.md alerts/src/wiring.py tests/packaging/docs/planned_work
+checks(planned_work servers alerts/README.md alerts/src/rule_installer/wiring.py tests/packaging/docs/planned_work
   COMMAND ${tests}/packaging/docs/planned_work ${PROJECT_BINARY_DIR} PROPERTIES COST 400 PROCESSORS ${lab_slots})
 checks(demo servers packaging/demo packaging/demo.d COMMAND ${tests}/packaging/demo_test ${PROJECT_BINARY_DIR})
 checks(demo_all release COMMAND ${tests}/packaging/demo_test ${PROJECT_BINARY_DIR} --all)
@@ -258,11 +258,11 @@ foreach(incident down lost)
     COMMAND ${tests}/packaging/compose/two-sites/run ${incident})
 endforeach()
 checks(sites_faults servers tests/packaging/compose/two-sites COMMAND ${tests}/packaging/compose/two-sites/faults)
-checks(sites_ended_pages servers packaging/compose alerts/src/wiring.py tests/packaging/compose/two-sites
+checks(sites_ended_pages servers packaging/compose alerts/src/rule_installer/wiring.py tests/packaging/compose/two-sites
   COMMAND ${tests}/packaging/compose/two-sites/ended-pages)
-checks(sites_returning_link servers packaging/compose alerts/src/wiring.py tests/packaging/compose/two-sites
+checks(sites_returning_link servers packaging/compose alerts/src/rule_installer/wiring.py tests/packaging/compose/two-sites
   COMMAND ${tests}/packaging/compose/two-sites/returning-link)
-checks(sites_restarts servers packaging/compose alerts/src/wiring.py tests/packaging/compose/two-sites
+checks(sites_restarts servers packaging/compose alerts/src/rule_installer/wiring.py tests/packaging/compose/two-sites
   COMMAND ${tests}/packaging/compose/two-sites/restarts)
 checks(compose_firewall servers packaging/compose tests/packaging/compose/firewall_test COMMAND ${tests}/packaging/compose/firewall_test)
 checks(compose_example programs COMMAND ${tests}/packaging/compose/reference-design/example_test ${PROJECT_BINARY_DIR})

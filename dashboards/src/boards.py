@@ -9,11 +9,11 @@ from failover import failover
 from grafana import ENVIRONMENT, Json, constant, variable
 from layout import OF_DATABASES, Exporters
 from overview import overview
-from promql import one_line
-from rewrite import Rewriter
-from settings import EXPORTERS, Settings
+from rule_compiler.promql import one_line
+from rule_compiler.rewrite import Rewriter
+from rule_compiler.settings import EXPORTERS, Settings
+from rule_installer.suite import known
 from shorten import chosen_environments, shortened
-from suite import known
 
 
 def _adapted(value: Any, rewriter: Rewriter) -> Any:

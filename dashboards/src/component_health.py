@@ -6,7 +6,7 @@ from grafana import (BROKEN, CALM, DURATION, EVENT, GRAPH_STEPS, LEADS, ORANGE, 
 from layout import BACKUP_STATUS, OF_DATABASES, PIHOLE_EXPORTER, POSTGRES_HA, REDIS_SENTINEL, SITE_PROBE, Exporters, needing
 from queries import (CLUSTER, MASTER, SCOPE, ago, firing, fresh, last_backup_run, last_seen, now_or_unknown, once, pace,
                      pihole_states, rate_in_graph, watched, what)
-from rule import with_own
+from rule_compiler.rule import with_own
 from server_load import by_redis_node, dns_load, redis_load, sessions, usual_series
 from shared import ANNOTATIONS, LINKS, PIHOLE, STATE, VARIABLES, WIDE_SERVICE
 

@@ -7,7 +7,7 @@ from past import (changes, counted_despite_broken_link, downtime, elapsed, highe
                   of_changes, open_before_future)
 from queries import (DATABASES, DNS_ROUTES, PUBLIC, SCOPE, active, down_for, fresh, history, notable, once, rules_run, up, watched,
                      what)
-from rule import with_own
+from rule_compiler.rule import with_own
 from shared import ANNOTATIONS, HISTORY, LINKS, NOT_DOWN, SERVICE_NAMES, STATE, TO_COMPONENTS, UP_DOWN, VARIABLES
 
 KIND = words({"failover": ("failover", ORANGE), "switchover": ("switchover", BLUE), "unseen": ("unobserved", UNKNOWN)})

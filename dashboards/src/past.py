@@ -4,7 +4,7 @@ The range may end in the future, where Prometheus has no samples. It may also be
 $__interval, which grows with the range, and each step reads all samples since the previous one.
 """
 from queries import EXPORTER, SCOPE, SERVICE, fresh, once, rules_run
-from rule import with_own
+from rule_compiler.rule import with_own
 
 STEPS = "[$__range:$__interval]"
 IN_RANGE = ">= $__from / 1000"

@@ -6,8 +6,8 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from promql import Aggregation, Binary, Literal, Matcher, Node, Selector, Shifted, walk
-from rewrite import map_children
+from rule_compiler.promql import Aggregation, Binary, Literal, Matcher, Node, Selector, Shifted, walk
+from rule_compiler.rewrite import map_children
 
 NOT_RENAMED = Matcher("exported_service", "=", '""')
 

@@ -13,15 +13,15 @@ from typing import NamedTuple
 from rules import ALERTS
 
 sys.path.append(str(ALERTS / "src"))
-import holds  # noqa: E402
-import site_probe  # noqa: E402
-import suite  # noqa: E402
-from between_sites import behind_link, site_loss  # noqa: E402
-from groups import Compiler  # noqa: E402
-from promql import SET_OPERATORS, Binary, children, names_in, one_line, parse  # noqa: E402
-from rewrite import map_children  # noqa: E402
-from rule import Alert, Named, Threshold, Together  # noqa: E402
-from settings import Settings  # noqa: E402
+from rule_compiler import holds  # noqa: E402
+from rule_compiler.groups import Compiler  # noqa: E402
+from rule_compiler.promql import SET_OPERATORS, Binary, children, names_in, one_line, parse  # noqa: E402
+from rule_compiler.rewrite import map_children  # noqa: E402
+from rule_compiler.rule import Alert, Named, Threshold, Together  # noqa: E402
+from rule_compiler.settings import Settings  # noqa: E402
+from rule_installer import suite  # noqa: E402
+from rule_sources import site_probe  # noqa: E402
+from rule_sources.between_sites import behind_link, site_loss  # noqa: E402
 
 # These alerts judge the state of two sites. Everything else is derived from the source: see selected().
 ON_TWO_SITES = {"SiteLost", "SiteFailoverAwaited", "SiteLinkDown", "SitesDown", "SiteDown", "SiteStandbyNotReady", "SiteUnreachable",

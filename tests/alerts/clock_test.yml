@@ -1,5 +1,5 @@
 # The clocks of exporters are wrong, and nobody is paged for it, nor is an outage missed. Every file of rules has the
-# same expressions (alerts/src/common.py).
+# same expressions (alerts/src/rule_sources/common.py).
 rule_files: [../../alerts/redis-sentinel.yml]
 evaluation_interval: 15s
 tests:

@@ -5,7 +5,7 @@ from rules import ALERTS, groups_in
 from scrape_intervals import seconds
 
 sys.path.append(str(ALERTS / "src"))
-from promql import Selector, parse, walk  # noqa: E402
+from rule_compiler.promql import Selector, parse, walk  # noqa: E402
 
 
 def selectors_a_minute(files):

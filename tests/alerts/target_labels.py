@@ -14,8 +14,8 @@ import tempfile
 from rules import FAST_GO, ROOT
 
 sys.path.append(str(ROOT / "alerts/src"))
-import suite  # noqa: E402
-from settings import EXPORTERS, SettingsError, read_settings  # noqa: E402
+from rule_compiler.settings import EXPORTERS, SettingsError, read_settings  # noqa: E402
+from rule_installer import suite  # noqa: E402
 
 LABEL = re.compile(r'(\w+)=("(?:\\.|[^"\\])*")')
 

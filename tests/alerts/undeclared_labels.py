@@ -56,7 +56,7 @@ def unguarded_labels(catalogue: Catalogue) -> Iterator[str]:
                 if f"exported_{label}" not in re.findall(r"\w+", expression):
                     readers[label].add(name)
     for label, names in sorted(readers.items()):
-        yield f"a target label {label} would change {', '.join(sorted(names))}: read it with with_own() of alerts/src/rule.py"
+        yield f"a target label {label} would change {', '.join(sorted(names))}: read it with with_own() of alerts/src/rule_compiler/rule.py"
 
 
 def promtool_test(catalogue: Catalogue) -> dict[str, Any]:

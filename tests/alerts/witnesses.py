@@ -19,10 +19,10 @@ from rules import ALERTS, FAST_GO, HERE, alerts_in, as_strings, groups_in, reduc
 from scrape_intervals import at_other_pace, seconds
 
 sys.path.append(str(ALERTS / "src"))
-from groups import groups_of  # noqa: E402
-from output import rule_file  # noqa: E402
-from promql import Aggregation, Binary, Call, Selector, Shifted, one_line, parse  # noqa: E402
-from settings import Settings  # noqa: E402
+from rule_compiler.groups import groups_of  # noqa: E402
+from rule_compiler.output import rule_file  # noqa: E402
+from rule_compiler.promql import Aggregation, Binary, Call, Selector, Shifted, one_line, parse  # noqa: E402
+from rule_compiler.settings import Settings  # noqa: E402
 
 # Some clauses have no effect in the committed rules, so their tests need the rules for `prometheus_on_each_site`.
 ON_EACH_SITE = HERE / "prometheus_on_each_site.yml"

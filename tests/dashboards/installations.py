@@ -10,7 +10,7 @@ import viewer
 
 sys.path.append(str(structure.ROOT / "dashboards/src"))
 from boards import chart_layouts, dashboard_files  # noqa: E402
-from settings import EXPORTERS, Settings  # noqa: E402
+from rule_compiler.settings import EXPORTERS, Settings  # noqa: E402
 
 FIRST_SCREEN_ROWS = 24  # A window with a height of 1080 pixels shows so many rows of the grid.
 SUBSETS = [names for count in range(1, len(EXPORTERS) + 1) for names in itertools.combinations(EXPORTERS, count)]

@@ -14,7 +14,7 @@ sys.path.insert(0, str(ROOT / "tests/alerts"))
 from rules import metrics_of  # noqa: E402
 
 sys.path.append(str(ROOT / "alerts/src"))
-from promql import Aggregation, Binary, Call, Literal, Selector, Shifted, parse, walk  # noqa: E402
+from rule_compiler.promql import Aggregation, Binary, Call, Literal, Selector, Shifted, parse, walk  # noqa: E402
 
 # The alerts link to these, and to the variable `scope`.
 UIDS = ["sentinel-ha-overview", "sentinel-failover", "sentinel-component-health"]

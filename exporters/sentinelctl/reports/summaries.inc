@@ -1,4 +1,4 @@
-// Written by alerts/src/generate. Change the alert's summary or alerts/src/report_summaries.py instead.
+// Written by alerts/src/generate. Change the alert's summary or alerts/src/rule_sources/report_summaries.py instead.
 constexpr PlainSummary kSummariesWithoutAge[] = {
     {"BackupDrillOverdue", "a successful drill is overdue", AlertValue::kAny},
     {"NobodyLooking", "the state of the service is unknown", AlertValue::kAny},

@@ -14,7 +14,7 @@ from env import EXAMPLE, SWITCHES, Env, Refusal, read_template
 GENERATOR = EXAMPLE / "../../alerts/src"
 sys.path.append(str(GENERATOR))
 
-from insertion import with_entries  # noqa: E402
+from rule_installer.insertion import with_entries  # noqa: E402
 
 # As the tunnel returns, the other host's alert can arrive before its Alertmanager's notification log, and would page again.
 # This host's own alert reports the same break, and fires until well after the Alertmanagers have reconnected.

@@ -4,12 +4,12 @@ import sys
 from typing import NamedTuple
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[3] / "alerts/src"))
-import suite  # noqa: E402
-from groups import Compiler  # noqa: E402
-from holds import with_beginnings  # noqa: E402
-from promql import one_line  # noqa: E402
-from rule import P0, P1, Alert, Named, Rule, RuleFile  # noqa: E402
-from settings import Settings  # noqa: E402
+from rule_compiler.groups import Compiler  # noqa: E402
+from rule_compiler.holds import with_beginnings  # noqa: E402
+from rule_compiler.promql import one_line  # noqa: E402
+from rule_compiler.rule import P0, P1, Alert, Named, Rule, RuleFile  # noqa: E402
+from rule_compiler.settings import Settings  # noqa: E402
+from rule_installer import suite  # noqa: E402
 
 # With a Prometheus on each site, one that has lost its own network holds alerts back, too.
 SETTINGS = Settings(thresholds={"site:other_prometheus_servers": 1})

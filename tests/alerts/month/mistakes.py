@@ -54,7 +54,7 @@ MISTAKES = (
 
 
 def with_mistake(rules: list, mistake: Mistake) -> list:
-    """Returns the rules of alerts/src/month.py with the mistake applied. Line breaks in the rules do not affect the
+    """Returns the rules of alerts/src/rule_sources/month.py with the mistake applied. Line breaks in the rules do not affect the
     match."""
     old = r"\s*".join(re.escape(word) for word in re.findall(r"\w+|[^\w\s]", mistake.old))
     changed = [dataclasses.replace(rule, expr=re.sub(old, lambda _: mistake.new, rule.expr))

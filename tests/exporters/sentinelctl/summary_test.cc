@@ -183,7 +183,8 @@ std::vector<std::pair<std::string, std::string>> ShippedSummaries() {
 TEST(Summary, NoAlertOfTheSuiteIsCutOffInMidSentence) {
   for (const auto& [name, summary] : ShippedSummaries()) {
     const bool has_row = !Worded(name, {}, "").empty();
-    EXPECT_TRUE(has_row || HasPlainBeginning(summary)) << name << " belongs in alerts/src/report_summaries.py";
+    EXPECT_TRUE(has_row || HasPlainBeginning(summary))
+        << name << " belongs in alerts/src/rule_sources/report_summaries.py";
   }
 }
 

@@ -33,7 +33,7 @@ DOWNTIME_WINDOW_SECONDS = 600
 SHORTEST_OUTAGE_SECONDS = 1  # A shorter pause of the client may be its own.
 EVALUATION_SECONDS = 15
 QUICK_HOLD_SECONDS = 20  # It spans an evaluation of the rules.
-# With the label target_site, these are held by the keep_firing_for of SiteDown (alerts/src/lost_site.py).
+# With the label target_site, these are held by the keep_firing_for of SiteDown (alerts/src/rule_sources/lost_site.py).
 ALERTS_WITH_SITE_DOWN = ("PostgresPromoteByHand", "RedisNoMaster")
 LONGEST_FOR_SECONDS = 1800
 TICKET_DELAY_SECONDS = 45  # Tickets are evaluated up to so much later than pages.

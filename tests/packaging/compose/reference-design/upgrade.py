@@ -22,6 +22,8 @@ class ReleasedSite(Site):
         folder = self.home / "release"
         folder.mkdir()
         execute(["bash", "-o", "pipefail", "-c", f"git -C '{ROOT}' archive {RELEASE}:packaging/compose | tar -x -C '{folder}'"])
+        # The released example runs beside today's alerts/src, where this module is in a package.
+        replace_in(folder / "setup/monitoring.py", "from insertion import", "from rule_installer.insertion import")
         return folder
 
     def pull(self, **values):

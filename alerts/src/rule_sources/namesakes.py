@@ -1,0 +1,24 @@
+"""Exporters may use one name for different targets. `apart` of rewrite.py keeps those from overruling each other."""
+from rule_compiler.dates import firing
+
+# The exporters that poll only their own machine, where nothing responds. A target is `NAME/ADDRESS`, or `NAME//SOCKET`.
+ONLY_DEAD_LOCAL_SERVERS = """(
+    count by (job, instance) (sentinel_exporter_collector_success{target=~".*/(127[.].*|localhost:.*|.::1.:.*|/.*)"} == 0)
+    == count by (job, instance) (sentinel_exporter_collector_success))"""
+
+
+def overruled_without_proof(service: str, label: str) -> str:
+    """The names whose service is up for one exporter, while another has a dead server, which cannot show that it is a different one.
+    Either that server is on the exporter's own machine, so that no broken path explains the difference, or the conflict is known."""
+    up = f'ha_service_up{{service="{service}"}}'
+    return f"""
+        group by ({label}) (label_join((
+          ha_look_interval_seconds{{service="{service}"}} unless {up} == 1 and on (job, instance) {ONLY_DEAD_LOCAL_SERVERS}
+          or {up} == 0 and on (scope) label_join({firing("ServiceNameConflict")}, "scope", "", "{label}")
+        ) and on (scope) {up} == 1, "{label}", "", "scope"))"""
+
+
+def seen_by(failing: str, healthy: str, arguments: str = "") -> str:
+    """The end of a summary: the exporter that sees the fault, if another one has a healthy namesake. Both queries take the arguments."""
+    query = " ".join(filter(None, (f'printf "group by (instance) ({failing} and on () {healthy})"', arguments, arguments)))
+    return "{{ with " + query + ' | query | sortByLabel "instance" }}; seen by {{ first . | label "instance" }}{{ end }}'
