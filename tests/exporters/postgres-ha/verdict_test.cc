@@ -47,7 +47,6 @@ struct Recorded {
   double seconds;
   const char *kind, *from, *to;  // of the failover; "" for none
   const char* incident;
-  double split_brain_seconds;
 };
 
 class RecordedTest : public testing::TestWithParam<Recorded> {};
@@ -77,13 +76,13 @@ TEST_P(RecordedTest, GivesTheRecordedKindAndDuration) {
 
 INSTANTIATE_TEST_SUITE_P(
     Timelines, RecordedTest,
-    testing::Values(Recorded{"sw1", 1, 1.4, "switchover", "pg1", "pg2", "", 0},
-                    Recorded{"ka1", 1, 23.2, "failover", "pg2", "pg1", "", 0},
-                    Recorded{"kl1", 1, 24.6, "failover", "pg1", "pg2", "", 0},
-                    Recorded{"idle1", 1, 21.3, "failover", "pg2", "pg1", "", 0},
-                    Recorded{"kp1", 1, 11.0, "", "", "", "in_place_recovery", 0},
-                    Recorded{"spat1", 0, 0, "", "", "", "timeline_regression", 11.4},
-                    Recorded{"site", 1, 9.4, "failover", "pg1", "pgc1", "", 58}),
+    testing::Values(Recorded{"sw1", 1, 1.4, "switchover", "pg1", "pg2", ""},
+                    Recorded{"ka1", 1, 23.2, "failover", "pg2", "pg1", ""},
+                    Recorded{"kl1", 1, 24.6, "failover", "pg1", "pg2", ""},
+                    Recorded{"idle1", 1, 21.3, "failover", "pg2", "pg1", ""},
+                    Recorded{"kp1", 1, 11.0, "", "", "", "in_place_recovery"},
+                    Recorded{"spat1", 0, 0, "", "", "", "timeline_regression"},
+                    Recorded{"site", 1, 9.4, "failover", "pg1", "pgc1", ""}),
     [](auto& p) { return std::string(p.param.timeline); });
 
 TEST(Verdict, RecordedSplitBrainsAreCounted) {

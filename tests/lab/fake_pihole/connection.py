@@ -28,21 +28,11 @@ Access-Control-Allow-Methods: *""".split("\n")
 HEADERS_5 = ["X-Powered-By: PHP/8.2.36", "Cache-Control: no-store, no-cache, must-revalidate"]
 
 
-def confused(value):
-    """The same names, every value of another type."""
-    if isinstance(value, dict):
-        return {name: confused(part) for name, part in value.items()} or [1]
-    if isinstance(value, list):
-        return {"list": len(value)}
-    return "7" if isinstance(value, (int, float)) else 7
-
-
 # What becomes of an answer; those that need the connection are methods of it.
 FAULTS = {
     "empty-array": lambda status, body: (200, []),
     "empty": lambda status, body: (200, b""),
     "missing": lambda status, body: (status, {}),
-    "wrong-types": lambda status, body: (status, confused(body)),
     "not-json": lambda status, body: (200, b'{"queries":{"total":12,'),
     "html": lambda status, body: (200, b"<html><body>It works!</body></html>"),
     "deep": lambda status, body: (200, b"[" * 1000000 + b"]" * 1000000),

@@ -5,7 +5,7 @@ import struct
 TYPES = {"A": 1, "NS": 2, "CNAME": 5, "SOA": 6, "PTR": 12, "MX": 15, "TXT": 16, "AAAA": 28,
          "SRV": 33, "SVCB": 64, "HTTPS": 65, "ANY": 255}
 TYPE_NAMES = {number: name for name, number in TYPES.items()}
-IN, CHAOS = 1, 3
+CHAOS = 3
 RCODES = {"NOERROR": 0, "FORMERR": 1, "SERVFAIL": 2, "NXDOMAIN": 3, "NOTIMP": 4, "REFUSED": 5}
 OPT, EDE_OPTION = 41, 15
 STALE, NOT_READY, BLOCKED = 3, 14, 15  # Extended errors: info codes.

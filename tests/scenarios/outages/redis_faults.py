@@ -10,7 +10,6 @@ SERVICE = {"service": "redis", "scope": "mymaster"}
 SCOPE = {"master_name": "mymaster"}
 MID_ERROR_S, SPLIT_ERROR_S, WRITES_ERROR = 0.5, 0.5, 0.03
 ONE_LOOK_S = 0.2       # of the fast pace
-SYMMETRIC = ("redis-kill", "redis-hang", "redis-cut")
 BEGIN = {"redis-kill": "kill", "redis-hang": "stop", "redis-cut": "cut"}
 END = {"redis-kill": "start", "redis-hang": "cont", "redis-cut": "heal"}
 DOWN_S = 8.0           # after the failover, before the old master comes back
