@@ -112,6 +112,16 @@ Page ReadPage(std::string body) {
   return page;
 }
 
+std::set<std::string> Shapes(const Page& page) {
+  std::set<std::string> shapes;
+  for (auto& sample : page.samples) {
+    std::string keys;
+    for (auto& [key, value] : sample.labels) keys += (keys.empty() ? "" : ",") + key;
+    shapes.insert(sample.name + "{" + keys + "}");
+  }
+  return shapes;
+}
+
 Page Fetch(int port, const std::string& path, const Deadline& deadline,
            const std::string& headers) {
   Page page;

@@ -1,6 +1,7 @@
 #pragma once
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -36,6 +37,9 @@ struct Page {
 
 // The page whose text is `body`.
 Page ReadPage(std::string body);
+
+// Returns the name and label keys of every series, such as "pihole_state{pihole,state}".
+std::set<std::string> Shapes(const Page& page);
 
 // GET on 127.0.0.1 over a new connection; `code` 0 when there is no whole answer by the deadline.
 Page Fetch(int port, const std::string& path, const Deadline& deadline,

@@ -19,10 +19,6 @@ absl::StatusOr<PiholesOptions> Read(const std::string& text) {
   return ReadPiholes(fields);
 }
 
-std::string TextOf(const std::string& file) {
-  return SourceText(file);
-}
-
 // A file with a password, as set-ups have one.
 std::string PasswordFile() {
   static const TemporaryDirectory directory;
@@ -67,7 +63,7 @@ TEST(PiholeConfig, WithoutAFileIsThePiholeOnThisHost) {
 
 TEST(PiholeConfig, EveryKeyCounts) {
   const std::string file = PasswordFile();
-  auto all = Read(TextOf("tests/exporters/pihole/config/everything.good.yml"));
+  auto all = Read(SourceText("tests/exporters/pihole/config/everything.good.yml"));
   ASSERT_TRUE(all.ok()) << all.status();
   ASSERT_EQ(all->piholes.size(), 4u);
   const PiholeOptions &one = all->piholes[0], &two = all->piholes[1];
@@ -109,7 +105,7 @@ TEST(PiholeConfig, EveryKeyCounts) {
 
 TEST(PiholeConfig, ProbesOfTheList) {
   PasswordFile();
-  auto all = Read(TextOf("tests/exporters/pihole/config/everything.good.yml"));
+  auto all = Read(SourceText("tests/exporters/pihole/config/everything.good.yml"));
   ASSERT_TRUE(all.ok()) << all.status();
   ASSERT_EQ(all->probes.size(), 7u);
   const ProbeOptions &resolve = all->probes[0], &blocked = all->probes[1], &nas = all->probes[3];

@@ -18,10 +18,6 @@ absl::StatusOr<std::vector<DeploymentConfig>> Read(const std::string& text) {
   return ReadDeployments(fields);
 }
 
-std::string TextOf(const std::string& file) {
-  return SourceText(file);
-}
-
 // A file with a password, as deployments have one.
 std::string PasswordFile() {
   static const TemporaryDirectory directory;
@@ -61,7 +57,7 @@ TEST(RedisConfig, WithoutAFileIsTheLocalSentinel) {
 
 TEST(RedisConfig, EveryKeyCounts) {
   const std::string file = PasswordFile();
-  auto all = Read(TextOf("tests/exporters/redis-sentinel/config/everything.good.yml"));
+  auto all = Read(SourceText("tests/exporters/redis-sentinel/config/everything.good.yml"));
   ASSERT_TRUE(all.ok()) << all.status();
   ASSERT_EQ(all->size(), 4u);
   EXPECT_EQ(all->at(3).drop_in_timeout, 3s);

@@ -1,16 +1,12 @@
 #include "exporters/redis-sentinel/resp.h"
 
-#include "tests/support/files.h"
+#include "tests/exporters/redis-sentinel/recorded.h"
 
 #include <filesystem>
 
 #include <gtest/gtest.h>
 
 namespace resp_test {
-
-std::string Recorded(const std::string& name) {
-  return SourceText("tests/exporters/redis-sentinel/fixtures/" + name);
-}
 
 // All replies in `bytes`, fed `step` at a time; the error that ended it, if any.
 struct Outcome {
@@ -73,7 +69,7 @@ TEST(Resp, ReadsEveryType) {
 // One server's answers to INFO, SENTINEL MASTERS, REPLICAS, SENTINELS, CKQUORUM and an error.
 TEST(Resp, ReadsWhatServersAnsweredHoweverItComes) {
   for (std::string server : {"redis7.0", "redis8.0", "valkey8.1"}) {
-    std::string bytes = Recorded(server + ".resp");
+    std::string bytes = RecordedFile(server + ".resp");
     ASSERT_FALSE(bytes.empty()) << server;
     auto whole = ReadAll(bytes, bytes.size());
     EXPECT_TRUE(whole.end.ok()) << whole.end;

@@ -6,6 +6,7 @@
 #include <set>
 
 #include "tests/exporters/pihole/lab/program.h"
+#include "tests/support/clean_page.h"
 #include "tests/support/loopback.h"
 #include "tests/support/sanitizer.h"
 
@@ -243,21 +244,6 @@ TEST_F(PiholeStatesLab, FiftyMillisecondsMoreChangeNothingOnThePage) {
   EXPECT_GT(PartTimes(program.Scrape())["history"], before.at("history") + 10);
 }
 
-std::string TextOf(const std::string& path) {
-  return SourceText(path);
-}
-
-// Name and label keys of every series: "pihole_state{pihole,state}".
-std::set<std::string> Shapes(const Page& page) {
-  std::set<std::string> shapes;
-  for (auto& sample : page.samples) {
-    std::string keys;
-    for (auto& [key, value] : sample.labels) keys += (keys.empty() ? "" : ",") + key;
-    shapes.insert(sample.name + "{" + keys + "}");
-  }
-  return shapes;
-}
-
 TEST_F(PiholeStatesLab, TheLivePageIsCleanAndHasOnlyWhatIsOnTheGoldenOne) {
   FakePihole fake(R"({"password": "secret"})"), other(R"({"password": "secret"})");
   PiholeProgram program("piholes:\n" + EntryOf("pi", fake) + EntryOf("other", other) + kPaces);
@@ -266,17 +252,11 @@ TEST_F(PiholeStatesLab, TheLivePageIsCleanAndHasOnlyWhatIsOnTheGoldenOne) {
     return p.Has("pihole_config_drift_items") && p.Has("pihole_upstream_sent_total") &&
            p.Has("pihole_database_size_bytes");
   });
-  auto golden = Shapes(ReadPage(TextOf("tests/exporters/pihole/golden.prom")));
+  auto golden = Shapes(ReadPage(SourceText("tests/exporters/pihole/golden.prom")));
   ASSERT_GT(golden.size(), 80u);
   for (auto& shape : Shapes(page))
     EXPECT_TRUE(golden.count(shape)) << "only on the live page: " << shape;
-  EXPECT_TRUE(page.broken.empty() && page.duplicates.empty());
-  TemporaryDirectory directory;
-  WriteText(directory / "page", page.body);
-  auto said = RunCommand({"sh", "-c", "promtool check metrics <" + (directory / "page")},
-                         Deadline::In(20s));
-  EXPECT_EQ(said.code, 0) << said.output;
-  EXPECT_EQ(said.output, "");
+  ExpectCleanPage(page);
 }
 
 // A real DNS server without an API: the probes alone.

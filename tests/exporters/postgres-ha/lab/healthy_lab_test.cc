@@ -1,9 +1,9 @@
 // All is well: what stands on the page, what it costs the servers, and which rights it takes.
 #include <gtest/gtest.h>
-#include <fstream>
 
 #include "common/json.h"
 #include "tests/exporters/postgres-ha/lab/exporter.h"
+#include "tests/support/clean_page.h"
 
 using namespace std::chrono_literals;
 
@@ -159,14 +159,7 @@ TEST_F(HealthyLab, ClocksOfOneMachineAreOne) {
 
 TEST_F(HealthyLab, ThePageIsClean) {
   Exporter exporter(TwoSites());
-  Page page = exporter.AwaitHealthy();
-  EXPECT_TRUE(page.broken.empty()) << page.broken[0];
-  EXPECT_TRUE(page.duplicates.empty()) << page.duplicates[0];
-  std::string file = lab.directory() + "/page";
-  std::ofstream(file) << page.body;
-  auto verdict = RunCommand({"sh", "-c", "promtool check metrics <" + file}, Deadline::In(20s));
-  EXPECT_EQ(verdict.code, 0) << verdict.output;
-  EXPECT_EQ(verdict.output, "");
+  ExpectCleanPage(exporter.AwaitHealthy());
 }
 
 // Prometheus itself, which asks for OpenMetrics, takes every sample.

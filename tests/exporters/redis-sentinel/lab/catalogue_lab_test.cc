@@ -10,21 +10,6 @@ namespace catalogue_lab_test {
 
 using RedisCatalogueLab = RedisLabTest;
 
-std::string TextOf(const std::string& path) {
-  return SourceText(path);
-}
-
-// Name and label keys of every series: "redis_sentinel_node_keys{db,node}".
-std::set<std::string> Shapes(const Page& page) {
-  std::set<std::string> shapes;
-  for (auto& sample : page.samples) {
-    std::string keys;
-    for (auto& [key, value] : sample.labels) keys += (keys.empty() ? "" : ",") + key;
-    shapes.insert(sample.name + "{" + keys + "}");
-  }
-  return shapes;
-}
-
 bool StartsWithAny(const std::string& text, const std::vector<std::string>& prefixes) {
   for (auto& prefix : prefixes)
     if (text.starts_with(prefix)) return true;
@@ -43,7 +28,7 @@ const std::vector<std::string> kSometimes = {
     "sentinel_exporter_samples_dropped"};
 
 TEST_F(RedisCatalogueLab, TheLivePageHasTheShapeOfTheGoldenOne) {
-  auto golden = Shapes(ReadPage(TextOf("tests/exporters/redis-sentinel/golden.prom")));
+  auto golden = Shapes(ReadPage(SourceText("tests/exporters/redis-sentinel/golden.prom")));
   ASSERT_GT(golden.size(), 100u);
   RedisExporter exporter("s1", {"sites: [{name: here, networks: [127.0.0.0/8]}]", "persistence: any"});
   exporter.AwaitHealthy();
@@ -64,7 +49,7 @@ TEST_F(RedisCatalogueLab, TheProgramListsWhatIsDocumented) {
   auto listed = RunCommand({EXPORTER, "--list-metrics"}, Deadline::In(10s));
   EXPECT_EQ(listed.code, 0);
   EXPECT_EQ("# Metrics of redis-sentinel-exporter\n\n" + listed.output,
-            TextOf("exporters/redis-sentinel/METRICS.md"));
+            SourceText("exporters/redis-sentinel/METRICS.md"));
 }
 
 }  // namespace catalogue_lab_test

@@ -1,8 +1,8 @@
 // All is well: what is found from one Sentinel, what stands on the page, and which rights it takes.
 #include <gtest/gtest.h>
-#include <fstream>
 
 #include "tests/exporters/redis-sentinel/lab/lab.h"
+#include "tests/support/clean_page.h"
 
 using namespace std::chrono_literals;
 
@@ -69,14 +69,7 @@ TEST_F(RedisHealthyLab, KeysAreCounted) {
 
 TEST_F(RedisHealthyLab, ThePageIsClean) {
   RedisExporter exporter;
-  Page page = exporter.AwaitHealthy();
-  EXPECT_TRUE(page.broken.empty()) << page.broken[0];
-  EXPECT_TRUE(page.duplicates.empty()) << page.duplicates[0];
-  std::string file = lab.directory() + "/page";
-  std::ofstream(file) << page.body;
-  auto verdict = RunCommand({"sh", "-c", "promtool check metrics <" + file}, Deadline::In(20s));
-  EXPECT_EQ(verdict.code, 0) << verdict.output;
-  EXPECT_EQ(verdict.output, "");
+  ExpectCleanPage(exporter.AwaitHealthy());
 }
 
 // One connection to each node; to each Sentinel one to ask and one to listen.
