@@ -26,7 +26,7 @@ class FileNames {
     bool has_zone = false;            // The name states its offset from UTC.
   };
   std::optional<Match> Find(std::string_view name) const;
-  // Releases up to 0.7.0 kept the zones, and their names for databases remain in state files and in `transient`.
+  // Releases up to 0.7.0 kept the zones, and their names for databases remain in state files.
   enum Zones { kRemoveZones, kKeepZones };
   // Removes the digits of the time from `name`, and its zone. `after_time` receives the position in the result at which
   // a time of day may still follow, or npos.

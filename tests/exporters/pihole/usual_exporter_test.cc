@@ -68,7 +68,6 @@ TEST(PiholeDropIn, ObeysTimeoutTlsAndThePasswordFile) {
   EXPECT_EQ(Read(Values{{"SKIP_TLS_VERIFICATION", "false"}}).piholes.at(0).api.tls.verify, TlsOptions::Verify::kFull);
 }
 
-// Earlier releases ignored these variables.
 TEST(PiholeDropIn, StartsWithValuesThatDoNotFit) {
   for (const char* timeout : {"soon", "1h", "0s"})
     EXPECT_THAT(Read(Values{{"TIMEOUT", timeout}, {"PIHOLE_PASSWORD_FILE", "/missing"}}).usual.warnings,

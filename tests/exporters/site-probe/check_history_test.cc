@@ -133,7 +133,7 @@ TEST(CheckHistory, CoversTheOwnChecksOfASiteButNotTheBuiltInOnes) {
   EXPECT_EQ(report.events[0].runbook, "SiteDependencyDown");
 }
 
-// The rules and dashboards on services, also those of earlier releases, select by these series.
+// The rules and dashboards on services select by these series.
 TEST(CheckHistory, MakesNoServiceOfACheckAndLeavesTheSeriesAfterADay) {
   Sites sites(OptionsOf(kWeb));
   Poll(sites, 0, 60, 502);
