@@ -113,7 +113,7 @@ foreach(exporter ${EXPORTERS})
     exporter_package(${exporter} ${${exporter}_package})
   endif()
 endforeach()
-if(TARGET sentinelctl-exporter)
+if(TARGET sentinelctl)
   include(${packages}/tools.cmake)
 endif()
 install(FILES ${packages}/systemd/sentinel-wireguard.service ${packages}/systemd/sentinel-wireguard.timer

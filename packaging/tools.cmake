@@ -3,13 +3,13 @@
 
 execute_process(COMMAND sh -c "\"$0/man\" \"$0/$1\" | gzip -9n >$1.1.gz" ${packages} sentinel-backup-run
   WORKING_DIRECTORY ${PROJECT_BINARY_DIR})
-add_custom_command(TARGET sentinelctl-exporter POST_BUILD
+add_custom_command(TARGET sentinelctl POST_BUILD
   COMMAND ln -sf sentinelctl sentinel-drill
   COMMAND ln -sf sentinelctl sentinel-restore-drill
   COMMAND ln -sf ${packages}/sentinel-backup-run .
   COMMAND sh -c "for name in sentinelctl sentinel-drill sentinel-restore-drill; do \"$0\" ./$name $1 | gzip -9n >$name.1.gz; done" ${packages}/man
     "${CMAKE_CROSSCOMPILING_EMULATOR}" VERBATIM)
-install(TARGETS sentinelctl-exporter COMPONENT sentinelctl OPTIONAL)
+install(TARGETS sentinelctl COMPONENT sentinelctl OPTIONAL)
 install(PROGRAMS ${packages}/sentinel-backup-run ${PROJECT_BINARY_DIR}/sentinel-drill ${PROJECT_BINARY_DIR}/sentinel-restore-drill
   TYPE BIN COMPONENT sentinelctl OPTIONAL)
 foreach(tool sentinelctl sentinel-drill sentinel-restore-drill sentinel-backup-run)
@@ -37,7 +37,7 @@ set(CPACK_DEBIAN_SENTINELCTL_PACKAGE_RECOMMENDS bubblewrap)
 set(CPACK_DEBIAN_SENTINELCTL_PACKAGE_SUGGESTS "postgresql, pgbackrest, bzip2, lz4, pigz, xz-utils, zstd")
 # A mere recommendation would let apt remove sentinel-backup-run from under the backup jobs.
 if(TARGET backup-status-exporter)
-  add_dependencies(backup-status-exporter sentinelctl-exporter)
+  add_dependencies(backup-status-exporter sentinelctl)
   set(CPACK_DEBIAN_BACKUP-STATUS_PACKAGE_DEPENDS "adduser, sentinelctl")
   unset(CPACK_DEBIAN_BACKUP-STATUS_PACKAGE_RECOMMENDS)
   set(CPACK_DEBIAN_BACKUP-STATUS_PACKAGE_SUGGESTS "postgresql-client, pgbackrest")

@@ -26,9 +26,13 @@ function(lab_tests name seconds)
   file(GLOB sources CONFIGURE_DEPENDS exporters/${name}/lab/*.cc)
   add_executable(${name}_lab_test ${sources})
   target_link_libraries(${name}_lab_test PRIVATE test_kit ${the_UNPARSED_ARGUMENTS})
-  target_compile_definitions(${name}_lab_test PRIVATE EXPORTER="$<TARGET_FILE:${name}-exporter>")
+  set(program ${name}-exporter)
+  if(name STREQUAL "sentinelctl")
+    set(program sentinelctl)
+  endif()
+  target_compile_definitions(${name}_lab_test PRIVATE EXPORTER="$<TARGET_FILE:${program}>")
   precompiled(${name}_lab_test test_headers)
-  add_dependencies(${name}_lab_test ${name}-exporter)
+  add_dependencies(${name}_lab_test ${program})
 
   set(labels ${lab} exporters/${name} tests/exporters/${name} ${the_USES})
   list(JOIN the_SLOW ":" slow)
@@ -61,15 +65,15 @@ lab_tests(backup-status 1200 backup-status
   SLOW BackupZooLab.EveryValidFileRestoresCompletely Release/PhysicalBackupLab.* BackupRecipesLab.CloudNativePgRecipeWorks
   StandbyBackupLab.*
   USES exporters/sentinelctl alerts/backup-status.yml packaging/sentinel-backup-run packaging/systemd)
-add_dependencies(backup-status_lab_test sentinelctl-exporter)
-target_compile_definitions(backup-status_lab_test PRIVATE SENTINELCTL="$<TARGET_FILE:sentinelctl-exporter>")
+add_dependencies(backup-status_lab_test sentinelctl)
+target_compile_definitions(backup-status_lab_test PRIVATE SENTINELCTL="$<TARGET_FILE:sentinelctl>")
 lab_tests(pihole 600
   BASIC PiholeStatesLab.WatchesARealServerByDnsAlone:PiholeStatesLab.StoppedAndHung*
   SLOW PiholeSeatsLab.NeverMoreThanOneInAThousandPollsWithRestarts)
 target_sources(pihole_lab_test PRIVATE exporters/pihole/fake_pihole.cc)
 lab_tests(site-probe 400 site-probe
   BASIC SiteOutagesLab.AnOutageContinuesAcrossARestart/Killed)
-lab_tests(sentinelctl 1200 sentinelctl PkgConfig::SECCOMP
+lab_tests(sentinelctl 1200 sentinelctl-library PkgConfig::SECCOMP
   SLOW AsRoot/*/reduced AsRoot/*/minimal BarmanCloudLab.* PromotionLab.*
   USES exporters/backup-status/DRILL.md packaging/sentinel-backup-run)
 
