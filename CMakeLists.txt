@@ -173,7 +173,7 @@ precompiled(common product_headers)
 target_include_directories(common SYSTEM PRIVATE ${RAPIDJSON_HEADERS} ${BOOST_HEADERS})
 set_source_files_properties(common/app/self.cc exporters/sentinelctl/main.cc PROPERTIES COMPILE_DEFINITIONS
   "VERSION=\"${PROJECT_VERSION}\";REVISION=\"${REVISION}\"")
-target_link_libraries(common PUBLIC flags absl::status absl::statusor absl::str_format absl::strings
+target_link_libraries(common PUBLIC flags absl::status absl::statusor absl::str_format absl::strings absl::time
   PRIVATE Threads::Threads CURL::libcurl OpenSSL::SSL OpenSSL::Crypto ZLIB::ZLIB yaml-cpp
   prometheus-cpp::core ${CMARK_EXTENSIONS} ${CMARK} ${CRYPT})
 
@@ -207,7 +207,7 @@ endfunction()
 exporter(postgres-ha PostgreSQL::PostgreSQL)
 exporter(redis-sentinel PkgConfig::HIREDIS)
 exporter(pihole)
-exporter(backup-status absl::time OpenSSL::Crypto ZLIB::ZLIB BZip2::BZip2 PkgConfig::ZSTD PkgConfig::LZMA
+exporter(backup-status OpenSSL::Crypto ZLIB::ZLIB BZip2::BZip2 PkgConfig::ZSTD PkgConfig::LZMA
   PkgConfig::LZ4 pugixml::pugixml)
 exporter(site-probe)
 program(sentinelctl sentinelctl sentinelctl-library PostgreSQL::PostgreSQL PkgConfig::ARCHIVE PkgConfig::SECCOMP)

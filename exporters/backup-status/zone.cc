@@ -1,11 +1,10 @@
 #include "exporters/backup-status/zone.h"
 
-#include <algorithm>
 #include <cmath>
-#include <cstdio>
 
 #include "common/text/strings.h"
 #include "common/text/typed_value.h"
+#include "common/text/utc_text.h"
 
 absl::StatusOr<Zone> Zone::Load(const std::string& name) {
   Zone zone;
@@ -39,38 +38,12 @@ CivilTime Zone::ToCivil(double unix_seconds) const {
   return {static_cast<int>(s.year()), s.month(), s.day(), s.hour(), s.minute(), s.second()};
 }
 
-absl::StatusOr<double> ParseRfc3339(const std::string& text) {
-  absl::Time time;
-  std::string error;
-  if (!absl::ParseTime(absl::RFC3339_full, text, &time, &error))
-    return absl::InvalidArgumentError("not a time: '" + text + "'");
-  return absl::ToDoubleSeconds(time - absl::UnixEpoch());
-}
-
 std::optional<double> LatestTimeOf(std::string_view text) {
-  const std::string line(text.substr(0, std::min<std::size_t>(text.find('\n'), 64)));
-  CivilTime t;
-  int length = 0;
-  const int fields = std::sscanf(line.c_str(), "%4d-%2d-%2d%*1[ T]%2d:%2d:%2d%n", &t.year, &t.month, &t.day, &t.hour,
-                                 &t.minute, &t.second, &length);
-  if (fields != 6 || t.year < 2000) return std::nullopt;
-  const double as_utc = Zone().ToUnix(t);
-  std::string zone = line.substr(std::min(line.find_first_not_of(".0123456789 ", length), line.size()));
-  std::erase_if(zone, [](char c) { return c == ':' || c == '\r'; });
-  if (zone == "UTC" || zone == "GMT" || zone == "Z") return as_utc;
-  char sign[2] = "";
-  unsigned hours = 0;
-  unsigned minutes = 0;
-  if (std::sscanf(zone.c_str(), "%1[+-]%2u%2u", sign, &hours, &minutes) < 2) return as_utc + kMaxZoneLagSeconds;
-  return as_utc - (sign[0] == '+' ? 1 : -1) * (3600.0 * hours + 60.0 * minutes);
-}
-
-std::string BasicUtc(double unix_seconds) {
-  return absl::FormatTime("%E4Y%m%dT%H%M%SZ", absl::FromUnixSeconds(static_cast<std::int64_t>(unix_seconds)),
-                          absl::UTCTimeZone());
-}
-
-std::string Rfc3339Utc(double unix_seconds) {
-  return absl::FormatTime("%E4Y-%m-%dT%H:%M:%SZ", absl::FromUnixSeconds(static_cast<std::int64_t>(unix_seconds)),
-                          absl::UTCTimeZone());
+  constexpr double kYear2000 = 946684800;  // WAL-G writes the year 1 for an unknown time.
+  constexpr std::size_t kLocalTimeBytes = std::string_view("2026-12-15 08:26:13").size();
+  const std::string_view line = Trim(text.substr(0, text.find('\n')));
+  const auto as_utc = ParseTime(line.substr(0, kLocalTimeBytes), {"%Y-%m-%d %H:%M:%S", "%Y-%m-%dT%H:%M:%S"});
+  if (!as_utc || *as_utc < kYear2000) return std::nullopt;
+  if (line.ends_with(" UTC") || line.ends_with(" GMT")) return as_utc;
+  return std::floor(ParseIsoTime(line).value_or(*as_utc + kMaxZoneLagSeconds));
 }

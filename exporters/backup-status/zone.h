@@ -6,7 +6,7 @@
 #include "absl/status/statusor.h"
 #include "absl/time/time.h"
 
-// Local time, as used in schedules and file names. This is the only user of absl::Time.
+// Local time, as used in schedules and file names.
 
 struct CivilTime {
   int year = 1970, month = 1, day = 1, hour = 0, minute = 0, second = 0;
@@ -31,14 +31,8 @@ class Zone {
   absl::TimeZone zone_ = absl::UTCTimeZone();
 };
 
-// Converts "2026-12-15T08:26:13.250Z" to Unix seconds.
-absl::StatusOr<double> ParseRfc3339(const std::string& text);
-// The reverse, in UTC and in whole seconds.
-std::string Rfc3339Utc(double unix_seconds);
 // How far a local time can lie behind UTC.
 inline constexpr double kMaxZoneLagSeconds = 12 * 3600;
 // Converts a text that begins like "2026-12-15 08:26:13 UTC" or "2026-12-15 08:26:13.25+01:00". Other names of zones
 // are ambiguous, so the result is then the latest time that the text can mean.
 std::optional<double> LatestTimeOf(std::string_view text);
-// Formats a time for S3 signatures: "20261215T082613Z".
-std::string BasicUtc(double unix_seconds);

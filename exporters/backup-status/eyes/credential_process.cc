@@ -7,8 +7,8 @@
 #include "common/json.h"
 #include "common/log.h"
 #include "common/text/strings.h"
+#include "common/text/utc_text.h"
 #include "exporters/backup-status/eyes/command.h"
-#include "exporters/backup-status/zone.h"
 
 namespace {
 
@@ -58,8 +58,8 @@ absl::StatusOr<TemporaryKeys> ParseTemporaryKeys(std::string_view json) {
   if (!IsVisibleAscii(keys.access + keys.session_token))
     return ProcessError("AccessKeyId or SessionToken has a blank or a special character");
   if (!view["Expiration"].exists()) return result;
-  const auto expiration = ParseRfc3339(text("Expiration"));
-  if (!expiration.ok()) return ProcessError("Expiration is not a time such as 2026-12-15T08:26:13Z");
+  const auto expiration = ParseIsoTime(text("Expiration"));
+  if (!expiration) return ProcessError("Expiration is not a time such as 2026-12-15T08:26:13Z");
   result.expiration = *expiration;
   return result;
 }

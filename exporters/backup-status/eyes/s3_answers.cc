@@ -8,7 +8,7 @@
 #include "common/text/strings.h"
 #include "pugixml.hpp"
 
-#include "exporters/backup-status/zone.h"
+#include "common/text/utc_text.h"
 
 namespace {
 
@@ -86,8 +86,8 @@ absl::StatusOr<S3Page> ReadS3Page(const std::string& xml) {
     object.key = is_encoded ? Decoded(item.child_value("Key")) : item.child_value("Key");
     object.etag = Unquoted(item.child_value("ETag"));
     object.bytes = ParseExact<std::int64_t>(item.child_value("Size")).value_or(-1);
-    auto modified = ParseRfc3339(item.child_value("LastModified"));
-    if (!modified.ok() || object.bytes < 0)
+    auto modified = ParseIsoTime(item.child_value("LastModified"));
+    if (!modified || object.bytes < 0)
       return absl::DataLossError("the listing has an object without size or time");
     object.modified = *modified;
     page.objects.push_back(std::move(object));

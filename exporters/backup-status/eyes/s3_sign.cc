@@ -4,8 +4,8 @@
 
 #include "common/sha256.h"
 #include "common/text/strings.h"
+#include "common/text/utc_text.h"
 #include "exporters/backup-status/eyes/digest.h"
-#include "exporters/backup-status/zone.h"
 
 std::string S3Query(const S3Request& request) {
   std::vector<std::pair<std::string, std::string>> encoded;
@@ -19,7 +19,7 @@ std::string S3Query(const S3Request& request) {
 std::vector<std::string> S3Sign(const S3Request& request, const S3Keys& keys, const std::string& region,
                                 double unix_seconds) {
   const std::string body_hash = HexSha256("");
-  const std::string time = BasicUtc(unix_seconds), day = time.substr(0, 8);
+  const std::string time = UtcText(unix_seconds, "%Y%m%dT%H%M%SZ"), day = time.substr(0, 8);
   std::vector<std::pair<std::string, std::string>> headers = {
       {"host", request.host}, {"x-amz-content-sha256", body_hash}, {"x-amz-date", time}};
   if (!keys.session_token.empty()) headers.emplace_back("x-amz-security-token", keys.session_token);

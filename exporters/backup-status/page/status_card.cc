@@ -5,6 +5,7 @@
 
 #include "common/system/internal_error.h"
 #include "common/text/strings.h"
+#include "common/text/utc_text.h"
 #include "common/utf8.h"
 #include "common/verdict/lost_data.h"
 #include "common/verdict/words.h"
@@ -119,7 +120,7 @@ void AddHowToAccept(const BackupSnapshot& backup, const std::vector<MissingDatab
     until = std::max(until, database.since);
     names.insert(AsConfiguredPattern(database.last.database));
   }
-  const std::string time = Rfc3339Utc(std::ceil(until));
+  const std::string time = UtcText(std::ceil(until), "%FT%TZ");
   problem.rows.emplace_back(
       missing.empty() ? "If the size is intended" : "If that is intended",
       "Add `accept_sizes_until: " + time +

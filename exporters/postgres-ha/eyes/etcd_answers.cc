@@ -5,6 +5,7 @@
 #include "common/text/base64.h"
 #include "common/text/known_secrets.h"
 #include "common/text/strings.h"
+#include "common/text/utc_text.h"
 #include "common/utf8.h"
 #include "exporters/postgres-ha/answer.h"
 #include "exporters/postgres-ha/eyes/patroni_history.h"

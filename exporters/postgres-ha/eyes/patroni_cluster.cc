@@ -1,9 +1,9 @@
 #include "exporters/postgres-ha/eyes/patroni_cluster.h"
 
 #include "common/json.h"
+#include "common/text/utc_text.h"
 #include "exporters/postgres-ha/answer.h"
 #include "exporters/postgres-ha/eyes/patroni_config.h"
-#include "exporters/postgres-ha/eyes/patroni_history.h"
 
 namespace {
 

@@ -1,5 +1,4 @@
 #pragma once
-#include <optional>
 #include <string_view>
 #include <vector>
 
@@ -13,7 +12,3 @@
 // when it is not such a list, or its timelines do not grow. A time that is missing or that we
 // cannot read is absent.
 absl::StatusOr<std::vector<Promotion>> ParseHistory(std::string_view body);
-
-// A time with its offset as unix seconds: 2026-11-22T17:27:13.738491+00:00, ...:13Z, ...:13+05:30.
-// Absent when it is anything else; a time without an offset means nothing to a reader elsewhere.
-std::optional<double> ParseIsoTime(std::string_view text);

@@ -1,4 +1,3 @@
-#include <time.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -10,6 +9,7 @@
 #include <set>
 
 #include "absl/strings/str_format.h"
+#include "absl/time/time.h"
 
 #include "common/json.h"
 #include "common/text/json_writer.h"
@@ -94,10 +94,7 @@ absl::StatusOr<DrillOptions> ReadDrillOptions(const std::vector<std::string_view
 }
 
 std::string LocalTimeText(double unix_seconds, const char* format) {
-  const time_t at = static_cast<time_t>(unix_seconds);
-  tm local{};
-  localtime_r(&at, &local);
-  return UtcText(unix_seconds + static_cast<double>(local.tm_gmtoff), format);
+  return absl::FormatTime(format, absl::UnixEpoch() + absl::Seconds(unix_seconds), absl::LocalTimeZone());
 }
 
 std::string DeadlineText(const Deadline& deadline) { return LocalTimeText(Now::Read().Unix(deadline.at()), "%H:%M"); }

@@ -1,13 +1,14 @@
 // The commands about the past: incident and month.
-#include <time.h>
-
 #include <algorithm>
 #include <cmath>
 #include <cstdlib>
 #include <filesystem>
 #include <fstream>
 
+#include "absl/time/time.h"
+
 #include "common/text/strings.h"
+#include "common/text/utc_text.h"
 #include "exporters/sentinelctl/command.h"
 #include "exporters/sentinelctl/environment.h"
 #include "exporters/sentinelctl/reports/incident.h"
@@ -21,21 +22,13 @@ constexpr Duration kReportTimeout = std::chrono::seconds(120);  // For all queri
 constexpr double kEarliestTime = 1e9;                           // So that "2026" is not taken for Unix seconds.
 constexpr double kClockSkewSeconds = 60;
 
-std::optional<double> ParseTime(const std::string& text) {
+std::optional<double> ParseTypedTime(const std::string& text) {
   if (text.find_first_not_of("0123456789") == text.npos) return std::strtod(text.c_str(), nullptr);
-  for (const char* format : {"%Y-%m-%d %H:%M:%S", "%Y-%m-%d %H:%M", "%Y-%m-%dT%H:%M:%SZ", "%Y-%m-%d"}) {
-    tm utc{};
-    const char* end = strptime(text.c_str(), format, &utc);
-    if (end == nullptr || *end != '\0') continue;
-    const int day = utc.tm_mday;
-    const time_t time = timegm(&utc);
-    if (utc.tm_mday == day) return static_cast<double>(time);  // timegm() turns 31 April into 1 May.
-  }
-  return std::nullopt;
+  return ParseTime(text, {"%Y-%m-%d %H:%M:%S", "%Y-%m-%d %H:%M", "%Y-%m-%dT%H:%M:%SZ", "%Y-%m-%d"});
 }
 
 absl::StatusOr<double> TimeOption(const CommandLine& command, const std::string& name, double latest) {
-  const std::optional<double> time = ParseTime(command.Get(name));
+  const std::optional<double> time = ParseTypedTime(command.Get(name));
   if (!time || *time < kEarliestTime)
     return absl::InvalidArgumentError("--" + name + " needs a time such as \"2026-12-24 03:06\", not '" +
                                       command.Get(name) + "'");
@@ -44,14 +37,9 @@ absl::StatusOr<double> TimeOption(const CommandLine& command, const std::string&
 }
 
 double FirstOfMonth(double time, int months_later = 0) {
-  const time_t at = static_cast<time_t>(time);
-  tm utc{};
-  gmtime_r(&at, &utc);
-  tm first{};
-  first.tm_year = utc.tm_year;
-  first.tm_mon = utc.tm_mon + months_later;
-  first.tm_mday = 1;
-  return static_cast<double>(timegm(&first));
+  const absl::TimeZone utc = absl::UTCTimeZone();
+  const absl::CivilMonth month = absl::ToCivilMonth(absl::UnixEpoch() + absl::Seconds(time), utc);
+  return static_cast<double>(absl::ToUnixSeconds(absl::FromCivil(month + months_later, utc)));
 }
 
 struct EnvironmentClient {

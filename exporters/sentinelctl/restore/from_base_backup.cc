@@ -1,7 +1,6 @@
 // Recovers a base backup with its WAL, whichever tool has made them.
 #include <algorithm>
 #include <array>
-#include <ctime>
 
 #include "common/system/errors.h"
 #include "common/system/file.h"
@@ -65,13 +64,12 @@ absl::StatusOr<ControlData> ReadControlData(const Workspace& workspace) {
   if (!output.ok()) return output.status();
   const auto field = [&](const char* name) { return std::string(Trim(TextBetween(*output, name, "\n").value_or(""))); };
   const std::uint64_t segment_bytes = ParseExact<std::uint32_t>(field("Bytes per WAL segment:")).value_or(0);
-  std::tm checkpoint{};
-  if (segment_bytes == 0 || strptime(field("Time of latest checkpoint:").c_str(), "%c", &checkpoint) == nullptr)
-    return absl::DataLossError("the backup's pg_control is damaged");
+  const std::optional<double> checkpoint_at = ParseTime(field("Time of latest checkpoint:"), {"%c"});
+  if (segment_bytes == 0 || !checkpoint_at) return absl::DataLossError("the backup's pg_control is damaged");
   return ControlData{.major_version = major_version,
                      .wal = {*programs, segment_bytes},
                      .timeline = ParseExact<std::uint32_t>(field("Latest checkpoint's TimeLineID:")).value_or(1),
-                     .checkpoint_at = static_cast<double>(timegm(&checkpoint))};
+                     .checkpoint_at = *checkpoint_at};
 }
 
 // Recovery stops at a tablespace that was created after the backup, because the sandbox hides its location. It resumes

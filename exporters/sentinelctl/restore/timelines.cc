@@ -3,7 +3,6 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <ctime>
 
 #include "absl/strings/str_format.h"
 #include "common/system/errors.h"
@@ -25,10 +24,7 @@ std::optional<double> CommitTimeIn(std::string_view record, std::uint64_t from_l
   const auto words = TextBetween(record, "desc: COMMIT", " UTC");
   if (!lsn || *lsn < from_lsn || !words) return std::nullopt;
   const std::size_t colon = words->find(": ");
-  std::tm time{};
-  const char* fraction = strptime(words->c_str() + (colon == words->npos ? 0 : colon + 1), " %Y-%m-%d %T", &time);
-  if (fraction == nullptr) return std::nullopt;
-  return static_cast<double>(timegm(&time)) + std::strtod(fraction, nullptr);
+  return ParseTime(words->substr(colon == words->npos ? 0 : colon + 1), {"%Y-%m-%d %H:%M:%E*S"});
 }
 
 // Reads the WAL that recovery has not replayed. It keeps no segment, because each may have a gigabyte.

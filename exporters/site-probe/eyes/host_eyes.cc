@@ -1,10 +1,9 @@
 #include "exporters/site-probe/eyes/host_eyes.h"
 
-#include <time.h>
-
 #include <charconv>
 
 #include "common/http/client.h"
+#include "common/text/utc_text.h"
 #include "exporters/site-probe/eyes/check.h"
 #include "exporters/site-probe/eyes/http_parts.h"
 
@@ -47,13 +46,12 @@ std::optional<double> AskServerTime(const HttpCheck& check, const NetworkPolicy&
   HttpClient client(std::move(options));
   if (!client.Ask(call, deadline).ok()) return std::nullopt;
 
-  tm date{};
-  if (strptime(client.header("Date").value_or("").c_str(), "%a, %d %b %Y %H:%M:%S GMT", &date) == nullptr)
-    return std::nullopt;
+  const std::optional<double> date = ParseTime(client.header("Date").value_or(""), {"%a, %d %b %Y %H:%M:%S GMT"});
+  if (!date) return std::nullopt;
   const std::string age = client.header("Age").value_or("");
   unsigned age_seconds = 0;
   std::from_chars(age.data(), age.data() + age.size(), age_seconds);
-  return static_cast<double>(timegm(&date)) + age_seconds;
+  return *date + age_seconds;
 }
 
 Next ClockEye::Look(const Deadline& deadline) {
