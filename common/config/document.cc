@@ -5,7 +5,6 @@
 #include <sstream>
 #include <utility>
 
-#include "absl/strings/str_format.h"
 #include "yaml-cpp/eventhandler.h"
 #include "yaml-cpp/exceptions.h"
 #include "yaml-cpp/parser.h"
@@ -24,6 +23,9 @@ constexpr std::size_t kMaxFileBytes = 1 << 20;
 constexpr std::size_t kMaxCopiedValues = 200'000;
 constexpr std::size_t kMaxCopiedBytes = 16 << 20;
 constexpr char kBadAnchor[] = "an anchor or alias is incomplete or unknown (a value that begins with & or * needs quotes)";
+// yaml-cpp turns these two into single bytes of Latin-1.
+constexpr char kLatinEscape[] = R"(the escapes \_ and \N are not supported: write \u00a0 and \u0085)";
+constexpr std::string_view kByteOrderMark = "\xEF\xBB\xBF";
 constexpr std::string_view kStandardTag = "tag:yaml.org,2002:";
 
 using config_internal::Hint;
@@ -34,18 +36,6 @@ bool IsHarmlessTag(std::string_view tag) {
   if (tag.empty() || tag == "?" || tag == "!" || tag == "!unsafe") return true;
   constexpr std::string_view kTypes[] = {"str", "int", "float", "bool", "null", "map", "seq", "python/unicode", "python/tuple"};
   return tag.starts_with(kStandardTag) && std::count(std::begin(kTypes), std::end(kTypes), tag.substr(kStandardTag.size())) > 0;
-}
-
-// yaml-cpp turns the escapes \_ and \N into single bytes of Latin-1.
-std::string WithEscapesAsUtf8(std::string_view text) {
-  std::string repaired;
-  while (!text.empty()) {
-    const std::size_t length = std::max<std::size_t>(Utf8Length(text), 1);
-    if (text[0] == '\xA0' || text[0] == '\x85') repaired += '\xC2';
-    repaired += text.substr(0, length);
-    text.remove_prefix(length);
-  }
-  return repaired;
 }
 
 // As some editors write them for " and '.
@@ -95,9 +85,9 @@ class YamlBuilder : public YAML::EventHandler {
 
   void OnScalar(const YAML::Mark& mark, const std::string& tag, YAML::anchor_t anchor,
                 const std::string& parsed) override {
-    std::string value = is_utf8_ ? WithEscapesAsUtf8(parsed) : parsed;
+    std::string value = parsed;
     if (!IsUtf8(value))
-      document_.Add(mark.line + 1, mark.column + 1, "not UTF-8: save the file in that encoding");
+      document_.Add(mark.line + 1, mark.column + 1, is_utf8_ ? kLatinEscape : "not UTF-8: save the file in that encoding");
     const bool in_brackets = !open_.empty() && open_.back().in_brackets;
     if (tag == "!" && !in_brackets && !document_.is_foreign && config_internal::HasOpenQuote(lines_, mark.line + 1, mark.column))
       Refuse(mark, "illegal value");
@@ -270,37 +260,12 @@ class YamlBuilder : public YAML::EventHandler {
   std::size_t copied_bytes_ = 0;
 };
 
-// Returns the code unit of the escape \uXXXX at the start of `text`, or 0.
-unsigned EscapedUnit(std::string_view text) {
-  unsigned unit = 0;
-  if (text.size() < 6 || !text.starts_with("\\u")) return 0;
-  return std::from_chars(text.data() + 2, text.data() + 6, unit, 16).ptr == text.data() + 6 ? unit : 0;
-}
-
-// JSON escapes a character such as an emoji as two surrogates. yaml-cpp knows only the form \UXXXXXXXX.
-std::string WithJoinedSurrogates(std::string_view text) {
-  std::string joined;
-  while (!text.empty()) {
-    const unsigned high = EscapedUnit(text);
-    const unsigned low = high >> 10 == 0xD800 >> 10 ? EscapedUnit(text.substr(6)) : 0;
-    const bool is_pair = low >> 10 == 0xDC00 >> 10;
-    const std::size_t length = is_pair ? 12 : text.starts_with("\\\\") ? 2 : 1;
-    if (is_pair) joined += absl::StrFormat("\\U%08X", 0x10000 + ((high & 0x3FF) << 10) + (low & 0x3FF));
-    else joined += text.substr(0, length);
-    text.remove_prefix(length);
-  }
-  return joined;
-}
-
-// Without the byte order mark, and with line ends that YAML knows and its parser does not everywhere: a
-// comment would go on after one of an old Mac.
-std::string WithLineFeeds(std::string_view saved) {
-  if (saved.starts_with("\xEF\xBB\xBF")) saved.remove_prefix(3);
-  std::string text(saved);
-  if (text.find('\0') != text.npos) return text;  // UTF-16, which the parser reads
-  for (std::size_t at = 0; at < text.size(); ++at)
-    if (text[at] == '\r' && (at + 1 == text.size() || text[at + 1] != '\n')) text[at] = '\n';
-  return text;
+// yaml-cpp does not end a line there, so a comment would swallow the keys after it.
+std::size_t FindLoneCarriageReturn(std::string_view text) {
+  if (text.find('\0') != text.npos) return text.npos;  // The bytes of UTF-16 are no characters.
+  std::size_t at = text.find('\r');
+  while (at != text.npos && text.substr(at, 2) == "\r\n") at = text.find('\r', at + 1);
+  return at;
 }
 
 // Gives up on the document: `what` is the only error it has.
@@ -313,6 +278,8 @@ void Break(ConfigDocument& document, int line, int column, const std::string& wh
 // yaml-cpp names an undefined anchor in its message, and that might be a password without quotes.
 std::string Message(const YAML::Exception& e, const std::vector<std::string_view>& lines) {
   if (e.msg.find("anchor") != e.msg.npos || e.msg.find("alias") != e.msg.npos) return kBadAnchor;
+  if (e.msg.starts_with(YAML::ErrorMsg::INVALID_UNICODE))
+    return R"(an escape such as \ud83d is half of a character: write the character itself, in UTF-8)";
   return config_internal::Printable(e.msg) + Hint(lines, e.mark.line + 1);
 }
 
@@ -324,7 +291,12 @@ std::shared_ptr<ConfigDocument> ParseYaml(const std::string& file, std::string_v
     Break(*document, 0, 0, "larger than " + std::to_string(kMaxFileBytes) + " bytes");
     return document;
   }
-  const std::string text = WithLineFeeds(saved);
+  const std::string text(saved.substr(saved.starts_with(kByteOrderMark) ? kByteOrderMark.size() : 0));
+  if (const std::size_t at = FindLoneCarriageReturn(text); at != text.npos) {
+    const auto line = static_cast<int>(std::count(text.data(), text.data() + at, '\n')) + 1;
+    Break(*document, line, 1, "the line ends with a carriage return alone: save the file with LF or CRLF");
+    return document;
+  }
   const std::vector<std::string_view> lines = Split(text, '\n');
   try {
     std::istringstream stream{text};
@@ -335,8 +307,6 @@ std::shared_ptr<ConfigDocument> ParseYaml(const std::string& file, std::string_v
   } catch (const ExplainedError& e) {
     Break(*document, e.mark.line + 1, e.mark.column + 1, e.msg);
   } catch (const YAML::Exception& e) {
-    if (e.msg.starts_with(YAML::ErrorMsg::INVALID_UNICODE))
-      if (const std::string joined = WithJoinedSurrogates(text); joined != text) return ParseYaml(file, joined, list_key, is_foreign);
     Break(*document, e.mark.line + 1, e.mark.column + 1, Message(e, lines));
   } catch (const std::exception& e) {
     Break(*document, 0, 0, e.what());

@@ -98,14 +98,13 @@ TEST(Config, AListMayBeOneScalar) {
   EXPECT_EQ(LoadText("hosts: one").hosts, std::vector<std::string>{"one"});
 }
 
-TEST(Config, LinesMayEndLikeOnAnOldMac) {
-  Loaded l = LoadText("\xEF\xBB\xBF# a comment\rname: a\rport: 7\r");
-  EXPECT_TRUE(l.status.ok()) << l.status;
-  EXPECT_EQ(l.name + std::to_string(l.port), "a7");
+TEST(Config, ALoneCarriageReturnIsRefusedBeforeACommentSwallowsKeys) {
+  EXPECT_EQ(LoadText("port: 7\r\n# a comment\rname: a\r").status.message(),
+            "c.yml:2:1: the line ends with a carriage return alone: save the file with LF or CRLF");
 }
 
 TEST(Config, LinesMayEndLikeInWindows) {
-  Loaded l = LoadText("name: a\r\nport: 7\r\n");
+  Loaded l = LoadText("\xEF\xBB\xBFname: a\r\nport: 7\r\n");
   EXPECT_TRUE(l.status.ok()) << l.status;
   EXPECT_EQ(l.name + std::to_string(l.port), "a7");
 }

@@ -83,10 +83,12 @@ TEST(GeneratedYaml, EmptyDocumentsDoNotCount) {
   EXPECT_NE(Read(","), "");
 }
 
-TEST(GeneratedYaml, EscapesGiveUtf8) {
-  EXPECT_EQ(Read(R"({"checks": [{"name": "\ud83d\uDE00", "text": "\\ud83d\u00e0\/"}]})"), "😀=\\ud83dà//;");
-  EXPECT_EQ(Read(R"(checks: [{text: "à\_b\N"}])"), "=à\u00a0b\xC2\x85/;");
-  EXPECT_TRUE(Read(R"({"checks": "\ud83d"})").starts_with("c.yml:1:19: invalid unicode"));
+TEST(GeneratedYaml, EscapesGiveUtf8OrNameTheirReplacement) {
+  EXPECT_EQ(Read(R"({"checks": [{"name": "😀", "text": "\\ud83d\u00e0\/\u00a0"}]})"), "😀=\\ud83dà/\u00a0/;");
+  EXPECT_EQ(Read(R"(checks: [{text: "à\_b"}])"),
+            R"(c.yml:1:17: the escapes \_ and \N are not supported: write \u00a0 and \u0085)");
+  EXPECT_EQ(Read(R"({"checks": "\ud83d\uDE00"})"),
+            R"(c.yml:1:19: an escape such as \ud83d is half of a character: write the character itself, in UTF-8)");
 }
 
 TEST(GeneratedYaml, TagsOfPlainTypesAreAccepted) {
