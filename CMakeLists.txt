@@ -175,7 +175,7 @@ set_source_files_properties(common/app/self.cc exporters/sentinelctl/main.cc PRO
   "VERSION=\"${PROJECT_VERSION}\";REVISION=\"${REVISION}\"")
 target_link_libraries(common PUBLIC flags absl::status absl::statusor absl::str_format absl::strings absl::time
   PRIVATE Threads::Threads CURL::libcurl OpenSSL::SSL OpenSSL::Crypto ZLIB::ZLIB yaml-cpp
-  prometheus-cpp::core ${CMARK_EXTENSIONS} ${CMARK} ${CRYPT})
+  prometheus-cpp::core ${CMARK_EXTENSIONS} ${CMARK} ${CRYPT} resolv)
 
 # program(NAME PROGRAM LIBRARY DEPENDENCY...): all of exporters/NAME as the target LIBRARY, with main.cc as PROGRAM.
 # The tests find each library by the name of its folder, as library::NAME.

@@ -56,7 +56,7 @@ absl::StatusOr<std::string> ReceiveMessage(Stream& stream, const Deadline& deadl
     if (late) return absl::DeadlineExceededError("no response in time");
     if (!n.ok()) return n.status();
     bytes.append(buffer, *n);
-    if (wanted == 2 && bytes.size() == 2) wanted += DnsReader(bytes).U16();
+    if (wanted == 2 && bytes.size() == 2) wanted += ReadU16(bytes);
   }
   return bytes.substr(2);
 }

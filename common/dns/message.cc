@@ -1,6 +1,7 @@
 #include "common/dns/message.h"
 
 #include <arpa/inet.h>
+#include <arpa/nameser.h>
 
 #include <algorithm>
 
@@ -12,25 +13,6 @@ namespace {
 
 constexpr unsigned kExtendedErrorOption = 15;
 constexpr std::size_t kMaxExtendedErrors = 16, kMaxErrorText = 256;
-
-// The start of a record, before its data.
-struct Head {
-  std::string name;
-  DnsType type{};
-  unsigned dns_class = 0;
-  uint32_t ttl = 0;
-  std::size_t size = 0;
-};
-
-Head ReadHead(DnsReader& r) {
-  Head head;
-  head.name = r.Name();
-  head.type = static_cast<DnsType>(r.U16());
-  head.dns_class = r.U16();
-  head.ttl = r.U32();
-  head.size = r.U16();
-  return head;
-}
 
 // Whether a character of UTF-8 is C0, DEL or C1.
 bool IsControl(std::string_view c) {
@@ -52,100 +34,106 @@ std::string CleanText(std::string_view s) {
   return text;
 }
 
-void ReadOption(DnsReader& r, DnsMessage& m) {
-  unsigned code = r.U16();
-  std::string_view data = r.Bytes(r.U16());
-  if (code != kExtendedErrorOption || m.errors.size() >= kMaxExtendedErrors) return;
-  DnsReader option(data);
-  int info = option.U16();
-  if (!option.defect().empty()) return r.Fail("an extended error without a code");
-  m.errors.push_back({info, CleanText(data.substr(option.at()))});
-}
+std::string_view DataOf(const ns_rr& rr) { return {reinterpret_cast<const char*>(ns_rr_rdata(rr)), ns_rr_rdlen(rr)}; }
 
-// RFC 6891, 6.1.2: the fields of the record have meanings of their own.
-void ReadOpt(DnsReader& r, const Head& head, DnsMessage& m) {
-  if (m.edns) return r.Fail("there is more than one OPT record");
+// RFC 6891, 6.1.2: the fields of the record have meanings of their own. Returns false if it is malformed.
+bool ReadOpt(const ns_rr& rr, DnsMessage& m) {
   m.edns = true;
-  m.rcode |= static_cast<int>(head.ttl >> 24) << 4;
-  std::size_t end = r.at() + head.size;
-  while (r.at() < end && r.defect().empty()) ReadOption(r, m);
+  m.rcode |= static_cast<int>(ns_rr_ttl(rr) >> 24) << 4;
+  for (std::string_view rest = DataOf(rr); !rest.empty();) {
+    if (rest.size() < 4 || rest.size() - 4 < ReadU16(rest.substr(2))) return false;
+    const std::string_view option = rest.substr(4, ReadU16(rest.substr(2)));
+    if (ReadU16(rest) == kExtendedErrorOption && m.errors.size() < kMaxExtendedErrors) {
+      if (option.size() < 2) return false;
+      m.errors.push_back({static_cast<int>(ReadU16(option)), CleanText(option.substr(2))});
+    }
+    rest.remove_prefix(4 + option.size());
+  }
+  return true;
 }
 
-std::string ReadAddress(DnsReader& r, int family, std::size_t size) {
-  std::string_view bytes = r.Bytes(size);
-  char text[INET6_ADDRSTRLEN] = "";
-  if (bytes.size() == size) inet_ntop(family, bytes.data(), text, sizeof text);
-  return text;
-}
-
-void SkipSoa(DnsReader& r) {
-  r.Name();  // The primary server.
-  r.Name();  // The mailbox.
-  r.Bytes(5 * sizeof(uint32_t));  // The serial number and four durations.
-}
-
-void ReadData(DnsReader& r, std::size_t size, DnsRecord& record) {
-  std::size_t end = r.at() + size;
-  bool internet = record.dns_class == DnsClass::kInternet;
+// Returns false if the data is not what the record's type demands.
+bool ReadData(const ns_msg& message, const ns_rr& rr, DnsRecord& record) {
+  std::string_view data = DataOf(rr);
+  char text[NS_MAXDNAME] = "";
   switch (record.type) {
     case DnsType::kA:
-      if (internet) record.value = ReadAddress(r, AF_INET, 4);
-      break;
-    case DnsType::kAaaa:
-      if (internet) record.value = ReadAddress(r, AF_INET6, 16);
-      break;
+    case DnsType::kAaaa: {
+      const bool is_v4 = record.type == DnsType::kA;
+      if (record.dns_class != DnsClass::kInternet) return true;
+      if (data.size() != (is_v4 ? sizeof(in_addr) : sizeof(in6_addr))) return false;
+      record.value = inet_ntop(is_v4 ? AF_INET : AF_INET6, data.data(), text, sizeof text);
+      return true;
+    }
     case DnsType::kCname:
     case DnsType::kNs:
-    case DnsType::kPtr:
-      record.value = r.Name();
-      return;
+    case DnsType::kPtr: {
+      const int size = ns_name_uncompress(ns_msg_base(message), ns_msg_end(message), ns_rr_rdata(rr), text, sizeof text);
+      record.value = text;
+      return size == ns_rr_rdlen(rr);
+    }
     case DnsType::kTxt:
-      while (r.at() < end && r.defect().empty()) record.texts.emplace_back(r.Bytes(r.U8()));
-      return;
-    case DnsType::kSoa:
-      SkipSoa(r);
-      return;
+      while (!data.empty()) {
+        const std::size_t size = static_cast<unsigned char>(data[0]);
+        if (size >= data.size()) return false;
+        record.texts.emplace_back(data.substr(1, size));
+        data.remove_prefix(1 + size);
+      }
+      return true;
     default:
-      break;
+      return true;
   }
-  if (record.value.empty()) r.Bytes(size);  // Skips the data.
 }
 
-// Reads a record, OPT or not, to its very end.
-void ReadRecord(DnsReader& r, std::vector<DnsRecord>& records, int& kept, DnsMessage& m) {
-  Head head = ReadHead(r);
-  std::size_t end = r.at() + head.size;
-  if (head.type == DnsType::kOpt) {
-    if (&records != &m.additional) return r.Fail("an OPT record in the wrong section");
-    ReadOpt(r, head, m);
+absl::Status AddRecord(const ns_msg& message, ns_sect section, const ns_rr& rr, DnsMessage& m) {
+  DnsRecord record;
+  record.name = ns_rr_name(rr);
+  record.type = static_cast<DnsType>(rr.type);
+  record.dns_class = static_cast<DnsClass>(rr.rr_class);
+  record.ttl_seconds = ns_rr_ttl(rr) >> 31 != 0 ? 0 : ns_rr_ttl(rr);
+  if (section == ns_s_qd) {
+    if (m.question) return absl::DataLossError("there is more than one question");
+    m.question = {record.name, record.type, record.dns_class};
+  } else if (record.type == DnsType::kOpt) {
+    if (section != ns_s_ar) return absl::DataLossError("an OPT record in the wrong section");
+    if (m.edns) return absl::DataLossError("there is more than one OPT record");
+    if (!ReadOpt(rr, m)) return absl::DataLossError("an EDNS option has the wrong length");
   } else {
-    DnsRecord record;
-    record.name = head.name;
-    record.type = head.type;
-    record.dns_class = static_cast<DnsClass>(head.dns_class);
-    record.ttl_seconds = head.ttl >> 31 != 0 ? 0 : head.ttl;
-    ReadData(r, head.size, record);
-    if (kept < kMaxDnsRecords) records.push_back(std::move(record));
-    ++kept;
+    if (!ReadData(message, rr, record)) return absl::DataLossError("the data of a record does not fit its type");
+    auto& records = section == ns_s_an ? m.answers : section == ns_s_ns ? m.authority : m.additional;
+    if (m.answers.size() + m.authority.size() + m.additional.size() < kMaxDnsRecords) records.push_back(std::move(record));
   }
-  if (r.at() != end) r.Fail("the data of a record has the wrong length");
+  return absl::OkStatus();
 }
 
-void ReadFlags(unsigned flags, DnsMessage& m) {
+DnsMessage HeaderOf(std::string_view bytes) {
+  const unsigned flags = ReadU16(bytes.substr(2));
+  DnsMessage m;
+  m.id = static_cast<uint16_t>(ReadU16(bytes));
   m.response = flags & 0x8000;
   m.truncated = flags & 0x0200;
   m.recursion_desired = flags & 0x0100;
   m.authoritative = flags & 0x0400;
   m.recurses = flags & 0x0080;
   m.rcode = static_cast<int>(flags & 0xF);
+  return m;
 }
 
-DnsQuestion ReadQuestion(DnsReader& r) {
-  DnsQuestion question;
-  question.name = r.Name();
-  question.type = static_cast<DnsType>(r.U16());
-  question.dns_class = static_cast<DnsClass>(r.U16());
-  return question;
+constexpr ns_sect kSections[] = {ns_s_qd, ns_s_an, ns_s_ns, ns_s_ar};
+
+// ns_initparse refuses bytes after the last record, which resolvers ignore, so it gets only the records.
+std::optional<ns_msg> OpenMessage(std::string_view bytes) {
+  if (bytes.size() < NS_HFIXEDSZ) return std::nullopt;
+  const auto* begin = reinterpret_cast<const unsigned char*>(bytes.data());
+  int size = NS_HFIXEDSZ;
+  for (const ns_sect section : kSections) {
+    const auto records = static_cast<int>(ReadU16(bytes.substr(4 + 2 * section)));
+    const int section_size = ns_skiprr(begin + size, begin + bytes.size(), section, records);
+    if (section_size < 0) return std::nullopt;
+    size += section_size;
+  }
+  ns_msg message{};
+  return ns_initparse(begin, size, &message) == 0 ? std::optional(message) : std::nullopt;
 }
 
 // The first CNAME of the name; null if it has none.
@@ -159,20 +147,16 @@ const DnsRecord* AliasOf(const std::string& name, const DnsMessage& message) {
 
 absl::StatusOr<DnsMessage> ParseDnsMessage(std::string_view bytes) {
   if (bytes.size() > kMaxDnsMessage) return absl::DataLossError("it is longer than 64 KiB");
-  DnsReader r(bytes);
-  DnsMessage m;
-  m.id = r.U16();
-  ReadFlags(r.U16(), m);
-  unsigned questions = r.U16();
-  unsigned counts[3] = {r.U16(), r.U16(), r.U16()};
-  if (questions > 1) r.Fail("there is more than one question");
-  if (questions == 1) m.question = ReadQuestion(r);
-  std::vector<DnsRecord>* sections[3] = {&m.answers, &m.authority, &m.additional};
-  int kept = 0;
-  for (int i = 0; i < 3; ++i)
-    for (unsigned n = counts[i]; n > 0 && r.defect().empty(); --n)
-      ReadRecord(r, *sections[i], kept, m);
-  if (!r.defect().empty()) return absl::DataLossError(std::string(r.defect()));
+  std::optional<ns_msg> message = OpenMessage(bytes);
+  if (!message) return absl::DataLossError("it ends too early");
+  DnsMessage m = HeaderOf(bytes);
+  for (const ns_sect section : kSections) {
+    for (int index = 0; index < ns_msg_count(*message, section); ++index) {
+      ns_rr rr;
+      if (ns_parserr(&*message, section, index, &rr) != 0) return absl::DataLossError("a name is invalid");
+      if (absl::Status added = AddRecord(*message, section, rr, m); !added.ok()) return added;
+    }
+  }
   return m;
 }
 

@@ -9,9 +9,8 @@
 
 // DNS messages (RFC 1035), with EDNS(0) (RFC 6891) and extended errors (RFC 8914).
 //
-// A codec of our own: the C library's ns_* and res_mkquery build no EDNS, know nothing of extended
-// errors, give record data as bytes that have to be taken apart anyway, and differ from one C
-// library to the next. Names as text are as in wire.h: ASCII, without the dot at the end.
+// The C library reads the records and their names, but knows nothing of EDNS. Names as text are ASCII, without the
+// dot at the end. Other bytes, and dots within a label, are escaped with a backslash (RFC 1035, 5.1).
 
 // Any 16-bit number may come; these are the ones that have a name here.
 enum class DnsType : uint16_t {
@@ -74,7 +73,7 @@ struct DnsMessage {
   bool edns = false;
   std::vector<DnsExtendedError> errors;  // the first 16
 };
-inline constexpr int kMaxDnsRecords = 256;
+inline constexpr std::size_t kMaxDnsRecords = 256;
 inline constexpr std::size_t kMaxDnsMessage = 65535;  // bytes
 
 // Whether the name can be asked for: InvalidArgument says why not. Printable ASCII without blanks
@@ -84,7 +83,7 @@ absl::Status CheckDnsName(std::string_view name);
 // The bytes of a query. AD is set: "tell me if DNSSEC was validated" (RFC 6840, 5.7).
 absl::StatusOr<std::string> FormatDnsQuery(const DnsQuery& query, uint16_t id);
 
-// DataLoss says what is malformed: lengths beyond the end, names that point forward or are too
+// DataLoss says what is malformed: lengths beyond the end, names that loop or are too
 // long, record data that is not as its type demands, more than one question or OPT. Bytes after the
 // last record are ignored. Also reads queries.
 absl::StatusOr<DnsMessage> ParseDnsMessage(std::string_view bytes);

@@ -78,7 +78,7 @@ bool IsDnsAnswerTo(std::string_view query, std::string_view bytes) {
   if (query.size() < kHeader || bytes.size() < kHeader) return false;
   bool answers = bytes.substr(0, 2) == query.substr(0, 2) && (ByteAt(bytes, 2) & 0xF8) == 0x80;
   if (!answers) return false;
-  unsigned questions = ByteAt(bytes, 4) << 8 | ByteAt(bytes, 5);
+  unsigned questions = ReadU16(bytes.substr(4));
   int rcode = static_cast<int>(ByteAt(bytes, 3) & 0xF);
   if (questions == 0) return rcode != kRcodeNoError && rcode != kRcodeNxDomain;
   std::size_t question = query.find('\0', kHeader) + 5 - kHeader;  // root, type, class

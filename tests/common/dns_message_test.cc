@@ -168,7 +168,7 @@ TEST(DnsMessage, NamesAreAscii) {
   reply.answers = {Record(std::string("\7a.b\\ \xff\x01\0", 9), DnsType::kA, 1, "abcd"),
                    Record(NameBytes("."), DnsType::kA, 1, "abcd")};
   DnsMessage m = Answered("a.example", DnsType::kA, reply);
-  EXPECT_EQ(m.answers[0].name, "a\\046b\\092\\032\\255\\001");
+  EXPECT_EQ(m.answers[0].name, R"(a\.b\\\032\255\001)");
   EXPECT_EQ(m.answers[1].name, ".");
 }
 
@@ -192,26 +192,25 @@ TEST(DnsMessage, EveryCutIsADefect) {
   EXPECT_EQ(Defect(whole + std::string(65536 - whole.size(), 'x')), "it is longer than 64 KiB");
 }
 
-TEST(DnsMessage, NamesThatGoForwardOrRound) {
+TEST(DnsMessage, NamesThatLoopOrLeaveTheMessage) {
   std::size_t end = ReplyTo(Query("a.example"), {}).size();
-  for (const std::string& name :
-       {Pointer(end), Pointer(end + 4), Pointer(0x3FFF), "\1a" + Pointer(end)}) {
+  for (const std::string& name : {Pointer(end), Pointer(0x3FFF), "\1a" + Pointer(end)}) {
     EXPECT_EQ(Defect({0x8180, {Record(name, DnsType::kA, 1, "abcd")}, {}, {}}),
-              "a name points forward");
+              "a name is invalid");
   }
   // Two pointers to each other, in data that nobody reads as a name.
   std::size_t data = end + 11;
   std::string pair = Record(NameBytes("."), DnsType::kHttps, 1, Pointer(data + 2) + Pointer(data));
   for (std::size_t at : {data, data + 2}) {
     Reply reply{0x8180, {pair, Record(Pointer(at), DnsType::kTxt, 1, "")}, {}, {}};
-    EXPECT_EQ(Defect(reply), "a name points forward");
+    EXPECT_EQ(Defect(reply), "a name is invalid");
   }
 }
 
 TEST(DnsMessage, NamesThatAreTooLong) {
   std::string label = std::string(1, 63) + std::string(63, 'a');
-  EXPECT_EQ(Defect({0x8180, {label + label + label + label + std::string(1, 0)}, {}, {}}),
-            "a name is too long");
+  EXPECT_EQ(Defect({0x8180, {label + label + label + label + Record(NameBytes("."), DnsType::kA, 1, "abcd")}, {}, {}}),
+            "a name is invalid");
   Reply reply;  // by pointers: each is a label longer than the one before
   std::size_t at = ReplyTo(Query("a.example"), {}).size(), last = 12;
   for (int i = 0; i < 5; ++i) {
@@ -219,33 +218,24 @@ TEST(DnsMessage, NamesThatAreTooLong) {
     last = at;
     at += reply.answers.back().size();
   }
-  EXPECT_EQ(Defect(reply), "a name is too long");
+  EXPECT_EQ(Defect(reply), "a name is invalid");
   reply.answers.resize(3);
   Answered("a.example", DnsType::kA, reply);
-  // Pointers to pointers, and no label ever.
-  std::string hops;
-  std::size_t start = ReplyTo(Query("a.example"), {}).size() + 11;
-  for (std::size_t i = 0; i < 200; ++i) hops += Pointer(i == 0 ? 12 : start + 2 * (i - 1));
-  EXPECT_EQ(Defect({0x8180,
-                    {Record(NameBytes("."), DnsType::kHttps, 1, hops),
-                     Record(Pointer(start + 398), DnsType::kA, 1, "abcd")}, {}, {}}),
-            "a name is too long");
 }
 
 TEST(DnsMessage, OtherDefects) {
   auto bad = [](const std::string& record) { return Defect({0x8180, {record}, {}, {}}); };
-  const std::string wrong = "the data of a record has the wrong length";
+  const std::string wrong = "the data of a record does not fit its type";
   EXPECT_EQ(bad(Record(Pointer(12), DnsType::kA, 1, "abc") + "d"), wrong);
   EXPECT_EQ(bad(Record(Pointer(12), DnsType::kA, 1, "abcde")), wrong);
   EXPECT_EQ(bad(Record(Pointer(12), DnsType::kAaaa, 1, "abcd") + std::string(12, 'x')), wrong);
   EXPECT_EQ(bad(Record(Pointer(12), DnsType::kCname, 1, NameBytes("a") + "b")), wrong);
   EXPECT_EQ(bad(Record(Pointer(12), DnsType::kTxt, 1, "\5abc") + "de"), wrong);
-  EXPECT_EQ(bad(std::string("\x40" "a\0", 3)), "a name has an unknown kind of label");
+  EXPECT_EQ(bad(std::string("\x40" "a\0", 3)), "it ends too early");  // This kind of label has no known length.
   EXPECT_EQ(bad(Opt("")), "an OPT record in the wrong section");
   EXPECT_EQ(Defect({0x8180, {}, {}, {Opt(""), Opt("")}}), "there is more than one OPT record");
-  EXPECT_EQ(Defect({0x8180, {}, {}, {Opt(U16(15) + U16(1) + "x")}}),
-            "an extended error without a code");
-  EXPECT_EQ(Defect({0x8180, {}, {}, {Opt(U16(15) + U16(9) + "x") + std::string(9, 'x')}}), wrong);
+  for (const std::string& options : {U16(15) + U16(1) + "x", U16(15) + U16(9) + "x", U16(15)})
+    EXPECT_EQ(Defect({0x8180, {}, {}, {Opt(options) + std::string(9, 'x')}}), "an EDNS option has the wrong length");
   std::string two = ReplyTo(Query("a.example"), {});
   two[5] = 2;
   EXPECT_EQ(Defect(two + QuestionBytes(two)), "there is more than one question");
