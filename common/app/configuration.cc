@@ -3,6 +3,7 @@
 #include <cstdlib>
 
 #include "absl/strings/str_replace.h"
+#include "common/endpoint/url.h"
 #include "common/text/json_writer.h"
 #include "common/text/key_variable.h"
 #include "common/text/redact.h"
@@ -56,7 +57,7 @@ std::string GivenKey(std::string_view key) { return Given(std::string(Split(key,
 
 std::string GivenList(const std::string& key, const std::string& variable, const std::string& scheme) {
   std::vector<std::string> items;
-  for (auto& item : Listed(variable)) items.push_back(Quoted((item.find("://") == item.npos ? scheme : "") + item));
+  for (auto& item : Listed(variable)) items.push_back(Quoted(scheme.empty() ? item : WithScheme(item, scheme)));
   return items.empty() ? "" : ListOf(key, items);
 }
 

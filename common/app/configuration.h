@@ -48,7 +48,7 @@ std::string Given(const std::string& key, const std::string& variable, const std
 std::string GivenSecret(const std::string& key, const std::string& variable);
 // Returns `rto: "${SENTINEL_OBJECTIVES_RTO}"` for "objectives.rto", which must be one of Exporter::advised_keys.
 std::string GivenKey(std::string_view key);
-// Returns a list of URLs. An item without a scheme gets `scheme`, such as "http://".
+// Returns a list of URLs. An item without a scheme gets `scheme`, such as "http".
 std::string GivenList(const std::string& key, const std::string& variable, const std::string& scheme = "");
 // Returns `{a: 1, b: 2}` without the empty entries. With a key it returns `key: {...}`, or "" if no entry remains.
 std::string MapOf(const std::vector<std::string>& entries);

@@ -7,6 +7,7 @@
 #include "common/app/configuration.h"
 #include "common/config/server.h"
 #include "common/endpoint/address_claims.h"
+#include "common/endpoint/url.h"
 #include "common/http/client.h"
 #include "common/log.h"
 #include "common/net/distance.h"
@@ -34,9 +35,9 @@ PeerOptions ReadPeers(Fields fields) {
   if (given.empty()) given = Listed("PEER_URLS");
   if (given.size() > kMaxPeers) fields.Error("urls", "more than " + std::to_string(kMaxPeers) + " peers");
   options.http.tls = ReadTls(fields);
-  const std::string scheme = HasOwnCa(options.http.tls) ? "https://" : "http://";
+  const std::string scheme = HasOwnCa(options.http.tls) ? "https" : "http";
   for (auto& url : given) {
-    const std::string whole = ReadUrl(fields, "urls", url.find("://") == url.npos ? scheme + url : url, kExample);
+    const std::string whole = ReadUrl(fields, "urls", WithScheme(url, scheme), kExample);
     if (!whole.empty() && std::count(options.urls.begin(), options.urls.end(), whole) == 0)
       options.urls.push_back(whole);
   }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "common/endpoint/url.h"
 #include "common/http/client.h"
 #include "common/text/strings.h"
 #include "common/text/typed_value.h"
@@ -10,14 +11,20 @@ namespace {
 
 constexpr int kNoPort = -1;
 
+// libcurl only accepts or refuses a URL, and reads 010.0.0.11 as 8.0.0.11. So the address is checked as it was typed.
+std::string_view TypedAddress(std::string_view url) {
+  url.remove_prefix(url.find("//") + 2);
+  return url.substr(0, url.find_first_of("/?#"));
+}
+
 // Returns why the HTTP client could not use `url`, or "".
 std::string UrlProblem(const std::string& url, const std::string& example) {
   const bool has_scheme = url.starts_with("http://") || url.starts_with("https://");
-  const std::string address = HostPortOf(url);
+  const std::string address(has_scheme ? TypedAddress(url) : "");
   const auto parsed = ParseHostPort(address, kNoPort);
   // A path or query may contain "@". In a malformed URL it may follow a password, which no error must show.
-  if (const std::size_t at = url.find('@'); at != url.npos) {
-    const bool in_path = has_scheme && url.find_first_of("/?#", url.find("//") + 2) < at;
+  if (url.find('@') != url.npos) {
+    const bool in_path = has_scheme && address.find('@') == address.npos;
     if (!in_path || !parsed.ok()) return "a URL must not contain a user or password";
   }
   if (!has_scheme) return "not a URL: '" + url + "' (like " + example + ")";
@@ -74,7 +81,7 @@ std::string ReadUrl(Fields& fields, std::string_view key, std::string url, const
 
 bool HasOwnCa(const TlsOptions& tls) { return !tls.ca_file.empty() && tls.verify != TlsOptions::Verify::kNone; }
 
-bool IsPlainHttp(std::string_view url) { return EqualsIgnoringCase(url.substr(0, url.find(':')), "http"); }
+bool IsPlainHttp(std::string_view url) { return UrlOf(url).scheme == "http"; }
 
 void RequireHttps(Fields& fields, std::string_view key, const std::vector<std::string>& urls, const TlsOptions& tls,
                   const Secret& password) {
@@ -118,8 +125,9 @@ std::optional<HttpProxy> ReadProxy(Fields& parent) {
   std::string url = fields.Required("url");
   if (!url.empty()) url = ReadUrl(fields, "url", url, kExample);
   if (url.empty()) return std::nullopt;
-  const auto address = ParseHostPort(url.substr(url.find("//") + 2));
-  if (!url.starts_with("http://") || !address.ok() || address->host.empty()) {
+  const Url parts = UrlOf(url);
+  const auto address = ParseHostPort(parts.authority);
+  if (parts.is_https() || !address.ok() || parts.path != "/") {
     fields.Error("url", "a proxy needs http://, a host and a port, and no path (like " + std::string(kExample) + ")");
     return std::nullopt;
   }

@@ -91,15 +91,3 @@ std::string ToText(const HostPort& address) {
   const bool is_socket = address.port == 0 && address.host.starts_with('/');
   return is_socket ? address.host : Bracketed(address.host) + ":" + std::to_string(address.port);
 }
-
-std::string HostPortOf(std::string_view url) {
-  bool tls = url.starts_with("https://");
-  if (auto scheme = url.find("://"); scheme != url.npos) url.remove_prefix(scheme + 3);
-  url = url.substr(0, url.find_first_of("/?#"));
-  if (auto at = url.rfind('@'); at != std::string_view::npos) url.remove_prefix(at + 1);
-  auto colon = url.rfind(':');
-  bool has_port = colon != std::string_view::npos && url.find(']', colon) == std::string_view::npos;
-  return std::string(url) + (has_port ? "" : tls ? ":443" : ":80");
-}
-
-std::string HostOfUrl(std::string_view url) { return ParseHostPort(HostPortOf(url)).value_or(HostPort{}).host; }

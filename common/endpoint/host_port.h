@@ -19,7 +19,3 @@ absl::StatusOr<HostPort> ParseHostPort(std::string_view text, int default_port);
 std::string ToText(const HostPort& address);
 // Puts an IPv6 address in brackets, so that a port can follow it.
 std::string Bracketed(const std::string& host);
-// Turns "http://10.0.0.1:8008/patroni" into "10.0.0.1:8008". The port defaults to that of the scheme.
-std::string HostPortOf(std::string_view url);
-// Returns "shop.example" for "https://shop.example:8443/ready", or an empty string for an invalid URL.
-std::string HostOfUrl(std::string_view url);

@@ -2,7 +2,7 @@
 
 #include "absl/strings/str_format.h"
 
-#include "common/endpoint/host_port.h"
+#include "common/endpoint/url.h"
 #include "common/http/curl.h"
 #include "common/net/net.h"
 #include "common/net/patience.h"

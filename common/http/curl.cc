@@ -8,6 +8,7 @@
 
 #include "absl/strings/escaping.h"
 #include "common/endpoint/host_port.h"
+#include "common/endpoint/url.h"
 #include "common/guarded.h"
 #include "common/net/net.h"
 #include "common/net/server_certificates.h"
@@ -22,14 +23,6 @@ namespace {
 // Other hosts are rewritten by curl (to punycode) and then looked up by itself, without a deadline.
 constexpr char kHostLetters[] =
     "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789.-_[]:";
-
-std::string Part(CURLU* url, CURLUPart part, unsigned flags = 0) {
-  char* text = nullptr;
-  if (curl_url_get(url, part, &text, flags) != CURLUE_OK) return "";
-  std::string copy = text;
-  curl_free(text);
-  return copy;
-}
 
 // For the kinds of information that are a long.
 int NumberOf(CURL* easy, CURLINFO info) {
@@ -151,15 +144,6 @@ void NoteAuthorization(std::string_view header) {
   if (login) NoteSecret(login->substr(login->find(':') + 1));
 }
 
-// The absolute URL to which a response for `url` redirects.
-std::string RedirectOf(const std::string& url, const std::string& location) {
-  constexpr unsigned kAsBrowsers = CURLU_NON_SUPPORT_SCHEME | CURLU_ALLOW_SPACE | CURLU_URLENCODE;
-  std::unique_ptr<CURLU, void (*)(CURLU*)> parsed(curl_url(), curl_url_cleanup);
-  const bool known = curl_url_set(parsed.get(), CURLUPART_URL, url.c_str(), 0) == CURLUE_OK &&
-                     curl_url_set(parsed.get(), CURLUPART_URL, location.c_str(), kAsBrowsers) == CURLUE_OK;
-  return known ? Part(parsed.get(), CURLUPART_URL) : location;
-}
-
 // curl 8.6 gave what is too long for its buffers a code of its own, CURLE_TOO_LARGE.
 CURLcode AsBefore(CURLcode code) { return code == 100 ? CURLE_OUT_OF_MEMORY : code; }
 
@@ -221,28 +205,18 @@ std::shared_ptr<HttpMemory> MakeHttpMemory() { return std::make_shared<HttpMemor
 namespace {
 
 absl::StatusOr<HttpUrl> Parse(const std::string& text, const std::string& server_name) {
-  std::unique_ptr<CURLU, void (*)(CURLU*)> url(curl_url(), curl_url_cleanup);
-  bool valid = text.find('\0') == text.npos &&
-               curl_url_set(url.get(), CURLUPART_URL, text.c_str(), CURLU_PATH_AS_IS) == CURLUE_OK;
-  std::string scheme = Part(url.get(), CURLUPART_SCHEME), host = Part(url.get(), CURLUPART_HOST);
-  if (!valid || (scheme != "http" && scheme != "https") ||
-      (host + server_name).find_first_not_of(kHostLetters) != host.npos) {
+  const std::optional<Url> url = ParseUrl(text);
+  if (!url || (url->authority + server_name).find_first_not_of(kHostLetters) != text.npos) {
     // The text may hold a password: it is not shown.
     return absl::InvalidArgumentError("not an http or https URL with an ASCII host name");
   }
-  HttpUrl parsed;
-  std::string given_port = Part(url.get(), CURLUPART_PORT);
-  parsed.authority = host + (given_port.empty() ? "" : ":" + given_port);
-  parsed.shown = scheme + "://" + parsed.authority + Part(url.get(), CURLUPART_PATH);
-  parsed.port = Part(url.get(), CURLUPART_PORT, CURLU_DEFAULT_PORT);
-  parsed.host = host.front() == '[' ? host.substr(1, host.size() - 2) : host;
-  parsed.url = text;
-  parsed.name = parsed.host;
-  if (scheme != "https" || server_name.empty()) return parsed;
-  curl_url_set(url.get(), CURLUPART_HOST, server_name.c_str(), 0);
-  parsed.url = Part(url.get(), CURLUPART_URL);
-  parsed.name = server_name;
-  return parsed;
+  const bool is_renamed = url->is_https() && !server_name.empty();
+  return HttpUrl{.shown = url->origin() + url->path,
+                 .authority = url->authority,
+                 .host = url->server.host,
+                 .port = std::to_string(url->server.port),
+                 .url = is_renamed ? WithHost(text, server_name) : text,
+                 .name = is_renamed ? server_name : url->server.host};
 }
 
 }  // namespace

@@ -5,7 +5,7 @@
 #include <tuple>
 
 #include "common/endpoint/address_claims.h"
-#include "common/endpoint/host_port.h"
+#include "common/endpoint/url.h"
 
 namespace {
 
@@ -22,7 +22,7 @@ Reporter ReporterAt(const std::string& url, const PeerReports& response) {
           .host = response.host,
           .reports = response.reports,
           .declared_machines = response.declared_machines,
-          .address = HostOfUrl(url.find("://") == url.npos ? "http://" + url : url),
+          .address = HostOfUrl(WithScheme(url)),
           .responded_unix_seconds = Now::Read().unix_seconds};
 }
 

@@ -2,8 +2,8 @@
 
 #include <set>
 
-#include "common/endpoint/host_port.h"
 #include "common/endpoint/machines.h"
+#include "common/endpoint/url.h"
 #include "common/pages/report_json.h"
 #include "common/pages/report_parts.h"
 #include "common/verdict/words.h"

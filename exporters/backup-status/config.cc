@@ -13,6 +13,7 @@
 #include "common/config/server.h"
 #include "common/config/transient.h"
 #include "common/endpoint/ssl_mode.h"
+#include "common/endpoint/url.h"
 #include "common/text/redact.h"
 #include "common/text/strings.h"
 #include "common/text/typed_value.h"
@@ -88,8 +89,7 @@ S3Options ReadS3(Fields fields, bool compares_etags) {
   s.url = fields.Required("url");
   if (!s.url.empty()) s.url = ReadUrl(fields, "url", s.url, "https://minio.example.org:9000");
   s.bucket = BareValue(fields.Required("bucket"));
-  if (const std::size_t host = s.url.find("://");
-      host != s.url.npos && s.url.find_first_of("/?#", host + 3) != s.url.npos)
+  if (UrlOf(s.url).path.size() > 1)
     fields.Error("url", "has a path: '" + s.url + "' (the bucket belongs in the key bucket)");
   if (s.bucket.find('/') != s.bucket.npos)
     fields.Error("bucket", "not a bucket: '" + s.bucket + "' (folders belong in the key prefix)");

@@ -1,7 +1,7 @@
 #include "exporters/backup-status/groups.h"
 
 #include "common/config/transient.h"
-#include "common/endpoint/host_port.h"
+#include "common/endpoint/url.h"
 #include "common/scrape/wiring.h"
 #include "exporters/backup-status/config.h"
 #include "exporters/backup-status/eyes/contents_eye.h"

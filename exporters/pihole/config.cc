@@ -5,6 +5,7 @@
 
 #include "common/endpoint/cidr.h"
 #include "common/config/server.h"
+#include "common/endpoint/url.h"
 #include "common/log.h"
 #include "common/endpoint/host_port.h"
 #include "common/text/strings.h"
@@ -41,8 +42,7 @@ std::string ReadApiUrl(Fields& fields) {
   std::string url = fields.Required("url");
   if (!url.empty()) url = ReadUrl(fields, "url", url, "http://10.0.0.2");
   // The exporter appends these paths itself. Any other path is the prefix of a reverse proxy.
-  const std::size_t slash = url.empty() ? url.npos : url.find('/', url.find("://") + 3);
-  const std::string path = slash == url.npos ? "" : url.substr(slash);
+  const std::string path = UrlOf(url).path;
   for (const std::string own : {"/admin", "/api", "/admin/api.php"})
     if (path.ends_with(own)) fields.Error("url", "leave out " + own + " at the end of '" + url + "'");
   return url;

@@ -4,6 +4,7 @@
 #include "common/app/installation.h"
 #include "common/endpoint/cidr.h"
 #include "common/endpoint/host_port.h"
+#include "common/endpoint/url.h"
 #include "common/scrape/probe_set.h"
 #include "common/scrape/wiring.h"
 #include "exporters/pihole/config.h"

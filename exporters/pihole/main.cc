@@ -1,6 +1,7 @@
 #include "common/app/app.h"
 #include "common/app/configuration.h"
 #include "common/endpoint/host_port.h"
+#include "common/endpoint/url.h"
 #include "common/text/strings.h"
 #include "exporters/pihole/advised_keys.h"
 #include "exporters/pihole/groups.h"

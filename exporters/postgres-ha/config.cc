@@ -10,6 +10,7 @@
 #include "common/config/transient.h"
 #include "common/endpoint/host_port.h"
 #include "common/endpoint/ssl_mode.h"
+#include "common/endpoint/url.h"
 #include "common/text/strings.h"
 #include "common/text/typed_value.h"
 #include "common/verdict/lost_data.h"
@@ -361,12 +362,10 @@ std::string HaproxyOptions::socket() const {
 
 std::string HaproxyOptions::name() const { return socket().empty() ? HostPortOf(url) : socket(); }
 
-HostPort EndpointOf(const std::string& url) { return ParseHostPort(HostPortOf(url)).value_or(HostPort()); }
-
 std::string UrlAt(const std::string& url, const std::string& address) {
-  const std::size_t host = url.find("://") + 3;
-  const std::size_t after_host = std::min(url.find_first_of(":/", host), url.size());
-  return url.substr(0, host) + Bracketed(address) + url.substr(after_host);
+  std::string changed = WithHost(url, Bracketed(address));
+  if (changed.ends_with('/')) changed.pop_back();  // The callers append a path.
+  return changed;
 }
 
 Duration LongestLookDeadline(const DataSetOptions& options) {

@@ -168,7 +168,6 @@ struct DataSetOptions {
 };
 
 // The host and port of a URL, and the URL with an address in place of its host.
-HostPort EndpointOf(const std::string& url);
 std::string UrlAt(const std::string& url, const std::string& address);
 
 // The longest that a look at a member may take: so long the evidence of the others may be held back.

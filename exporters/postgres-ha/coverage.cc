@@ -2,7 +2,7 @@
 #include <algorithm>
 
 #include "common/app/configuration.h"
-#include "common/endpoint/host_port.h"
+#include "common/endpoint/url.h"
 #include "common/text/strings.h"
 #include "exporters/postgres-ha/groups.h"
 #include "exporters/postgres-ha/verdict/snapshot.h"

@@ -3,6 +3,7 @@
 #include "common/config/server.h"
 #include "common/config/transient.h"
 #include "common/endpoint/host_port.h"
+#include "common/endpoint/url.h"
 #include "common/scrape/name_eye.h"
 #include "common/scrape/wiring.h"
 #include "exporters/postgres-ha/config.h"
@@ -102,7 +103,7 @@ void AddNames(const BoardPointer& board, const DataSet& d, const SiteOptions& si
                   At(WithTimeout(site.connection, site.query_timeout.AtLeast(kLoginTimeout)), {member.host, member.port}),
                   IdentifyPostgres);
   for (auto& url : site.etcd.endpoints)
-    AddNameTarget(targets, "etcd_name", cluster, site.query_timeout.LongestPoll(), board, EndpointOf(url),
+    AddNameTarget(targets, "etcd_name", cluster, site.query_timeout.LongestPoll(), board, UrlOf(url).server,
                   std::pair(url, ToHttpOptions(site.etcd.http, site.query_timeout)), IdentifyEtcd);
 }
 

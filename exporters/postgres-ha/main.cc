@@ -12,9 +12,9 @@ std::string FromVariables() {
                 "clusters: [" + MapOf({Given("name", "PATRONI_SCOPE", "postgres"),
                                        GivenKey("accept_data_loss"), GivenKey("expected_members"), GivenKey("query_timeout"),
                                        GivenKey("transient"), Given("database", "SENTINEL_POSTGRES_DATABASE"),
-                                       GivenList("patroni", "PATRONI_URL", "http://"),
+                                       GivenList("patroni", "PATRONI_URL", "http"),
                                        MapOf("routes", {Given("rw", "ROUTE_RW"), Given("ro", "ROUTE_RO")}),
-                                       IsSet("ETCD_URL") ? MapOf("etcd", {GivenList("endpoints", "ETCD_URL", "http://"), "watch: true"})
+                                       IsSet("ETCD_URL") ? MapOf("etcd", {GivenList("endpoints", "ETCD_URL", "http"), "watch: true"})
                                                          : ""}) +
                     "]"});
 }

@@ -4,6 +4,7 @@
 
 #include "common/endpoint/cidr.h"
 #include "common/endpoint/host_port.h"
+#include "common/endpoint/url.h"
 #include "common/json.h"
 #include "common/system/network_fault.h"
 #include "common/text/known_secrets.h"
@@ -25,14 +26,9 @@ struct Origin {
 };
 
 // Returns nothing for a URL with user information, which could disguise the host: "http://trusted@other/".
-std::optional<Origin> OriginOf(std::string_view url) {
-  const std::string lower = AsciiLower(url.substr(0, url.find_first_of("?#")));
-  const bool https = lower.starts_with("https://");
-  if (!https && !lower.starts_with("http://")) return std::nullopt;
-  const std::string_view authority = Split(lower, '/')[2];
-  if (authority.find_first_of("@\\") != authority.npos) return std::nullopt;
-  const auto server = ParseHostPort(authority, https ? 443 : 80);
-  return server.ok() ? std::optional(Origin{https, *server}) : std::nullopt;
+std::optional<Origin> OriginOf(std::string_view text) {
+  const std::optional<Url> url = ParseUrl(AsciiLower(text));
+  return url && !url->has_login ? std::optional(Origin{url->is_https(), url->server}) : std::nullopt;
 }
 
 std::string WithoutQuery(std::string_view url) { return OneLine(url.substr(0, url.find('?'))); }
@@ -116,8 +112,8 @@ absl::StatusOr<std::string> Fetch(const Access& access, HttpCall call, const Dea
   if (clients == nullptr) clients = &own_clients;
   call.decodes = true;  // Over a distant link, a large response takes many round trips.
   // The CA may be meant only for Prometheus, while the exporters on this machine have no TLS.
-  const bool demands_tls = !access.tls.ca_file.empty() && !IsLoopbackIp(HostOfUrl(call.url));
-  if (call.url.find("://") == call.url.npos) call.url = (demands_tls ? "https://" : "http://") + call.url;
+  const bool demands_tls = !access.tls.ca_file.empty() && !IsLoopbackIp(HostOfUrl(WithScheme(call.url)));
+  call.url = WithScheme(call.url, demands_tls ? "https" : "http");
   const std::optional<Origin> original = OriginOf(call.url);
   if (!original) return absl::InvalidArgumentError(WithoutQuery(call.url) + ": not an HTTP or HTTPS URL");
   Origin target = *original;

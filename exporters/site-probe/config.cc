@@ -6,6 +6,7 @@
 #include "absl/strings/str_replace.h"
 #include "common/config/server.h"
 #include "common/dns/message.h"
+#include "common/endpoint/url.h"
 #include "common/net/net.h"
 #include "common/text/strings.h"
 #include "common/text/typed_value.h"

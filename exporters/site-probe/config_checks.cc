@@ -5,6 +5,7 @@
 
 #include "common/config/server.h"
 #include "common/dns/message.h"
+#include "common/endpoint/url.h"
 #include "common/http/client.h"
 #include "common/net/net.h"
 #include "common/text/redact.h"
@@ -214,11 +215,7 @@ std::string ReadCheckedUrl(Fields& fields, std::string_view key, const std::stri
   return unmasked;
 }
 
-bool HasPath(std::string_view url) {
-  url = url.substr(0, url.find_first_of("?#"));
-  const std::size_t slash = url.find('/', url.find("//") + 2);
-  return slash != url.npos && slash + 1 < url.size();
-}
+bool HasPath(std::string_view url) { return UrlOf(url).path.size() > 1; }
 
 HttpCheck ReadHttpCheck(Fields& fields, std::string url, const CheckDefaults& defaults) {
   HttpCheck http;

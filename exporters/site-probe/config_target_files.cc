@@ -9,6 +9,7 @@
 #include "absl/strings/str_replace.h"
 #include "common/config/server.h"
 #include "common/config/watched_files.h"
+#include "common/endpoint/url.h"
 #include "common/net/net.h"
 #include "common/system/file.h"
 #include "common/text/redact.h"
@@ -28,8 +29,7 @@ bool SetCheckTarget(Fields& group, const std::string& target, CheckOptions& chec
     group.Error("targets", "a target is empty");
   } else if (auto* http = std::get_if<HttpCheck>(&check.what)) {
     // As in blackbox_exporter, the default scheme is http.
-    const std::string url = target.find("://") == target.npos ? "http://" + target : target;
-    http->url = ReadExactUrl(group, "targets", url, "https://example.org/health");
+    http->url = ReadExactUrl(group, "targets", WithScheme(target), "https://example.org/health");
     if (HasPath(http->url)) http->is_home_page = false;
   } else if (auto* tcp = std::get_if<TcpCheck>(&check.what)) {
     const auto with_default_port = ParseHostPort(target, tcp->address.port);

@@ -31,7 +31,7 @@ std::string Opened(const std::map<std::string, std::string>& given, bool local =
                     .port = 0,
                     .load = nullptr,
                     .variables = {{"X_URL", "of it"}, {"X_PASSWORD", ""}, {"PGUSER", ""}},
-                    .from_variables = [] { return MapOf({GivenList("urls", "X_URL", "http://")}); },
+                    .from_variables = [] { return MapOf({GivenList("urls", "X_URL", "http")}); },
                     .local = local};
   for (auto& [name, meaning] : exporter.variables) {
     unsetenv(name.c_str());

@@ -167,16 +167,6 @@ TEST(ToText, PutsIpv6InBrackets) {
   EXPECT_EQ(ToText({"::1", 6379}), "[::1]:6379");
 }
 
-TEST(HostPortOf, FindsThePort) {
-  EXPECT_EQ(HostPortOf("http://10.0.0.1:8008/patroni"), "10.0.0.1:8008");
-  EXPECT_EQ(HostPortOf("http://db"), "db:80");
-  EXPECT_EQ(HostPortOf("https://db/patroni"), "db:443");
-  EXPECT_EQ(HostPortOf("http://[::1]:8008"), "[::1]:8008");
-  EXPECT_EQ(HostPortOf("http://[::1]/x"), "[::1]:80");
-  EXPECT_EQ(HostPortOf("http://u:p@db:1/x"), "db:1");
-  EXPECT_EQ(HostPortOf(""), ":80");
-}
-
 // A machine that has lost its network hears nobody, and that says nothing of them.
 ISOLATED_TEST(Net, WithoutANetworkThereIsNoRoute) {
   CHECK_THAT(HasRoute("127.0.0.1") && HasRoute("localhost") && HasRoute("/run/postgresql") && HasRoute(""));

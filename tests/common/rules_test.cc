@@ -203,7 +203,7 @@ TEST(Rules, SharedHeadersOfAnExporterIncludeNeitherEyesNorPages) {
 TEST(Rules, LibrariesAreIncludedInOnePlace) {
   const std::map<std::string, std::vector<std::string>> places = {
       {"boost/", {"common/http/messages.", "common/http/server."}},
-      {"curl/", {"common/http/client.", "common/http/curl", "common/http/stream."}},
+      {"curl/", {"common/endpoint/url.", "common/http/client.", "common/http/curl", "common/http/stream."}},
       {"arpa/nameser.h", {"common/dns/message.", "common/dns/wire."}},
       {"crypt.h", {"common/app/web_guard."}},
       {"cmark-gfm", {"common/pages/runbook_page."}},

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstring>
 
+#include "common/endpoint/url.h"
 #include "common/log.h"
 #include "common/system/errors.h"
 #include "common/system/network_fault.h"
@@ -31,10 +32,8 @@ HttpOptions ClientOptions(const S3Options& options) {
 }
 
 // Returns the Host header as curl sends it, without a default port.
-std::string HostOf(const std::string& url) {
-  std::string host = url.substr(url.find("://") + 3);
-  const std::string usual = url.starts_with("https") ? ":443" : ":80";
-  return host.ends_with(usual) ? host.substr(0, host.size() - usual.size()) : host;
+std::string HostOf(const Url& url) {
+  return url.server.port == (url.is_https() ? 443 : 80) ? Bracketed(url.server.host) : url.authority;
 }
 
 std::string RangeHeader(std::int64_t begin, std::int64_t end) {
@@ -89,11 +88,10 @@ absl::StatusOr<std::string> Bucket::GetOnce(const std::string& key, const Query&
   auto keys = Keys(deadline);
   if (!keys.ok()) return Named(keys.status());
   for (const std::string* secret : {&keys->access, &keys->secret, &keys->session_token}) NoteSecret(*secret);
-  const std::size_t scheme = options_.url.find("://") + 3;
-  const std::string top = options_.virtual_host
-                              ? options_.url.substr(0, scheme) + options_.bucket + "." + options_.url.substr(scheme)
-                              : options_.url;
-  S3Request request{HostOf(top), options_.virtual_host ? "/" : "/" + PercentEncoded(options_.bucket), query};
+  const Url url = UrlOf(options_.url);
+  const std::string subdomain = options_.virtual_host ? options_.bucket + "." : "";
+  const std::string top = url.scheme + "://" + subdomain + url.authority;
+  S3Request request{subdomain + HostOf(url), options_.virtual_host ? "/" : "/" + PercentEncoded(options_.bucket), query};
   if (!key.empty()) request.path += (options_.virtual_host ? "" : "/") + PercentEncoded(key, "/");
   for (bool again = false;; again = true) {
     HttpCall call{.url = top + request.path + (query.empty() ? "" : "?" + S3Query(request))};

@@ -1,9 +1,9 @@
+#include "common/endpoint/url.h"
 #include "exporters/backup-status/verdict/steps.h"
 
 #include <algorithm>
 #include <map>
 
-#include "common/endpoint/host_port.h"
 #include "common/endpoint/machines.h"
 
 namespace {
@@ -19,9 +19,7 @@ struct BackupLocation {
 
 // A folder may be mounted from any machine, so only the configuration knows its host.
 std::string HostOfPlace(const PlaceOptions& place) {
-  if (!place.source.s3) return place.machine;
-  const auto server = ParseHostPort(HostPortOf(place.source.s3->url));
-  return server.ok() ? server->host : "";
+  return place.source.s3 ? HostOfUrl(place.source.s3->url) : place.machine;
 }
 
 std::vector<BackupLocation> LocationsOf(const BackupOptions& options, bool has_valid_file) {

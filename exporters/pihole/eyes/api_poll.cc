@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "common/endpoint/host_port.h"
+#include "common/endpoint/url.h"
 #include "common/log.h"
 #include "common/net/distance.h"
 #include "common/net/net.h"

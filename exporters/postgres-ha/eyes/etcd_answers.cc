@@ -1,6 +1,6 @@
 #include "exporters/postgres-ha/eyes/etcd_answers.h"
 
-#include "common/endpoint/host_port.h"
+#include "common/endpoint/url.h"
 #include "common/json.h"
 #include "common/text/base64.h"
 #include "common/text/known_secrets.h"

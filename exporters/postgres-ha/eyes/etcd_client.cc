@@ -1,6 +1,6 @@
 #include "exporters/postgres-ha/eyes/etcd_client.h"
 
-#include "common/endpoint/host_port.h"
+#include "common/endpoint/url.h"
 #include "common/text/json_writer.h"
 #include "common/net/net.h"
 #include "exporters/postgres-ha/config.h"

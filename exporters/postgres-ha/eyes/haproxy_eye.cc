@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "common/endpoint/url.h"
 #include "common/net/stream.h"
 #include "common/text/strings.h"
 #include "common/utf8.h"
@@ -40,11 +41,9 @@ absl::StatusOr<std::string> AskSocket(const std::string& path, const Deadline& d
 }
 
 // "http://lb:7000/" and "http://lb:7000" mean the page too.
-std::string CsvUrl(std::string url) {
-  if (url.find(";csv") != url.npos) return url;
-  std::size_t authority = url.find("://");
-  if (authority != url.npos && url.find('/', authority + 3) == url.npos) url += '/';
-  return url + ";csv";
+std::string CsvUrl(const std::string& text) {
+  const Url url = UrlOf(text);
+  return text.find(";csv") != text.npos ? text : url.origin() + url.path + url.query + ";csv";
 }
 
 HttpOptions Limited(HttpOptions http) {

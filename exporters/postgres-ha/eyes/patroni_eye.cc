@@ -1,6 +1,6 @@
 #include "exporters/postgres-ha/eyes/patroni_eye.h"
 
-#include "common/endpoint/host_port.h"
+#include "common/endpoint/url.h"
 #include "exporters/postgres-ha/eyes/patroni_cluster.h"
 #include "exporters/postgres-ha/eyes/patroni_config.h"
 #include "exporters/postgres-ha/eyes/patroni_history.h"

@@ -6,6 +6,7 @@
 #include <set>
 
 #include "common/endpoint/host_port.h"
+#include "common/endpoint/url.h"
 #include "common/verdict/words.h"
 #include "exporters/postgres-ha/verdict/haproxy_members.h"
 #include "exporters/postgres-ha/verdict/promotion.h"
@@ -31,7 +32,7 @@ std::string HostOfAddress(const std::string& address) {
 }
 
 std::string HaproxyHost(const HaproxyOptions& haproxy) {
-  return haproxy.socket().empty() ? EndpointOf(haproxy.url).host : "localhost";
+  return haproxy.socket().empty() ? HostOfUrl(haproxy.url) : "localhost";
 }
 
 bool IsIpAddress(const std::string& host) {

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "common/endpoint/url.h"
+
 namespace {
 
 // Names and addresses of containers come and go. The next responses replace what is dropped.

@@ -1,6 +1,6 @@
 #include "exporters/postgres-ha/verdict/etcd_facts.h"
 
-#include "common/endpoint/host_port.h"
+#include "common/endpoint/url.h"
 
 void EtcdFacts::Step(const std::string& site, const EtcdLook& look, Instant end) {
   looks_[{site, look.endpoint}] = {look, end};

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "common/endpoint/host_port.h"
+#include "common/endpoint/url.h"
 #include "exporters/postgres-ha/verdict/feeds.h"
 #include "exporters/postgres-ha/verdict/patroni_against_sql.h"
 

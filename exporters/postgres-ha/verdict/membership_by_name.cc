@@ -2,6 +2,7 @@
 // has reported a name, under which it keeps its history when it returns at another address.
 #include <algorithm>
 
+#include "common/endpoint/url.h"
 #include "exporters/postgres-ha/verdict/membership.h"
 
 namespace {
@@ -18,7 +19,7 @@ std::vector<HostPort> Membership::ConfiguredNames() const {
   std::vector<HostPort> names;
   for (auto& site : configured_.sites) {
     for (auto& entry : site.members) names.push_back({entry.host, entry.port});
-    for (auto& url : site.etcd.endpoints) names.push_back(EndpointOf(url));
+    for (auto& url : site.etcd.endpoints) names.push_back(UrlOf(url).server);
   }
   return names;
 }
@@ -35,7 +36,7 @@ const ServerName& Membership::NameOf(const Member& member) const {
 }
 
 std::vector<std::string> Membership::EtcdUrls(const std::string& configured_url) const {
-  const ServerName& name = names_.Of(EndpointOf(configured_url));
+  const ServerName& name = names_.Of(UrlOf(configured_url).server);
   if (!name.IsExpanded() || name.addresses.empty()) return {configured_url};
   std::vector<std::string> urls;
   for (auto& address : name.addresses) urls.push_back(UrlAt(configured_url, address));

@@ -2,6 +2,7 @@
 
 #include <charconv>
 
+#include "common/endpoint/url.h"
 #include "common/http/client.h"
 #include "common/text/utc_text.h"
 #include "exporters/site-probe/eyes/check.h"
@@ -40,7 +41,7 @@ std::optional<double> AskServerTime(const HttpCheck& check, const NetworkPolicy&
   options.http2 = check.http2;
   options.proxy = check.proxy;
   options.notes_certificate = false;
-  const std::string root = (check.url.starts_with("https:") ? "https://" : "http://") + HostPortOf(check.url) + "/";
+  const std::string root = UrlOf(check.url).origin() + "/";
   HttpCall call{.method = "HEAD", .url = root, .addresses = route.addresses};
   call.proxy_addresses = route.proxy_addresses;
   HttpClient client(std::move(options));

@@ -2,6 +2,7 @@
 #include <map>
 
 #include "common/endpoint/host_port.h"
+#include "common/endpoint/url.h"
 #include "common/http/client.h"
 #include "common/net/net.h"
 #include "common/text/redact.h"

@@ -1,6 +1,6 @@
+#include "common/endpoint/url.h"
 #include "exporters/site-probe/eyes/http_parts.h"
 
-#include "common/endpoint/host_port.h"
 #include "common/net/net.h"
 #include "exporters/site-probe/eyes/check.h"
 

@@ -1,3 +1,4 @@
+#include "common/endpoint/url.h"
 #include "exporters/site-probe/eyes/http_parts.h"
 
 #include <algorithm>
@@ -7,39 +8,35 @@
 
 namespace {
 
-std::string SchemeOf(const std::string& url) { return url.substr(0, url.find(':')); }
-
-// Everything after the host and port.
-std::string PathOf(const std::string& url) {
-  return url.substr(std::min(url.find_first_of("/?#", url.find("//") + 2), url.size()));
-}
-
 bool DiffersByWww(const std::string& a, const std::string& b) {
   return EqualsIgnoringCase("www." + a, b) || EqualsIgnoringCase(a, "www." + b);
 }
 
 // No redirect leads from https to http, or to another server with a user in the URL.
 bool MayLeaveFor(const std::string& from, const std::string& to) {
-  if (!to.starts_with("https://") && !(to.starts_with("http://") && SchemeOf(from) == "http")) return false;
-  return to.substr(0, to.size() - PathOf(to).size()).find('@') == to.npos;
+  const std::optional<Url> target = ParseUrl(to);
+  return target && !target->has_login && (target->is_https() || !UrlOf(from).is_https());
 }
 
 }  // namespace
 
 std::string AtSameServer(const HttpCheck& check, const std::string& url, const std::string& location) {
   if (check.host_header.empty()) return location;
-  const std::string scheme = SchemeOf(location);
-  const auto target = ParseHostPort(HostPortOf(location));
-  const auto named = ParseHostPort(HostPortOf(scheme + "://" + check.host_header));
-  if (!target.ok() || !named.ok() || !EqualsIgnoringCase(target->host, named->host)) return location;
-  const bool same_port = scheme == SchemeOf(url) && target->port == named->port;
-  return scheme + "://" + (same_port ? HostPortOf(url) : ToText({HostOfUrl(url), target->port})) + PathOf(location);
+  const Url own = UrlOf(url);
+  const Url target = UrlOf(location);
+  const std::optional<Url> named = ParseUrl(WithScheme(check.host_header, target.scheme));
+  if (!named || !EqualsIgnoringCase(target.server.host, named->server.host)) return location;
+  const bool same_port = target.scheme == own.scheme && target.server.port == named->server.port;
+  const HostPort server{own.server.host, same_port ? own.server.port : target.server.port};
+  return target.scheme + "://" + ToText(server) + target.path + target.query;
 }
 
 bool MayFollow(const std::string& from, const std::string& to) {
-  const bool upgrades = SchemeOf(from) == "http" && SchemeOf(to) == "https";
-  const bool same_origin = SchemeOf(from) == SchemeOf(to) && EqualsIgnoringCase(HostPortOf(from), HostPortOf(to));
-  return EqualsIgnoringCase(HostOfUrl(from), HostOfUrl(to)) && (upgrades || same_origin);
+  const Url source = UrlOf(from);
+  const Url target = UrlOf(to);
+  const bool upgrades = !source.is_https() && target.is_https();
+  const bool same_origin = source.scheme == target.scheme && source.server.port == target.server.port;
+  return EqualsIgnoringCase(source.server.host, target.server.host) && (upgrades || same_origin);
 }
 
 std::optional<HttpCheck> CheckAtOtherServer(const HttpCheck& check, const std::string& from, const std::string& to) {
@@ -53,7 +50,7 @@ std::optional<HttpCheck> CheckAtOtherServer(const HttpCheck& check, const std::s
   if (check.follows_related && EqualsIgnoringCase(host, HostOfUrl(from))) return other;  // Only the port differs.
 
   const bool is_virtual_host = !check.host_header.empty();
-  const std::string own_name = HostOfUrl(is_virtual_host ? check.host_header : from);
+  const std::string own_name = HostOfUrl(is_virtual_host ? WithScheme(check.host_header) : from);
   const bool is_related = check.follows_related && DiffersByWww(own_name, host);
   if (!is_related && !check.follows_other_hosts && !check.is_home_page) return std::nullopt;
   other.addresses.clear();
@@ -62,8 +59,7 @@ std::optional<HttpCheck> CheckAtOtherServer(const HttpCheck& check, const std::s
   if (!is_virtual_host || !is_related || check.follows_other_hosts) return other;
 
   // The check tests one server. The name with www may resolve to another one, which would hide a failure of this one.
-  const std::size_t authority = to.find("//") + 2;
-  other.host_header = to.substr(authority, to.size() - PathOf(to).size() - authority);
+  other.host_header = UrlOf(to).authority;
   other.tls.server_name = host;
   other.url = AtSameServer(other, from, to);
   return other;
@@ -86,8 +82,9 @@ bool AsksToFollow(const HttpCheck& check, const std::string& from, const std::st
 }
 
 bool LeadsToSamePage(const std::string& from, const std::string& to) {
-  auto page = [](const std::string& url) {
-    const std::string path = PathOf(url);
+  auto page = [](const std::string& text) {
+    const Url url = UrlOf(text);
+    const std::string path = url.path + url.query;
     return path.substr(0, path.find_last_not_of('/') + 1);
   };
   return from != to && page(from) == page(to);

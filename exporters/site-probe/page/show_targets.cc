@@ -4,6 +4,7 @@
 #include "absl/strings/str_join.h"
 #include "common/endpoint/fingerprint.h"
 #include "common/endpoint/machines.h"
+#include "common/endpoint/url.h"
 #include "exporters/site-probe/page/page.h"
 #include "exporters/site-probe/verdict/snapshot.h"
 
@@ -15,17 +16,10 @@ const Metric kTarget(
     "its `fingerprint` is equal.",
     "service", "scope", "target_site", "check", "fingerprint");
 
-std::string_view PathWithoutQuery(std::string_view url) {
-  url = url.substr(0, url.find_first_of("?#"));
-  const std::size_t path = url.find('/', url.find("://") + 3);
-  return path == url.npos ? "/" : url.substr(path);
-}
-
 // The query, the expected values and a dialogue may be secrets. One byte of their hash tells most checks apart, and
 // cannot confirm a guess.
 std::string ConfidentialByteOf(const HttpCheck& check) {
-  const std::string url = check.url.substr(0, check.url.find('#'));
-  std::string text = url.substr(std::min(url.find('?'), url.size())) + "\n" + check.text + "\n" + check.forbidden_text;
+  std::string text = UrlOf(check.url).query + "\n" + check.text + "\n" + check.forbidden_text;
   for (const JsonExpectation& one : check.json) absl::StrAppend(&text, "\n", one.path, "=", one.value);
   return FingerprintOf(text).substr(0, 2);
 }
@@ -39,10 +33,9 @@ std::string ConfidentialByteOf(const TcpCheck& check) {
 // What a check requests from its host, and what it requires of the response.
 struct Request {
   std::string operator()(const HttpCheck& check) const {
-    std::string text =
-        absl::StrCat("http ", ParseHostPort(HostPortOf(check.url)).value_or(HostPort{}).port, " ",
-                     std::string(PathWithoutQuery(check.url)), " ", check.host_header, " ", check.tls.server_name, "\n",
-                     absl::StrJoin(check.statuses, ","), "\n", ConfidentialByteOf(check));
+    const Url url = UrlOf(check.url);
+    std::string text = absl::StrCat("http ", url.server.port, " ", url.path, " ", check.host_header, " ", check.tls.server_name,
+                                    "\n", absl::StrJoin(check.statuses, ","), "\n", ConfidentialByteOf(check));
     for (const std::string& address : check.addresses) absl::StrAppend(&text, "\n", FingerprintOf(address, ""));
     return text;
   }

@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
+#include "common/endpoint/url.h"
 #include "common/text/json_writer.h"
 #include "common/text/strings.h"
 
@@ -31,16 +32,11 @@ bool NamesOtherKind(const std::string& module, std::string_view kind, bool lacks
   return !kinds.empty() && std::ranges::count(kinds, kind) == 0;
 }
 
-// Spells out what a URL may omit. A login stays, so that such a URL equals no check's.
-std::string KeyOfUrl(std::string url) {
-  url = url.substr(0, url.find('#'));
-  if (url.substr(0, url.find('?')).find("://") == url.npos) url = "http://" + url;
-  const std::size_t authority = url.find("://") + 3;
-  const std::size_t path = std::min(url.find_first_of("/?", authority), url.size());
-  const std::string server = AsciiLower(url.substr(0, path));
-  if (server.find('@') != server.npos) return "url " + url;
-  const std::string rest = url.substr(path);
-  return absl::StrCat("url ", server.substr(0, authority), HostPortOf(server), rest.starts_with('/') ? "" : "/", rest);
+// Spells out what a URL may omit. One with a login equals no check's.
+std::string KeyOfUrl(const std::string& text) {
+  const std::optional<Url> url = ParseUrl(WithScheme(text));
+  if (!url || url->has_login) return "other " + text;
+  return absl::StrCat("url ", url->scheme, "://", AsciiLower(ToText(url->server)), url->path, url->query);
 }
 
 std::string KeyOfServer(const std::string& kind, const HostPort& server) {

@@ -1,8 +1,8 @@
+#include "common/endpoint/url.h"
 #include "exporters/site-probe/verdict/site_tracker.h"
 
 #include <algorithm>
 
-#include "common/endpoint/host_port.h"
 #include "exporters/site-probe/causes.h"
 #include "exporters/site-probe/verdict/services.h"
 

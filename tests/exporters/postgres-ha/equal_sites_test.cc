@@ -4,6 +4,7 @@
 
 #include <random>
 
+#include "common/endpoint/url.h"
 #include "tests/exporters/postgres-ha/replay.h"
 
 namespace equal_sites_test {

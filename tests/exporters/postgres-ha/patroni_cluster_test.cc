@@ -1,4 +1,4 @@
-#include "common/endpoint/host_port.h"
+#include "common/endpoint/url.h"
 #include "exporters/postgres-ha/eyes/patroni_cluster.h"
 
 #include "common/net/net.h"

@@ -3,7 +3,7 @@
 #include <cstdlib>
 #include <string_view>
 
-#include "common/endpoint/host_port.h"
+#include "common/endpoint/url.h"
 #include "exporters/postgres-ha/answer.h"
 #include "exporters/postgres-ha/eyes/patroni_cluster.h"
 #include "exporters/postgres-ha/verdict/patroni_against_sql.h"
