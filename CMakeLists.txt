@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 3.25)
-project(sentinel-exporters VERSION 0.9.0 LANGUAGES CXX)
+project(sentinel-exporters VERSION 0.10.0 LANGUAGES CXX)
 
 option(BUILD_TESTING "Build the tests, if googletest is installed" ON)
 option(ALL_TESTS "Add the tests that need servers, root, git, npm or micromamba" OFF)

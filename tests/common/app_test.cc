@@ -24,7 +24,7 @@ TEST(App, AnswersQuestions) {
   EXPECT_NE(help.Out().find("print this help and exit\n"), std::string::npos) << help.Out();  // off by default
   EXPECT_TRUE(help.Out().ends_with("  TEST_TARGETS  their names\n  TEST_LINES    how many\n")) << help.Out();
   EXPECT_EQ(version.Await(), 0);
-  EXPECT_TRUE(version.Out().starts_with("test-exporter 0.9.0 (revision ")) << version.Out();
+  EXPECT_TRUE(version.Out().starts_with("test-exporter 0.10.0 (revision ")) << version.Out();
   EXPECT_EQ(list.Await(), 0);
   EXPECT_NE(list.Out().find("| `test_exporter_value` | gauge | line | Lines of a target. |\n"),
             std::string::npos);
@@ -145,7 +145,7 @@ TEST(App, HasItsRoutes) {
   EXPECT_EQ(Ask(e.port(), "/metrics").code, 404);
   EXPECT_EQ(Ask(e.port(), "/unheard-of", "POST").code, 405);
   auto health = Ask(e.port(), "/health");
-  EXPECT_TRUE(health.body.starts_with("{\"status\":\"ok\",\"version\":\"0.9.0\",\"revision\":\"")) << health.body;
+  EXPECT_TRUE(health.body.starts_with("{\"status\":\"ok\",\"version\":\"0.10.0\",\"revision\":\"")) << health.body;
   EXPECT_NE(health.head.find("application/json"), std::string::npos);
   auto status = Ask(e.port(), "/");
   EXPECT_NE(status.head.find("text/html"), std::string::npos);
