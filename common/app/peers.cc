@@ -49,13 +49,6 @@ PeerOptions ReadPeers(Fields fields) {
   return options;
 }
 
-// An older peer does not notice the conflicts within its own list.
-std::vector<Unmatched> ConflictsOfPeer(const std::string& url, const PeerReports& response) {
-  std::vector<Unmatched> conflicts = ConflictsBetween(DeclaredMachines(), response.declared_machines, url);
-  std::ranges::move(ConflictsIn(response.declared_machines), std::back_inserter(conflicts));
-  return conflicts;
-}
-
 class PeerEye : public Collector {
  public:
   PeerEye(std::shared_ptr<Peers::Board> board, std::string url, const HttpOptions& http)
@@ -67,7 +60,8 @@ class PeerEye : public Collector {
     const auto response = reports.ok() ? std::make_shared<const PeerReports>(*std::move(reports)) : nullptr;
     if (response) last_response_ = response;
     // A reload may have changed this exporter's list, so even a silent peer is compared again.
-    const auto conflicts = last_response_ ? ConflictsOfPeer(url_, *last_response_) : std::vector<Unmatched>();
+    const auto conflicts = last_response_ ? ConflictsBetween(DeclaredMachines(), last_response_->declared_machines, url_)
+                                          : std::vector<Unmatched>();
     std::vector<Unmatched> known = conflicts;
     board_->With([&](std::vector<PeerState>& peers) {
       auto peer = std::find_if(peers.begin(), peers.end(), [&](auto& one) { return one.url == url_; });

@@ -28,7 +28,7 @@ Reporter ReporterAt(const std::string& url, const PeerReports& response) {
 
 // Exporters compare their machines only if they are peers.
 void AddConflicts(const std::string& url, const std::vector<MachineList>& earlier, PeerReports& reports) {
-  std::vector<Unmatched> found = ConflictsIn(reports.declared_machines);
+  std::vector<Unmatched> found;
   for (const MachineList& list : earlier)
     std::ranges::move(ConflictsBetween(list, reports.declared_machines, url), std::back_inserter(found));
   std::set<std::string> machines;

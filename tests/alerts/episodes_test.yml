@@ -12,7 +12,8 @@ tests:
       - {series: 'ha_split_brain_seconds_total{service="redis",scope="b"}', values: 50x3 54+8x8 120x30}
       - {series: 'ha_split_brain{service="redis",scope="b"}', values: 0x3 1x8 0x30}
       - {series: 'redis_sentinel_split_brain_longest_seconds{master_name="b"}', values: 0x3 4+8x8 70x30}
-      # An older exporter does not report the longest episode.
+      # The longest episode is an earlier one.
+      - {series: 'redis_sentinel_split_brain_longest_seconds{master_name="c"}', values: 70x45}
       - {series: 'ha_split_brain_seconds_total{service="redis",scope="c"}', values: 0x3 4 10.2x7 14.2 20.4x7 24.4 30.6x20}
       - {series: 'ha_split_brain{service="redis",scope="c"}', values: 0x3 1 0x7 1 0x7 1 0x20}
     promql_expr_test:
