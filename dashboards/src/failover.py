@@ -105,7 +105,7 @@ def events() -> list[Json]:
         POSTGRES_HA,
         phases("PostgreSQL: phases of the last failover", """Detect: until the failed leader's lock was released. Elect: until
                another member took it. Promote: until writes succeeded. Route: until new sessions reached it, after the outage. See the runbook of
-               PostgresFailover for what shortens each phase.""",
+               PostgresRtoMissed for what shortens each phase.""",
                "postgres_ha_last_failover_phase_seconds", "postgres", "pg_cluster", ("detect", "elect", "promote", "route")),
     ) + needing(
         REDIS_SENTINEL,
