@@ -1427,46 +1427,18 @@ groups:
             )
           )
 
-      # The next snapshot may replace the last copy. The exporter reports the loss as a cause, which the first lines read.
-      # The rest applies only to an exporter that merely counts resets, and leaves a failover to RedisWritesLost. The
-      # counters of an exporter that has just started began at 0, so their first sample is new, too. Thresholds:
-      # redis:counter_window_seconds = 300, redis:failover_aftermath_seconds = 420.
+      # The next snapshot may replace the last copy.
       - alert: RedisDatasetReset
         expr: >-
           max by (namespace, env, environment, team, master_name, node) (
             label_replace(
               label_replace(
-                (
-                  ha_cause_info{service="redis",cause="lost_data",exported_service=""}
-                  and present_over_time(ha_cause_info[89s])
-                )
-                or (
-                  ha_cause_level_info{cause_alert="RedisDatasetReset",exported_service=""}
-                  and present_over_time(ha_cause_level_info[89s])
-                ),
+                ha_cause_level_info{cause_alert="RedisDatasetReset",exported_service=""}
+                and present_over_time(ha_cause_level_info[89s]),
                 "node", "$1", "who", "(.+)"
               ),
               "master_name", "$1", "scope", "(.+)"
             )
-            or (
-              (
-                increase(redis_sentinel_dataset_resets_total[5m]) > 0
-                or (
-                  redis_sentinel_dataset_resets_total > 0
-                  and on (namespace, env, environment, team, job, instance) (
-                    sentinel_exporter_time_seconds - sentinel_exporter_start_time_seconds < 300
-                  )
-                )
-              )
-              unless on (namespace, env, environment, team, job, instance)
-                last_over_time(redis_sentinel_recent_lost_writes[5m])
-            )
-          )
-          unless on (namespace, env, environment, team, master_name) (
-            redis_sentinel_last_failover_lost_low_writes > 0
-            unless on (namespace, env, environment, team, job, instance) redis_sentinel_recent_lost_writes
-            and on (namespace, env, environment, team, master_name)
-              label_replace(time() - redis:loss_timestamp_seconds < 420, "master_name", "$1", "scope", "(.+)")
           )
         keep_firing_for: 1m
         labels:

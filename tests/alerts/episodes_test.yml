@@ -80,21 +80,3 @@ tests:
       - eval_time: 8m
         expr: 'count by (node) (ALERTS{alertname="RedisWritesRefused",alertstate="firing"})'
         exp_samples: [{labels: '{node="b"}', value: 1}]
-
-  - name: "RedisDatasetReset: the failover of a is reported by RedisWritesLost; that of b lost no counted writes, and that of c is old"
-    interval: 15s
-    input_series:
-      - {series: 'redis_sentinel_dataset_resets_total{master_name="a",node="a"}', values: 0x3 1x40}
-      - {series: 'redis_sentinel_last_failover_lost_low_writes{master_name="a"}', values: 5x40}
-      - {series: 'ha_last_failover_timestamp_seconds{service="redis",scope="a"}', values: 30x40}
-      - {series: 'redis_sentinel_dataset_resets_total{master_name="b",node="b"}', values: 0x3 1x40}
-      - {series: 'redis_sentinel_last_failover_lost_low_writes{master_name="b"}', values: 0x40}
-      - {series: 'ha_last_failover_lost_low_seconds{service="redis",scope="b"}', values: 1x40}
-      - {series: 'ha_last_failover_timestamp_seconds{service="redis",scope="b"}', values: 30x40}
-      - {series: 'redis_sentinel_dataset_resets_total{master_name="c",node="c"}', values: 0x3 1x40}
-      - {series: 'redis_sentinel_last_failover_lost_low_writes{master_name="c"}', values: 5x40}
-      - {series: 'ha_last_failover_timestamp_seconds{service="redis",scope="c"}', values: -900x40}
-    promql_expr_test:
-      - eval_time: 9m
-        expr: 'count by (master_name) (max_over_time(ALERTS{alertname="RedisDatasetReset"}[9m]))'
-        exp_samples: [{labels: '{master_name="b"}', value: 1}, {labels: '{master_name="c"}', value: 1}]

@@ -481,13 +481,7 @@
 - {rule: RedisBacklogTooSmall, name: for too short, old: "for: 15m", new: "for: 14m"}
 
 # ---- Redis, evidence: nodes
-- {rule: RedisDatasetReset, name: minimum over observers, old: max by, new: "min by (master_name, node) (0 * redis_sentinel_dataset_resets_total) or min by"}
-- {rule: RedisDatasetReset, name: a young process is not believed,
-   old: "and on (job, instance)", new: "unless on (job, instance)"}
-- {rule: RedisDatasetReset, name: the counter's value instead of its increase,
-   old: "and on (job, instance) redis:young_exporters",
-   new: ""}
-- {rule: RedisDatasetReset, name: longer than it says, old: "[5m]", new: "[1h]"}
+- {rule: RedisDatasetReset, name: a ticket's loss pages, old: 'cause_alert="RedisDatasetReset"', new: 'cause_alert=~"RedisData.+"'}
 - {rule: "redis:aof_off", alert: RedisPersistenceOff, name: on is off, old: "== 0", new: ">= 0"}
 - {rule: "redis:unsaved_changes:stale", alert: RedisPersistenceOff, name: nothing to save, old: "> 0\n", new: ">= 0\n"}
 - {rule: "redis:unsaved_changes:stale", alert: RedisPersistenceOff, name: a recent snapshot,
@@ -1028,8 +1022,6 @@
 - {rule: RedisWritesRefused, name: the share of logins decides, old: 'kind="writes"', new: 'kind="clients"'}
 - {rule: RedisCanaryFailing, alert: RedisCanaryFailing, name: outages add up,
    old: "- on (job", new: "+ on (job"}
-- {rule: RedisDatasetReset, alert: RedisDatasetReset, name: any failover hides it,
-   old: "lost_low_writes > 0", new: "lost_low_writes"}
 - {rule: "pihole:none_resolves_since", alert: PiholeRtoMissed, name: episodes add up,
    old: ") and pihole:none_resolves", new: ")"}
 - {rule: ExporterLabelsRenamed, alert: ExporterLabelsRenamed, name: of other exporters too,

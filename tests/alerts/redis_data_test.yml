@@ -41,7 +41,7 @@ tests:
     interval: 15s
     input_series:
       - {series: 'redis_sentinel_dataset_resets_total{master_name="a",node="a"}', values: 0x60}
-      - {series: 'ha_cause_info{service="redis",scope="a",who="a",cause="lost_data"}', values: 1x60}
+      - {series: 'ha_cause_level_info{service="redis",scope="a",who="a",cause="lost_data",cause_alert="RedisDatasetReset"}', values: 1x60}
       - {series: 'ha_cause_info{service="redis",scope="b",who="b",cause="flushed"}', values: 1x60}
       - series: 'ha_cause_level_info{service="redis",scope="b",who="b",cause="flushed",cause_level="defect",cause_alert="RedisNeedsAttention"}'
         values: 1x60

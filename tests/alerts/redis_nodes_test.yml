@@ -208,55 +208,6 @@ tests:
                 minutes
       - {eval_time: 8m, alertname: RedisCanaryFailing}
 
-  - name: "RedisDatasetReset: fires for five minutes, seen by one of two observers; b an old one, c
-      missing are quiet; resolves"
-    interval: 15s
-    input_series:
-      - series: 'redis_sentinel_dataset_resets_total{master_name="a",node="r1",job="redis-sentinel",instance="x"}'
-        values: 0x2 1x80
-      - series: 'redis_sentinel_dataset_resets_total{master_name="a",node="r1",job="redis-sentinel",instance="y"}'
-        values: 0x80
-      - series: 'redis_sentinel_dataset_resets_total{master_name="b",node="r1",job="redis-sentinel",instance="x"}'
-        values: 3x80
-      - {series: 'redis_sentinel_node_up{master_name="c",node="r1"}', values: 1x60}
-      - {series: 'sentinel_exporter_start_time_seconds{job="redis-sentinel",instance="x"}', values: -9000x80}
-      - {series: 'sentinel_exporter_time_seconds{job="redis-sentinel",instance="x"}', values: 0+15x80}
-      - {series: 'sentinel_exporter_start_time_seconds{job="redis-sentinel",instance="y"}', values: -9000x80}
-      - {series: 'sentinel_exporter_time_seconds{job="redis-sentinel",instance="y"}', values: 0+15x80}
-    alert_rule_test:
-      - {eval_time: 30s, alertname: RedisDatasetReset}
-      - eval_time: 45s
-        alertname: RedisDatasetReset
-        exp_alerts:
-          - exp_labels: {master_name: a, node: r1, severity: critical, priority: P1,
-                         component: redis, site: all}
-            exp_annotations:
-              summary: "a/r1: lost data"
-      - {eval_time: 9m, alertname: RedisDatasetReset}
-    promql_expr_test:
-      - eval_time: 5m
-        expr: 'count by (master_name) (ALERTS{alertname="RedisDatasetReset",alertstate="firing"})'
-        exp_samples: [{labels: '{master_name="a"}', value: 1}]
-
-  - name: "RedisDatasetReset: a process that is younger than what it counted"
-    interval: 15s
-    input_series:
-      - series: 'redis_sentinel_dataset_resets_total{master_name="a",node="r1",job="redis-sentinel",instance="x"}'
-        values: 1x30
-      - {series: 'sentinel_exporter_start_time_seconds{job="redis-sentinel",instance="x"}', values: -20x30}
-      - {series: 'sentinel_exporter_time_seconds{job="redis-sentinel",instance="x"}', values: 0+15x30}
-      - series: 'redis_sentinel_dataset_resets_total{master_name="b",node="r1",job="redis-sentinel",instance="y"}'
-        values: 1x30
-      - {series: 'sentinel_exporter_start_time_seconds{job="redis-sentinel",instance="y"}', values: -301x30}
-      - {series: 'sentinel_exporter_time_seconds{job="redis-sentinel",instance="y"}', values: 0+15x30}
-    promql_expr_test:
-      - eval_time: 0s
-        expr: 'count by (master_name) (ALERTS{alertname="RedisDatasetReset",alertstate="firing"})'
-        exp_samples: [{labels: '{master_name="a"}', value: 1}]
-      - eval_time: 3m
-        expr: 'count by (master_name) (ALERTS{alertname="RedisDatasetReset",alertstate="firing"})'
-        exp_samples: [{labels: '{master_name="a"}', value: 1}]
-
   - name: "RedisPersistenceOff: no append-only file (a), no snapshot for hours (b), neither (c)
       fire after 5 min, as promised, for two observers once; d another promise, e a recent
       snapshot, f nothing to save, g nothing promised, h missing are quiet; resolves"
@@ -413,16 +364,6 @@ tests:
             exp_annotations:
               summary: "a/a: 90% of the allowed clients are connected"
       - {eval_time: 10m, alertname: RedisClientsNearLimit}
-
-  - name: "RedisDatasetReset: the master returns empty at a new address, so its counter begins at 1"
-    interval: 15s
-    input_series:
-      - {series: 'redis_sentinel_dataset_resets_total{master_name="m",node="a"}', values: 1x20}
-      - {series: 'ha_cause_info{service="redis",scope="m",who="a",cause="lost_data"}', values: 1x20}
-    promql_expr_test:
-      - eval_time: 2m
-        expr: 'count by (node) (ALERTS{alertname="RedisDatasetReset"})'
-        exp_samples: [{labels: '{node="a"}', value: 1}]
 
   - name: "RedisPersistenceOff: replica b is never promoted, and needs no persistence"
     interval: 15s

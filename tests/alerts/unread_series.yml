@@ -63,6 +63,7 @@ explained:
   postgres_ha_writes_refused: The verdict makes it an outage with this cause.
 
   redis_sentinel_canary_{errors_total,duration_seconds}: RedisCanaryFailing reads for how long the same writes have failed.
+  redis_sentinel_dataset_resets_total: RedisDatasetReset reads the cause of the same loss, which lasts until it is repaired.
   redis_sentinel_{eligible_replicas,view_replica_ineligible,view_usable_sentinels}: RedisFailoverNotPossible follows from them.
   redis_sentinel_failover_test_objective_seconds: An untested failover harms no client. Forecasts say when one is unproven.
   redis_sentinel_last_failover_{lost,unreachable}_*: The alert reads the lower bound of the loss.

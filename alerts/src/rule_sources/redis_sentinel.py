@@ -122,7 +122,6 @@ RULES: list[Rule] = [
         How long election, promotion and announcement take after down-after has passed. Measured: 1.2 to 1.7 s.
         Both together must fit into `objectives.rto`.""",
         recorded=True),
-    threshold("redis:failover_aftermath_seconds", 420, "How long after a failover with lost writes a smaller data set belongs to it."),
     threshold("redis:counter_window_seconds", 300,
               """
         How long after an exporter's start its whole counters count as new, and how far apart two reports of one
@@ -642,24 +641,8 @@ RULES: list[Rule] = [
     alert(
         "RedisDatasetReset", P1, keep="1m",
         when="data that must last is gone, and neither restored nor accepted",
-        why="""
-            The next snapshot may replace the last copy. The exporter reports the loss as a cause, which the first lines read.
-            The rest applies only to an exporter that merely counts resets, and leaves a failover to RedisWritesLost.""",
-        expr="""
-            max by (master_name, node) (
-              """ + _nodes_with("lost_data", "RedisDatasetReset") + """
-              or (
-                increase(redis_sentinel_dataset_resets_total[5m]) > 0
-                or redis_sentinel_dataset_resets_total > 0 and on (job, instance) redis:young_exporters
-              ) unless on (job, instance) last_over_time(redis_sentinel_recent_lost_writes[5m])
-            )
-            unless on (master_name) (
-              redis_sentinel_last_failover_lost_low_writes > 0
-              unless on (job, instance) redis_sentinel_recent_lost_writes
-              and on (master_name) label_replace(
-                time() - redis:loss_timestamp_seconds < scalar(redis:failover_aftermath_seconds),
-                "master_name", "$1", "scope", "(.+)")
-            )""",
+        why="The next snapshot may replace the last copy.",
+        expr=f'max by (master_name, node) ({_nodes_with(alert_name="RedisDatasetReset")})',
         summary="{{ $labels.master_name }}/{{ $labels.node }}: lost data" + _observed("RedisDatasetReset"),
         description="""
             Copy each node's data directory now, before a snapshot or a rewrite replaces the old files. If a node still has
