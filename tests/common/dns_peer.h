@@ -86,7 +86,7 @@ class DnsPeer {
 inline std::string ReadDnsQuery(const Socket& s) {
   std::string bytes;
   auto whole = [](const std::string& b) {
-    return b.size() >= 2 && b.size() - 2 >= DnsReader(b).U16();
+    return b.size() >= 2 && b.size() - 2 >= ReadU16(b);
   };
   Receive(s, bytes, Deadline::In(std::chrono::seconds(20)), whole);
   return whole(bytes) ? bytes.substr(2) : "";
