@@ -78,6 +78,7 @@ tests:
       - {series: 'ha_cause_level_info{service="redis",scope="b",who="n",is="1 of 9 keys were left",cause_alert="RedisDataMayBeLost"}', values: _ 1x4 stale}
     alert_rule_test:
       - {eval_time: 0s, alertname: RedisDataMayBeLost}
+      - {eval_time: 0s, alertname: RedisDatasetReset}
       - eval_time: 15s
         alertname: RedisDatasetReset
         exp_alerts:
