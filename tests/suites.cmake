@@ -247,7 +247,7 @@ checks(fake_pihole tests/lab/fake_pihole COMMAND ${tests}/lab/pihole_test)
 checks(fake_pihole_dns tests/lab/fake_pihole COMMAND ${tests}/lab/pihole_dns_test)
 checks(service_page servers common/app common/pages tests/common/service_page
   COMMAND ${tests}/common/service_page ${PROJECT_BINARY_DIR})
-checks(pages_in_browser servers common/app common/pages alerts/runbooks tests/common/browser_test
+checks(pages_in_browser ${lab} alerts/runbooks tests/common/browser_test
   COMMAND ${tests}/common/browser_test ${PROJECT_BINARY_DIR} PROPERTIES COST 200 PROCESSORS ${lab_slots})
 checks(tests_run always COMMAND ${tests}/tools/run_test)
 checks(tests_changed always COMMAND ${tests}/tools/changed_test ${PROJECT_BINARY_DIR})
