@@ -79,7 +79,9 @@ Samples Verdict() {
   for (double at = 140; at < 143; at += 1) Step(sites, Path(at, "a", "cloud", Reason::kStatus));
   Samples samples;
   ExportMetrics(sites.Snapshot(NowAt(143)), samples);
+  DeclareMachines({{"monitor"}}, "monitor");  // Otherwise the fingerprint of a tunnel differs in each process.
   ExportTargets(sites.options(), samples);
+  DeclareMachines({});
   return samples;
 }
 
