@@ -3165,8 +3165,8 @@ groups:
 
       # The next backup or rewind may replace the last copy. A failover to an older timeline is reported once, as a timeline
       # regression. The alert on an older copy ends when the exporter stops reporting it. Data that is gone, and neither
-      # restored nor accepted. Its amount is unknown, so the value is 0. An older timeline became the leader again. That
-      # proves a loss even if its amount is unknown. Thresholds: postgres:event_window_seconds = 3600.
+      # restored nor accepted, for each database. Its amount is unknown, so the value is 0. An older timeline became the
+      # leader again. That proves a loss even if its amount is unknown. Thresholds: postgres:event_window_seconds = 3600.
       - alert: PostgresDataLost
         expr: >-
           (
@@ -3189,14 +3189,17 @@ groups:
           )
           or (
             0
-            * group by (namespace, env, environment, team, pg_cluster, kind) (
+            * group by (namespace, env, environment, team, pg_cluster, kind, who) (
               label_replace(
                 label_replace(
-                  ha_cause_level_info{cause_alert="PostgresDataLost",cause!="writes_lost",exported_service=""}
-                  and present_over_time(ha_cause_level_info[89s]),
-                  "pg_cluster", "$1", "scope", "(.+)"
+                  label_replace(
+                    ha_cause_level_info{cause_alert="PostgresDataLost",cause!="writes_lost",exported_service=""}
+                    and present_over_time(ha_cause_level_info[89s]),
+                    "pg_cluster", "$1", "scope", "(.+)"
+                  ),
+                  "kind", "$1", "cause", "(.+)"
                 ),
-                "kind", "$1", "cause", "(.+)"
+                "who", "$1", "who", "(database .+)|.*"
               )
             )
           )
@@ -3228,13 +3231,17 @@ groups:
             }}{{ range printf
             "postgres:lost_seconds:missed{pg_cluster=%q,kind=%q,namespace=%q,env=%q,environment=%q,team=%q}"
             $labels.pg_cluster $labels.kind $labels.namespace $labels.env $labels.environment $labels.team | query }}, {{
-            .Value | humanizeDuration }} of writes and more than the objective allows{{ end }}{{ else }}data is missing{{
-            with printf "group by (cause, who, is)
+            .Value | humanizeDuration }} of writes and more than the objective allows{{ end }}{{ else }}data is missing{{ if
+            $labels.who }}{{ with printf "group by (cause, who, is)
+            (ha_cause_level_info{service='postgres',scope=%q,cause_alert=~'PostgresDataLost',who=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            $labels.pg_cluster $labels.who $labels.namespace $labels.env $labels.environment $labels.team | query |
+            sortByLabel "who" | sortByLabel "cause" }}{{ with first . }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{
+            .Labels.is }}{{ end }}{{ end }}{{ else }}{{ with printf "group by (cause, who, is)
             (ha_cause_level_info{service='postgres',scope=%q,cause_alert=~'PostgresDataLost',cause=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
             $labels.pg_cluster $labels.kind $labels.namespace $labels.env $labels.environment $labels.team | query |
             sortByLabel "who" | sortByLabel "cause" }}{{ with first . }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{
-            .Labels.is }}{{ end }}{{ end }}{{ if eq $labels.kind "timeline_regression" }}: an older timeline became the
-            leader again{{ end }}{{ end }}
+            .Labels.is }}{{ end }}{{ end }}{{ end }}{{ if eq $labels.kind "timeline_regression" }}: an older timeline became
+            the leader again{{ end }}{{ end }}
           description: >-
             A former leader, a standby, the previous volume or a backup may have the only copy. Do not start, rewind, clone
             or replace any of them before you have saved its data, as the runbook describes. If missing data is intended, the

@@ -22,6 +22,28 @@ tests:
       - {eval_time: 90m, alertname: PostgresDataLost, exp_alerts: *missing}
       - {eval_time: 100m, alertname: PostgresDataLost}
 
+  - name: "PostgresDataLost: each database has its own alert, which continues while the cause's words change"
+    interval: 1m
+    input_series:
+      - series: 'ha_cause_level_info{service="postgres",scope="a",who="database shop",cause="size_collapsed",is="is gone",cause_alert="PostgresDataLost"}'
+        values: 1x5 stale
+      - series: 'ha_cause_level_info{service="postgres",scope="a",who="database shop",cause="size_collapsed",is="is empty",cause_alert="PostgresDataLost"}'
+        values: _x5 1x20
+      - series: 'ha_cause_level_info{service="postgres",scope="a",who="database crm''s",cause="size_collapsed",is="is gone",cause_alert="PostgresDataLost"}'
+        values: _x10 1x10
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: PostgresDataLost
+        exp_alerts:
+          - exp_labels: {pg_cluster: a, kind: size_collapsed, who: database shop, site: all, severity: critical, priority: P1, component: postgres}
+            exp_annotations: {summary: "a: data is missing; database shop: is empty"}
+          - exp_labels: {pg_cluster: a, kind: size_collapsed, who: "database crm's", site: all, severity: critical, priority: P1, component: postgres}
+            exp_annotations: {summary: "a: data is missing; database crm's: is gone"}
+    promql_expr_test:
+      - eval_time: 15m
+        expr: 'max by (who) (ALERTS_FOR_STATE{alertname="PostgresDataLost",who="database shop"}) < bool 300'
+        exp_samples: [{labels: '{who="database shop"}', value: 1}]
+
   - name: "PostgresDataLost: an older copy ends with its cause (a); lost writes page once (c)"
     interval: 1m
     input_series:

@@ -1406,11 +1406,11 @@ RULES: list[Rule] = [
         expr="postgres:lost_seconds:max1h > on (pg_cluster) group_left () postgres:rpo_objective_seconds"),
     define(
         "postgres:missing_data",
-        why="Data that is gone, and neither restored nor accepted. Its amount is unknown, so the value is 0.",
+        why="Data that is gone, and neither restored nor accepted, for each database. Its amount is unknown, so the value is 0.",
         expr="""
-            0 * group by (pg_cluster, kind) (label_replace(label_replace(
+            0 * group by (pg_cluster, kind, who) (label_replace(label_replace(label_replace(
               fresh(ha_cause_level_info{cause_alert="PostgresDataLost",cause!="writes_lost"}),
-              "pg_cluster", "$1", "scope", "(.+)"), "kind", "$1", "cause", "(.+)"))"""),
+              "pg_cluster", "$1", "scope", "(.+)"), "kind", "$1", "cause", "(.+)"), "who", "$1", "who", "(database .+)|.*"))"""),
     define(
         "postgres:timeline_went_back",
         why="An older timeline became the leader again. That proves a loss even if its amount is unknown.",
@@ -1441,7 +1441,8 @@ RULES: list[Rule] = [
                 "timeline_regression": " (an older timeline became the leader again)"}) + """{{
             range printf "postgres:lost_seconds:missed{pg_cluster=%q,kind=%q}" $labels.pg_cluster $labels.kind |
             query }}, {{ .Value | humanizeDuration }} of writes and more than the objective allows{{ end }}{{ else }}data is
-            missing""" + one_cause(_quoted("PostgresDataLost", ",cause=%q", "", "$labels.pg_cluster $labels.kind"))
+            missing{{ if $labels.who }}""" + one_cause(_quoted("PostgresDataLost", ",who=%q", "", "$labels.pg_cluster $labels.who"))
+        + "{{ else }}" + one_cause(_quoted("PostgresDataLost", ",cause=%q", "", "$labels.pg_cluster $labels.kind")) + "{{ end }}"
         + in_words("kind", {"timeline_regression": ": an older timeline became the leader again"}) + "{{ end }}",
         description="""
             A former leader, a standby, the previous volume or a backup may have the only copy. Do not start, rewind, clone or
