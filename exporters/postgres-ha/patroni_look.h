@@ -46,4 +46,5 @@ struct PatroniLook {
   std::optional<PatroniConfig> config;
   std::optional<double> dcs_last_seen_unix_seconds;    // by the Patroni that was asked
   std::optional<bool> watchdog_failed;                 // it requires one and has none: it will not lead
+  std::string omission = {};                           // Why `members` is incomplete, if it is.
 };

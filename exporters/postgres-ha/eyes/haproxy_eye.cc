@@ -17,6 +17,7 @@ namespace {
 
 constexpr Duration kHaproxyInterval = 1s;
 constexpr std::size_t kMaxBytes = 1 << 20;
+constexpr std::size_t kMaxServers = 256;
 // Of all proxies (-1) the servers (4), all of them (-1).
 constexpr std::string_view kCommand = "show stat -1 4 -1\n";
 
@@ -49,6 +50,14 @@ std::string CsvUrl(const std::string& text) {
 HttpOptions Limited(HttpOptions http) {
   http.max_bytes = kMaxBytes;
   return http;
+}
+
+// Keeps the configured proxies, and those that lead to a member.
+void DropOtherProxies(const HaproxyOptions& haproxy, const std::string& site, const Members& members, HaproxyLook& look) {
+  std::set<std::string> own = {haproxy.rw_proxy, haproxy.ro_proxy};
+  for (auto& server : look.servers)
+    if (MemberOf(server, site, members) != members.end()) own.insert(server.proxy);
+  std::erase_if(look.servers, [&](auto& server) { return !own.contains(server.proxy); });
 }
 
 }  // namespace
@@ -102,8 +111,15 @@ Next HaproxyEye::Look(const Deadline& deadline) {
       HaproxyOptions named = options_;
       const auto proxies = RecogniseWriteProxies(options_.rw_proxy, look, site_, d.members().all(), begin);
       named.rw_proxy = proxies.empty() ? d.haproxy().WriteProxyOf(site_, options_) : *proxies.begin();
-      return WhyNotCompared(named, site_, look, d.members().all());
+      const absl::Status why = WhyNotCompared(named, site_, look, d.members().all());
+      if (look.servers.size() > kMaxServers) DropOtherProxies(named, site_, d.members().all(), look);
+      return why;
     });
+  if (look.servers.size() > kMaxServers) {
+    status = absl::DataLossError(options_.url + ": the cluster's proxies have more than 256 servers");
+    look.answered = false;
+    look.servers.clear();
+  }
   const Instant end = Clock::now();
   board_->Post(
       {{"haproxy " + site_ + "/" + options_.url, begin, end}, {site_, ""}, std::move(look)});

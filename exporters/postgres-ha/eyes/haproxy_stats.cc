@@ -11,7 +11,6 @@
 
 namespace {
 
-constexpr std::size_t kMaxServers = 256;
 constexpr std::size_t kMaxLineBytes = 16 << 10;
 constexpr std::size_t kMaxNameBytes = 128;   // as much as the page shows
 constexpr double kMaxAgeSeconds = 1e9;       // 30 years
@@ -181,8 +180,7 @@ absl::StatusOr<std::vector<HaproxyServer>> ParseHaproxyStats(std::string_view cs
     HaproxyServer server = ToServer(row);
     if (!IsName(server.proxy) || !IsName(server.server))
       return NotStatistics("a server has no name");
-    if (servers.size() < kMaxServers && seen.insert({server.proxy, server.server}).second)
-      servers.push_back(std::move(server));
+    if (seen.insert({server.proxy, server.server}).second) servers.push_back(std::move(server));
   }
   SpareBackups(servers);
   return servers;

@@ -1,5 +1,7 @@
 #include "exporters/postgres-ha/eyes/patroni_cluster.h"
 
+#include <algorithm>
+
 #include "common/json.h"
 #include "common/text/utc_text.h"
 #include "exporters/postgres-ha/answer.h"
@@ -68,8 +70,12 @@ absl::StatusOr<PatroniLook> ParseCluster(std::string_view body) {
       ParseIsoTime(json->view()["scheduled_switchover"]["at"].String().value_or(""));
   for (JsonView item : members.Items()) {
     PatroniMember member = ToMember(item);
-    if (!member.name.empty() && look.members.size() < kMaxPatroniMembers)
-      look.members.push_back(std::move(member));
+    if (!member.name.empty()) look.members.push_back(std::move(member));
+  }
+  if (look.members.size() > kMaxPatroniMembers) {
+    look.omission = "only 64 of " + std::to_string(look.members.size()) + " are monitored";
+    std::ranges::stable_partition(look.members, [](auto& member) { return member.role.ends_with("leader"); });
+    look.members.resize(kMaxPatroniMembers);
   }
   return look;
 }

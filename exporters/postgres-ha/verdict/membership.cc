@@ -250,6 +250,11 @@ std::vector<Membership::Rename> Membership::ObservePatroni(const std::string& po
     for (auto& [id, member] : members_)
       if (id.site == site && HostPortOf(member.patroni.api_url) == look.asked)
         RecordPatroniPoll(member.patroni, look, time);
+    // Every Patroni has the same list, so its omission is reported once, for the leader.
+    for (auto& listed : look.members)
+      if (const auto found = members_.find({site, listed.name}); found != members_.end())
+        found->second.failed_queries.Record("Patroni's members", listed.role.ends_with("leader") ? look.omission : "",
+                                            time.end);
   }
   if (!renames.empty()) ++revision_;
   return renames;

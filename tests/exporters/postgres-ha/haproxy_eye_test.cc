@@ -34,6 +34,25 @@ TEST(HaproxySocket, AsksForServersAndShowsThem) {
   EXPECT_EQ(peer.connections(), 2);
 }
 
+// The last two servers are those of the cluster.
+std::string ManyServers(const std::string& proxy) {
+  std::string csv = "# pxname,svname,status,type\n";
+  for (int i = 0; i < 1000; ++i) csv += proxy + ",s" + std::to_string(i) + ",UP,2\n";
+  return csv + "primary,pg1,UP,2\nreaders,pg2,UP,2\n\n";
+}
+
+TEST(HaproxySocket, OtherBackendsDoNotHideThoseOfTheCluster) {
+  SocketPeer peer(Answering(ManyServers("web")));
+  Eye eye(peer.url());
+  EXPECT_TRUE(eye.Look().ok());
+  EXPECT_THAT(eye.Page(), AllOf(HasSubstr("proxy=\"primary\""), HasSubstr("proxy=\"readers\""), Not(HasSubstr("\"web\""))));
+}
+
+TEST(HaproxySocket, SaysThatTheClustersProxiesHaveTooManyServers) {
+  SocketPeer peer(Answering(ManyServers("primary")));
+  EXPECT_THAT(Eye(peer.url()).Fails(absl::StatusCode::kDataLoss), HasSubstr("more than 256 servers"));
+}
+
 TEST(HaproxySocket, TakesAnAnswerInPieces) {
   SocketPeer peer([](const Socket& s) {
     Command(s);

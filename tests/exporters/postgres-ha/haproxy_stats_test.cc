@@ -181,12 +181,6 @@ TEST(HaproxyStats, TheFirstOfANameCounts) {
               ElementsAre("a/b UP ", "a/c UP ", "d/b UP "));
 }
 
-TEST(HaproxyStats, TakesAtMost256) {
-  std::string csv = "# pxname,svname,type,status\n";
-  for (int i = 0; i < 1000; ++i) csv += "web,s" + std::to_string(i) + ",2,UP\n";
-  EXPECT_EQ(Servers(csv).size(), 256u);
-}
-
 std::string Complaint(const std::string& csv) {
   auto servers = ParseHaproxyStats(csv);
   EXPECT_TRUE(absl::IsDataLoss(servers.status())) << servers.status() << ": " << csv.substr(0, 60);

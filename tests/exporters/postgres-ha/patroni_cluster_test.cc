@@ -158,7 +158,10 @@ TEST(Cluster, FieldsOfTheWrongKindAreUnknown) {
 TEST(Cluster, TakesAtMost64Members) {
   std::string body = "{\"members\":[{\"name\":\"a0\"}";
   for (int i = 1; i < 1000; ++i) body += ",{\"name\":\"a" + std::to_string(i) + "\"}";
-  EXPECT_EQ(ParseCluster(body + "]}")->members.size(), 64u);
+  const PatroniLook look = ParseCluster(body + R"(,{"name":"z","role":"leader"}]})").value();
+  EXPECT_EQ(look.members.size(), 64u);
+  EXPECT_EQ(look.members.at(0).name, "z");
+  EXPECT_EQ(look.omission, "only 64 of 1001 are monitored");
 }
 
 }  // namespace patroni_cluster_test

@@ -242,4 +242,18 @@ TEST(PatroniFacts, ASiteThatIsNoLongerConfiguredIsNotShown) {
   EXPECT_THAT(scene.PageAt(1), Not(HasSubstr("target_site=\"cloud\"")));
 }
 
+TEST(PatroniFacts, AnIncompleteListIsAFailingMeasurement) {
+  DataSet set(TwoSites());
+  for (const std::string omission : {"only 64 of 70 are monitored", ""}) {
+    const double begin = omission.empty() ? 130 : 0;
+    PatroniLook list = ParseCluster(R"({"members":[{"name":"pg1","role":"leader","state":"running"}]})").value();
+    list.omission = omission;
+    for (double t = begin; t < begin + 130; ++t) {
+      DeliverSql(set, "pg1", t, 0.01, Primary(1000));
+      Deliver(set, EvidenceOf("patroni", kOnPremise, t + 0.1, 0.01, list));
+    }
+    EXPECT_EQ(PageOf(set, begin + 129.5).find("query_unverified") == std::string::npos, omission.empty());
+  }
+}
+
 }  // namespace patroni_facts_test

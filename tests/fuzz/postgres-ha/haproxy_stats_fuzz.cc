@@ -26,7 +26,6 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     Expect(absl::IsDataLoss(servers.status()) && servers.status().message().size() < 200);
     return 0;
   }
-  Expect(servers->size() <= 256);
   // An unreadable value in one of these columns makes an open server unknown. Quotes may occur within a column's name.
   std::string unquoted(csv);
   std::erase(unquoted, '"');
