@@ -196,7 +196,7 @@ TEST(Succession, LagIsUnknownWhileTheLeaderIsUnseen) {
   EXPECT_THAT(PageOf(looks.set, 20), Not(HasSubstr("postgres_ha_site_prospective_loss_seconds{")));
 }
 
-// Silence proves no stop: the leader may have written until another one was promoted.
+// Neither silence nor a reset proves a stop: the leader may have written until another one was promoted.
 TEST(Succession, ASilentLeaderMayHaveLostUntilThePromotion) {
   for (Answer answer : {Answer::kTimeout, Answer::kRefused}) {
     Looks looks;
@@ -205,9 +205,8 @@ TEST(Succession, ASilentLeaderMayHaveLostUntilThePromotion) {
       looks.At(t + 0.01, "pg2", t < 35 ? Standby(5900) : Primary(6000, 2));
     }
     auto& fact = looks.set.postgres().failovers().back();
-    bool silent = answer == Answer::kTimeout;
-    EXPECT_EQ(*fact.loss.high_seconds > 29, silent) << *fact.loss.high_seconds;
-    EXPECT_EQ(*fact.loss.high_seconds < 1, !silent) << *fact.loss.high_seconds;
+    EXPECT_GT(*fact.loss.high_seconds, 29);
+    EXPECT_LT(fact.loss.seconds.value_or(0), 1);
   }
 }
 
