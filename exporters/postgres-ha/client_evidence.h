@@ -35,6 +35,7 @@ struct Activity {
   std::optional<long long> logins = {};      // So far. It is read only while the exporter distrusts the server.
   bool has_other_roles = false;              // Some client's session is certainly not the exporter's.
   std::vector<WalSender> senders = {};
+  bool may_lock_database = false;  // A running statement may be DROP DATABASE or a similar one.
 };
 
 // Why a role or a database that has open sessions admits no further one.

@@ -128,13 +128,14 @@ void AddUncountedRows(const Leader& leader, const std::string& database, std::ve
   gap.commands = {GrantConnect(database, *login)};
 }
 
-// Returns why a lasting session at this address stays in the configured database, if it does.
+// Returns why a lasting session at this address stays in the configured database, if it does. That of the polls
+// does no harm without a pooler, because it leaves when an operator locks the database.
 std::optional<std::string> ConfinementOf(const ConnectionOptions& login, bool is_route) {
   const Deadline deadline = Deadline::In(2 * kCheckTimeout);
   Session session(login, kCheckTimeout, is_route);
   SqlLook look;
   while (session.See(deadline, look).ok() && look.is_leaving) session.GiveWay(look, deadline);
-  return session.renewal().confinement();
+  return is_route || session.connection().shares_session() ? session.renewal().confinement() : std::nullopt;
 }
 
 void AddSessionsInTheWay(const Leader& leader, std::vector<CoverageGap>& gaps) {
@@ -142,7 +143,7 @@ void AddSessionsInTheWay(const Leader& leader, std::vector<CoverageGap>& gaps) {
   if (login.database == kFallbackDatabase) return;
   const std::string harm =
       "The exporter keeps a session in database " + login.database + " of " + leader.options.name +
-      ". So DROP DATABASE, pg_restore --clean --create, renaming it and using it as a template fail. "
+      ". So DROP DATABASE, pg_restore --clean --create, renaming it and using it as a template may fail. "
       "Stop the exporter before them";
   std::vector<std::pair<MemberAddress, bool>> addresses = {{leader.address, false}};
   for (const RouteOptions& route : leader.site.routes)

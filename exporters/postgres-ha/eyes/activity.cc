@@ -21,7 +21,10 @@ constexpr Statement kActivitySummary = {
     " (select string_agg(concat_ws(' ', coalesce(w.flush_lsn - '0/0'::pg_lsn, -1),"
     "     coalesce(w.replay_lsn - '0/0'::pg_lsn, -1), s.application_name), chr(10))"
     "   from pg_catalog.pg_stat_get_wal_senders() w, pg_catalog.pg_stat_get_activity(w.pid) s"
-    "   where s.datid is null and (w.state is null or w.replay_lsn is not null))"
+    "   where s.datid is null and (w.state is null or w.replay_lsn is not null)),"
+    // A text that is hidden or not tracked is empty, or a note in angle brackets.
+    " bool_or(backend_xmin is not null and usesysid is not null and datid is not null"
+    "   and pid <> pg_catalog.pg_backend_pid() and query ~* 'database|^<|^$')"
     " from pg_catalog.pg_stat_get_activity(null)"};
 
 // Returns one row for each waiting session and each session that blocks it. pg_blocking_pids() briefly stops the
@@ -128,7 +131,7 @@ bool HasColumns(const absl::StatusOr<Rows>& answer, std::size_t columns) {
 std::vector<Statement> ActivityStatements() { return {kActivitySummary, kLockWaits}; }
 
 std::optional<Activity> ReadActivity(std::span<const absl::StatusOr<Rows>> answers) {
-  if (!HasColumns(answers[0], 5) || answers[0]->rows.empty() || !HasColumns(answers[1], kLockColumns))
+  if (!HasColumns(answers[0], 6) || answers[0]->rows.empty() || !HasColumns(answers[1], kLockColumns))
     return std::nullopt;
   const Row& summary = answers[0]->rows[0];
   return Activity{.lock_queue = LongestQueue(answers[1]->rows),
@@ -136,7 +139,8 @@ std::optional<Activity> ReadActivity(std::span<const absl::StatusOr<Rows>> answe
                   .has_receiver = summary[1] == "t",
                   .replay_conflict = summary[2] == "t",
                   .has_other_roles = summary[3] == "t",
-                  .senders = ParseSenders(summary[4].value_or(""))};
+                  .senders = ParseSenders(summary[4].value_or("")),
+                  .may_lock_database = summary[5] == "t"};
 }
 
 const Statement& LoginBarriersStatement() { return kLoginBarriers; }

@@ -224,6 +224,7 @@ Next CanaryEye::Look(const Deadline& deadline) {
     auto status = Beat(deadline);
     return {std::move(status), Clock::now() + kPendingInterval};
   }
+  if (beating_ && session_.LeaveLockedDatabase()) beating_ = false;
   if (!answers) {
     if (!pending_) session_.connection().Close();
     beating_ = false;

@@ -71,7 +71,7 @@ class PoolerEye : public Collector {
   decltype(PoolerLook::settings) settings_;
 };
 
-// What a server reports about its other clients. No statement reads the text of a query.
+// What a server reports about its other clients. No statement returns the text of a query.
 
 // One group of statements, which therefore share one snapshot of the sessions. It takes no lock on a table or catalog.
 std::vector<Statement> ActivityStatements();

@@ -120,6 +120,15 @@ constexpr Statement kEndHeartbeats = {
     "select pg_terminate_backend(pid) from pg_catalog.pg_stat_activity where usename = session_user"
     " and wait_event = 'SyncRep' and strpos(query, 'select pg_logical_emit_message(true, ''sentinel'',') = 1"};
 
+// DROP DATABASE, RENAME and SET TABLESPACE take the first of these locks, and the use as a template the second.
+constexpr Statement kDatabaseLock = {
+    "database_lock",
+    "select exists (select from pg_catalog.pg_lock_status() where classid = 'pg_catalog.pg_database'::regclass"
+    " and objid = (select datid from pg_catalog.pg_stat_get_activity(pg_catalog.pg_backend_pid()))"
+    " and locktype = 'object' and mode in ('AccessExclusiveLock', 'ShareLock') and granted)"};
+// Logins wait until such a command has ended, which takes a checkpoint or a copy. A server that has frozen looks the same.
+constexpr Duration kLongestDatabaseLock = std::chrono::seconds(30);
+
 // The first eight hexadecimal digits of a WAL file's name are its timeline.
 std::optional<int> TimelineOf(const std::optional<std::string>& wal_file) {
   if (!wal_file || wal_file->size() != 24) return std::nullopt;
@@ -143,6 +152,7 @@ absl::StatusOr<Row> OneRow(const absl::StatusOr<Rows>& rows, std::size_t columns
 Session::Session(ConnectionOptions options, Duration give_up_pending, bool is_route)
     : connection_(options, give_up_pending),
       renewal_(std::move(options), is_route),
+      is_route_(is_route),
       database_at_server_(connection_.configured_database()) {}
 
 absl::StatusOr<Row> Session::AskOneRow(const Statement& statement, std::size_t columns, const Deadline& deadline) {
@@ -189,6 +199,7 @@ void Session::Identify(const Row& row) {
   if (!connection_.uses_fallback()) database_at_server_ = row[5].value_or("");
   identified_ = connection_.sessions();
   identified_at_ = asked_at_;
+  locked_since_.reset();
   // A pooler may send the clients' database elsewhere than the fallback.
   if (!connection_.stands_in()) NoteNewSession(connection_.Where(), ProcessOf(start_unix_seconds_));
 }
@@ -310,6 +321,10 @@ absl::StatusOr<Responses> Session::Conclude(absl::StatusOr<Responses> answers, S
     if (IsRefusal(MetBy(look.answer)) && again && Clock::now() >= not_before_)
       not_before_ = Clock::now() + kBackOffRefused;
   }
+  if (WaitsForDatabaseLock()) {
+    look.answer = Answer::kDenied;
+    answers = ToStatus(look.answer, connection_.Where() + ": DROP DATABASE or a similar command holds up the login");
+  }
   // Who has lost the network hears nobody.
   if (MetBy(look.answer) == PollOutcome::kSilent && !HasRoute(connection_.host())) look.answer = Answer::kNoNetwork;
   if (answers.ok()) refusal_ = absl::OkStatus();
@@ -338,6 +353,27 @@ absl::StatusOr<Responses> Session::Conclude(absl::StatusOr<Responses> answers, S
   return answers;
 }
 
+void Session::TestForDatabaseLock(const Deadline& deadline) {
+  const auto row = AskOneRow(kDatabaseLock, 1, deadline);
+  if (row.ok() && row->at(0) == "t") AnnounceDatabaseLock(start_unix_seconds_);
+}
+
+bool Session::WaitsForDatabaseLock() {
+  if (connection_.answer() != Answer::kTimeout || connection_.open()) return false;
+  if (!locked_since_) locked_since_ = DatabaseLockSince(start_unix_seconds_, identified_at_);
+  return locked_since_ && Clock::now() - *locked_since_ < kLongestDatabaseLock;
+}
+
+// A pooler would keep its own sessions. From the fallback, the next login goes to the configured database.
+bool Session::LeaveLockedDatabase() {
+  const bool is_kept = connection_.owns_session() && identified_ == connection_.sessions();
+  if (!is_kept || !DatabaseLockSince(start_unix_seconds_, identified_at_)) return false;
+  renewal_.Cancel();
+  connection_.Close();
+  connection_.UseFallback(false);
+  return true;
+}
+
 void Session::GiveWay(const SqlLook& look, const Deadline& deadline) {
   // A server that has crashed refuses logins in the same way, but answers no session afterwards.
   const auto shutdown = ShutdownSince(start_unix_seconds_, identified_at_);
@@ -348,6 +384,12 @@ void Session::GiveWay(const SqlLook& look, const Deadline& deadline) {
     connection_.Close();
     return;
   }
+  // pg_locks is expensive while many locks are held. A standby ends the sessions in a dropped database by itself.
+  const bool may_be_in_the_way = look.activity && look.activity->may_lock_database && !look.in_recovery;
+  if (may_be_in_the_way && connection_.owns_session()) TestForDatabaseLock(deadline);
+  // Other sessions may have got in between two commands.
+  if (!is_route_ && WaitsForDatabaseLock()) AnnounceDatabaseLock(start_unix_seconds_);
+  if (LeaveLockedDatabase()) return;
   if (look.answer == Answer::kAnswered && connection_.open())
     renewal_.Step(connection_, start_unix_seconds_, deadline);
   else

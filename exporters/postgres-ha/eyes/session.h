@@ -37,6 +37,8 @@ class Session {
   absl::StatusOr<bool> AskForLimitOfZero(const Deadline& deadline);
   // For a session that is kept, after `look` has been posted: ends or renews it if an operator may be waiting for it.
   void GiveWay(const SqlLook& look, const Deadline& deadline);
+  // Ends the session if the polls have announced a lock on their database since it began, and returns whether it did.
+  bool LeaveLockedDatabase();
   const SessionRenewal& renewal() const { return renewal_; }
   // Whether new sessions to this address no longer reach the server that started then. A kept session follows them.
   Move MoveFrom(double start_unix_seconds) const;
@@ -51,11 +53,14 @@ class Session {
   absl::StatusOr<Responses> Conclude(absl::StatusOr<Responses> answers, SqlLook& look);
   absl::StatusOr<Row> AskOneRow(const Statement& statement, std::size_t columns, const Deadline& deadline);
   absl::Status ApplyExemption(const Deadline& deadline, SqlLook& look);
+  void TestForDatabaseLock(const Deadline& deadline);
+  bool WaitsForDatabaseLock();
   void Identify(const Row& row);
   bool WaitsForPool() const { return connection_.open() && connection_.shares_session() && identified_ != connection_.sessions(); }
 
   Connection connection_;
   SessionRenewal renewal_;
+  const bool is_route_;
   std::string database_at_server_;  // The configured one, whose name a pooler may translate.
   bool is_exempt_ = false;          // That database was last seen to set default_transaction_read_only to off.
   Instant not_before_ = Instant();  // a statement was refused: none before
@@ -71,4 +76,5 @@ class Session {
   const Statement* short_watch_ = nullptr;  // It stands in for the whole poll until `whole_watch_due_`.
   Instant whole_watch_due_;
   std::optional<SmartShutdown> left_for_;  // Set until a server answers again.
+  std::optional<Instant> locked_since_;    // The first lock on the database that the present login has met.
 };

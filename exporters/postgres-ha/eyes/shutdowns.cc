@@ -17,12 +17,26 @@ struct ShutdownRegistry {
     double start_unix_seconds = 0;
   };
   std::map<double, SmartShutdown> shutdowns;
+  std::map<double, Instant> database_locks;
   std::map<const ParkedConnection*, Parked> parked;
 
   std::optional<SmartShutdown> Since(double start_unix_seconds, Instant since) const {
     const auto found = shutdowns.find(start_unix_seconds);
     if (found == shutdowns.end() || found->second.announced < since) return std::nullopt;
     return found->second;
+  }
+
+  std::optional<Instant> LockSince(double start_unix_seconds, Instant since) const {
+    const auto found = database_locks.find(start_unix_seconds);
+    if (found == database_locks.end() || found->second < since) return std::nullopt;
+    return found->second;
+  }
+
+  std::vector<std::unique_ptr<Connection>> Unpark(double start_unix_seconds) {
+    std::vector<std::unique_ptr<Connection>> connections;
+    for (auto& [owner, entry] : parked)
+      if (entry.start_unix_seconds == start_unix_seconds) connections.push_back(std::move(entry.connection));
+    return connections;
   }
 };
 
@@ -38,20 +52,31 @@ bool IsShuttingDown(Answer answer, const std::string& error) {
 }
 
 void AnnounceShutdown(double start_unix_seconds, Instant last_login) {
-  std::vector<std::unique_ptr<Connection>> closed_after_unlocking;
-  Shutdowns().With([&](ShutdownRegistry& registry) {
+  const auto closed_after_unlocking = Shutdowns().With([&](ShutdownRegistry& registry) {
     const Instant now = Clock::now();
     std::erase_if(registry.shutdowns, [&](auto& item) { return now - item.second.announced > kAnnouncementHolds; });
     if (last_login < now - kOldestUsefulLogin) last_login = Instant::min();
     registry.shutdowns[start_unix_seconds] = {.announced = now, .last_login = last_login};
-    for (auto& [owner, parked] : registry.parked)
-      if (parked.start_unix_seconds == start_unix_seconds)
-        closed_after_unlocking.push_back(std::move(parked.connection));
+    return registry.Unpark(start_unix_seconds);
   });
 }
 
 std::optional<SmartShutdown> ShutdownSince(double start_unix_seconds, Instant since) {
   return Shutdowns().With([&](const ShutdownRegistry& registry) { return registry.Since(start_unix_seconds, since); });
+}
+
+void AnnounceDatabaseLock(double start_unix_seconds) {
+  const auto closed_after_unlocking = Shutdowns().With([&](ShutdownRegistry& registry) {
+    const Instant now = Clock::now();
+    std::erase_if(registry.database_locks, [&](auto& item) { return now - item.second > kAnnouncementHolds; });
+    registry.database_locks[start_unix_seconds] = now;
+    return registry.Unpark(start_unix_seconds);
+  });
+}
+
+std::optional<Instant> DatabaseLockSince(double start_unix_seconds, Instant since) {
+  return Shutdowns().With(
+      [&](const ShutdownRegistry& registry) { return registry.LockSince(start_unix_seconds, since); });
 }
 
 std::unique_ptr<Connection> ParkedConnection::Take() {
@@ -62,7 +87,7 @@ std::unique_ptr<Connection> ParkedConnection::Take() {
 
 void ParkedConnection::Park(std::unique_ptr<Connection> connection, double start_unix_seconds) {
   Shutdowns().With([&](ShutdownRegistry& registry) {
-    if (!registry.Since(start_unix_seconds, taken_))
+    if (!registry.Since(start_unix_seconds, taken_) && !registry.LockSince(start_unix_seconds, taken_))
       registry.parked[this] = {std::move(connection), start_unix_seconds};
   });
 }

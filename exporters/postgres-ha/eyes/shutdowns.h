@@ -21,6 +21,12 @@ void AnnounceShutdown(double start_unix_seconds, Instant last_login);
 // A session that began after an announcement disproves it.
 std::optional<SmartShutdown> ShutdownSince(double start_unix_seconds, Instant since);
 
+// DROP DATABASE and similar commands lock the database, and then wait 5 s for its sessions to end. The polls announce
+// that in the same way, which also closes the parked connections.
+void AnnounceDatabaseLock(double start_unix_seconds);
+// Returns the time of the last announcement, unless that was before `since`.
+std::optional<Instant> DatabaseLockSince(double start_unix_seconds, Instant since);
+
 // Holds a connection while no thread attends to it, as between two requests to /probe.
 class ParkedConnection {
  public:
@@ -29,7 +35,7 @@ class ParkedConnection {
   ParkedConnection& operator=(const ParkedConnection&) = delete;
   ~ParkedConnection() { Take(); }
 
-  // Returns null if none was parked, or if its server has announced a shutdown.
+  // Returns null if none was parked, or if its server has announced a shutdown or a lock.
   std::unique_ptr<Connection> Take();
   void Park(std::unique_ptr<Connection> connection, double start_unix_seconds);
 

@@ -205,7 +205,7 @@ TEST(LockQueues, LockIsNamedWhenItUsesUpTheConnections) {
 TEST(LockQueues, HeadIsFoundBehindAWaitingMigration) {
   // Session 2 is a migration that waits for 1 and 8. Sessions 3 and 4 wait for it, and 6 for a prepared transaction.
   const std::vector<absl::StatusOr<Rows>> answers = {
-      Recorded("f|f|NULL|t|NULL"),
+      Recorded("f|f|NULL|t|NULL|f"),
       Recorded("6|4|0|NULL|NULL|NULL|NULL\n2|4|1|report|active|100|900\n2|4|8|shop|active|900|1\n"
                "3|4|2|migrate|active|950|50\n4|4|2|migrate|active|950|50")};
   const LockQueue queue = ReadActivity(answers).value().lock_queue.value();

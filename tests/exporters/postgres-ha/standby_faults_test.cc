@@ -225,7 +225,7 @@ TEST(UnreachedStandby, HasNoStreamBecauseAnotherSiteHasAMemberOfItsName) {
 }
 
 TEST(UnreachedStandby, SendersAreReadWithAndWithoutPositions) {
-  Rows summary = Recorded("f|f|NULL|t|NULL");
+  Rows summary = Recorded("f|f|NULL|t|NULL|f");
   summary.rows[0][4] = "2048 1024 main standby\n-1 -1 \n-1 -1 pg3";
   const std::vector<absl::StatusOr<Rows>> answers = {summary, Recorded("")};
   EXPECT_THAT(

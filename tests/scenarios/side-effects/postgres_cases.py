@@ -9,7 +9,7 @@ from rig.certificates import NEW_CERTIFICATE
 from rig.postgres import PASSWORD, POOLER_PORT, Postgres, connect, initdb, postgres_config, sql
 from rig.proxies import add_tcp_route, drain_tcp_route, reload_haproxy
 from rig.waiting import happens, until
-from shop import ALL_KEYS, APPLICATION, DROP_IN, FIRST, LOGGING, ROUTE_PORT, SETUPS, Setup, Shop, create_shop, succeeds
+from shop import ALL_KEYS, APPLICATION, DROP_IN, FIRST, HEARTBEAT, LOGGING, ROUTE_OK, ROUTE_PORT, SETUPS, Setup, Shop, create_shop, succeeds
 from trial import RENEWAL_SECONDS, SAME, Trial, case
 
 ROWS = "select (select count(*) from orders), (select count(*) from events)"
@@ -92,17 +92,25 @@ def smart_shutdown(shop: Shop) -> bool:
     return happens(lambda: not shop.machine.pid("postgres"), 60)
 
 
-@case()
-def dumpall_restore(trial: Trial) -> None:
+def has_outage(trial: Trial) -> bool:
+    return trial.is_watched and bool(trial.exporter.scrape().all("ha_last_outage_seconds"))
+
+
+IN_POSTGRES = Setup({}, ALL_KEYS.top, has_route=True, shows=[ROUTE_OK, HEARTBEAT])
+
+
+@case({"first": FIRST, "all-keys": ALL_KEYS, "no-database": IN_POSTGRES}, quick=["no-database"])
+def dumpall_restore(trial: Trial, setup: Setup) -> None:
     """The data is in the database postgres, as in many containers."""
     shop = Shop(trial)
     shop.server.sql("create table events as select generate_series(1, 1000) n")
     shop.tool("pg_dumpall", "--clean", "--file=all.sql")
-    shop.watch(FIRST)
-    shop.confirm_login()
+    shop.watch(setup)
     shop.tool("psql", "--quiet", "--file=all.sql", "template1")
     trial.compare("rows in shop", lambda: shop.sql(ROWS))
-    trial.compare("rows in postgres", lambda: shop.server.sql("select count(*) from events"), unavoidable=[(2000,)])
+    trial.compare("rows in postgres", lambda: shop.server.sql("select count(*) from events"))
+    trial.confirm_healthy()
+    trial.compare("an outage is on record", lambda: has_outage(trial))
 
 
 JOIN = APPLICATION | {"statement": "select 1 from customers, invoices, orders limit 1"}
@@ -183,7 +191,14 @@ def only_shop_admitted(trial: Trial, admit) -> None:
     trial.compare("logins keep being refused",
                   lambda: happens(lambda: refusals() > at_start + 1, RENEWAL_SECONDS if trial.is_watched else 0))
     trial.confirm_healthy()
-    trial.compare("dropdb", lambda: succeeds(lambda: shop.tool("dropdb", "shop")), unavoidable=False)
+    has_pooler = "pgbouncer" in shop.machine.services
+    if not has_pooler:
+        trial.compare("createdb --template", lambda: shop.tool("createdb", "--template=shop", "copy"))
+        trial.confirm_healthy()
+        trial.compare("RENAME", lambda: shop.server.sql("alter database shop rename to old", "alter database old rename to shop"))
+        trial.confirm_healthy()
+        trial.compare("an outage is on record", lambda: has_outage(trial))
+    trial.compare("dropdb", lambda: succeeds(lambda: shop.tool("dropdb", "shop")), unavoidable=False if has_pooler else SAME)
     trial.compare("dropdb --force as a superuser", lambda: shop.tool("dropdb", "--force", "--if-exists", "shop"))
 
 
@@ -214,7 +229,7 @@ def haproxy(trial: Trial, is_member: bool) -> None:
         shop.watch(ALL_KEYS, **keys)
     trial.compare("the old process ends after a reload", lambda: reload_haproxy(proxy, RENEWAL_SECONDS))
     trial.confirm_healthy()
-    trial.compare("outages of the reload", lambda: trial.is_watched and bool(trial.exporter.scrape().all("ha_last_outage_seconds")))
+    trial.compare("outages of the reload", lambda: has_outage(trial))
     trial.compare("a drained server loses its last session", lambda: drain_tcp_route(proxy, RENEWAL_SECONDS))
 
 
