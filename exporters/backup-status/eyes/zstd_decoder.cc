@@ -36,7 +36,7 @@ class ZstdDecoder : public Decoder {
       }
       complete_ = left == 0;
       between_ = between_ || complete_;
-    } while (in.pos < in.size || to.pos == to.size);
+    } while (in.pos < in.size || (to.pos == to.size && !complete_));
     return FileState::kValid;
   }
   bool complete() const override { return complete_; }

@@ -41,6 +41,14 @@ TEST(Contents, CompleteDumpsAreValid) {
   Expect(FileState::kIncomplete, "a.sql.gz", Gzip(Dump() + "GRANT SELECT ON ALL TAB"));
 }
 
+TEST(Contents, AZstdFileMayEndWithAFullBlock) {
+  std::string dump = Dump();
+  dump.resize(128 << 10, '\n');
+  const std::string frame = std::string("\x28\xb5\x2f\xfd\x00\x38\x01\x00\x10", 9) + dump;  // One raw block.
+  Expect(FileState::kValid, "a.sql.zst", frame);
+  Expect(FileState::kTruncated, "a.sql.zst", frame.substr(0, frame.size() - 1));
+}
+
 std::string Fixture(const std::string& name) {
   return SourceText("tests/exporters/backup-status/fixtures/dumps/" + name + ".dump");
 }
