@@ -16,6 +16,7 @@ namespace {
 
 constexpr Duration kQueryTimeout = 10s;
 constexpr Duration kRecheckAfter = 30s;
+constexpr Duration kCheckSegmentsFor = 1s;  // In each poll.
 constexpr char kPosition[] =
     "select case when pg_is_in_recovery() then pg_last_wal_replay_lsn() else pg_current_wal_lsn() end - '0/0'::pg_lsn, "
     "pg_size_bytes(current_setting('wal_segment_size')), "
@@ -47,11 +48,16 @@ bool IsClosedByDesign(const absl::Status& read) {
 
 constexpr std::size_t kWalHeaderBytes = 40;
 
+std::size_t FingerprintOf(const BackupFile& file) {
+  return std::hash<std::string>()(file.name + " " + file.version + " " + std::to_string(file.bytes));
+}
+
 struct ArchivedFile {
   WalFile wal;
   double modified;
   std::uint64_t bytes;
   bool is_plain;  // Its name has no ending.
+  std::size_t fingerprint;
 };
 
 // The archived files of one cluster.
@@ -117,10 +123,61 @@ WalEye::Header WalEye::HeaderOf(const BackupFile& segment, const Deadline& deadl
   return headers_.emplace_back(segment, ParseHeader(header)).second;
 }
 
+absl::StatusOr<bool> WalEye::IsBrokenSegment(const BackupFile& segment, std::uint64_t segment_bytes,
+                                             const Deadline& deadline) {
+  constexpr std::size_t kMagicBytes = 16, kSizeBytes = 4;
+  const auto head = source_->ReadStart(segment.name, kMagicBytes, deadline);
+  if (!head.ok()) return head.status();
+  const std::optional<Compression> compression = CompressionOf(segment.name, *head);
+  if (!compression) return false;
+  // gzip ends with the size of its contents, which spares decompressing a whole file.
+  if (compression == Compression::kGzip && head->size() == kMagicBytes) {
+    std::string size(kSizeBytes, '\0');
+    const auto got = source_->Read(segment, segment.bytes - std::ssize(size), size.data(), size.size(), deadline);
+    if (!got.ok()) return got.status();
+    if (LittleEndian(size, 0, kSizeBytes) == segment_bytes) return false;
+  }
+  const auto decoder = DecoderFor(segment.name, *head);
+  std::string buffer(256 << 10, '\0'), header;
+  std::uint64_t decoded_bytes = 0;
+  const auto count = [&](std::string_view piece) {
+    header += piece.substr(0, kWalHeaderBytes - header.size());
+    decoded_bytes += piece.size();
+  };
+  FileState state = FileState::kValid;
+  for (std::int64_t at = 0; at < segment.bytes && state == FileState::kValid; at += std::ssize(buffer)) {
+    if (deadline.Over()) return absl::DeadlineExceededError(segment.name + ": could not be read in time");
+    const auto got = source_->Read(segment, at, buffer.data(), buffer.size(), deadline);
+    if (!got.ok()) return got.status();
+    state = decoder->Add({buffer.data(), *got}, count);
+  }
+  if (state == FileState::kUnreadable)
+    return absl::ResourceExhaustedError(segment.name + ": could not be decompressed");
+  if (state == FileState::kValid && !decoder->complete()) return true;
+  // An encrypted file may begin like a compressed one by chance, so an error counts only behind the header of WAL.
+  const std::uint64_t expected_bytes = ParseHeader(header).segment_bytes;
+  return expected_bytes > 0 && (state == FileState::kCorrupt || decoded_bytes < expected_bytes);
+}
+
+void WalEye::CheckSegments(std::vector<BackupFile> segments, std::uint64_t segment_bytes, const Deadline& deadline) {
+  const Deadline until = deadline.AtMost(kCheckSegmentsFor);
+  std::ranges::sort(segments, std::greater(), &BackupFile::modified);
+  for (const BackupFile& segment : segments) {
+    if (until.Over()) return;
+    const absl::StatusOr<bool> is_broken = IsBrokenSegment(segment, segment_bytes, deadline);
+    const bool has_changed = absl::IsAborted(is_broken.status()) || absl::IsNotFound(is_broken.status());
+    if (has_changed) continue;
+    if (!is_broken.ok()) return read_status_.Update(is_broken.status());
+    is_broken_[FingerprintOf(segment)] = *is_broken;
+  }
+}
+
 absl::StatusOr<WalArchive> WalEye::Read(const Deadline& deadline) {
   std::map<int, Cluster> clusters;
   std::vector<std::pair<int, BackupFile>> histories;
   std::string unrecognised;  // A file that begins like a segment, but has an unknown ending.
+  std::vector<BackupFile> unchecked;
+  std::unordered_map<std::size_t, bool> checked;  // Without the files that are gone.
   auto listed = source_->ForEach(
       [&](BackupFile* file) {
         auto wal = file ? ParseWalName(file->name) : std::nullopt;
@@ -139,7 +196,14 @@ absl::StatusOr<WalArchive> WalEye::Read(const Deadline& deadline) {
         const auto bytes = static_cast<std::uint64_t>(file->bytes);
         const bool is_plain = file->name.find('.', file->name.rfind('/') + 1) == file->name.npos;
         // An archive command that runs into a full disk can leave an empty or short file.
-        if (bytes > 0) cluster.found.push_back({*wal, file->modified, bytes, is_plain});
+        const std::size_t fingerprint = FingerprintOf(*file);
+        if (bytes > 0) cluster.found.push_back({*wal, file->modified, bytes, is_plain, fingerprint});
+        const bool may_be_compressed =
+            bytes > 0 && wal->kind == WalFile::kSegment && !(is_plain && IsSegmentSize(bytes));
+        if (auto known = is_broken_.find(fingerprint); known != is_broken_.end())
+          checked.insert(*known);
+        else if (may_be_compressed && !options_.source.s3)  // Providers charge for downloads.
+          unchecked.push_back(*file);
         if (bytes > 0 && wal->kind == WalFile::kSegment) {
           auto age = [](const BackupFile& segment) { return std::pair(segment.modified, BaseName(segment.name)); };
           if (age(*file) > age(cluster.latest)) cluster.latest = *file;
@@ -171,13 +235,17 @@ absl::StatusOr<WalArchive> WalEye::Read(const Deadline& deadline) {
   // A new cluster in an old archive starts again with low numbers. The segments of the old one are of no use to it.
   const std::uint64_t highest_id = HeaderOf(cluster.highest, deadline).system_id;
   const bool is_mixed = archive.system_id != 0 && highest_id != 0 && highest_id != archive.system_id;
-  for (auto& [wal, modified, bytes, is_plain] : cluster.found) {
+  is_broken_ = std::move(checked);
+  CheckSegments(std::move(unchecked), archive.segment_bytes, deadline);
+  for (auto& [wal, modified, bytes, is_plain, fingerprint] : cluster.found) {
+    if (const auto known = is_broken_.find(fingerprint); known != is_broken_.end() && known->second) continue;
     if (is_mixed && modified <= cluster.highest.modified && modified < archive.newest) continue;
     if (is_plain && bytes < cluster.plain_bytes && !has_hidden_compression) continue;
     const std::uint64_t number = wal.Number(archive.segment_bytes);
     if (wal.kind == WalFile::kSegment) archive.segments[wal.timeline][number] = modified;
     if (wal.kind == WalFile::kBackup) archive.backups.push_back({wal.timeline, number, modified});
   }
+  if (archive.segments.empty()) return absl::NotFoundError("the archive holds no complete WAL segment");
   if (std::exchange(cluster_, newest) != newest) branches_.clear();
   for (auto& [of, file] : histories) {
     const std::uint32_t timeline = ParseWalName(file.name)->timeline;

@@ -2,6 +2,7 @@
 #include <deque>
 #include <memory>
 #include <optional>
+#include <unordered_map>
 
 #include "common/scrape/scrape.h"
 #include "exporters/backup-status/evidence.h"
@@ -25,6 +26,11 @@ class WalEye : public Collector {
   };
   static Header ParseHeader(std::string_view page);
   Header HeaderOf(const BackupFile& segment, const Deadline& deadline);
+  // Whether a compressed segment is cut off or corrupt. False for an encrypted one, or an unknown format.
+  absl::StatusOr<bool> IsBrokenSegment(const BackupFile& segment, std::uint64_t segment_bytes,
+                                       const Deadline& deadline);
+  // Adds to `is_broken_` for a short time, beginning with the newest of `segments`.
+  void CheckSegments(std::vector<BackupFile> segments, std::uint64_t segment_bytes, const Deadline& deadline);
 
   const std::shared_ptr<EyeBoard<BackupEvidence>> board_;
   const WalOptions options_;
@@ -39,4 +45,5 @@ class WalEye : public Collector {
   std::deque<std::pair<BackupFile, Header>> headers_;  // Of the last few segments that were read.
   int cluster_ = 0;                                    // The current cluster, if the archive holds several.
   std::map<std::uint32_t, WalBranch> branches_;        // A cache, because history files never change.
+  std::unordered_map<std::size_t, bool> is_broken_;    // The segments that were checked, by FingerprintOf().
 };

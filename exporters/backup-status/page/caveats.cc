@@ -108,8 +108,8 @@ std::vector<Caveat> CaveatsOf(const BackupSnapshot& backup) {
   if (backup.is_wal_only_listed)
     caveats.push_back(
         {"Not checked",
-         "The exporter can list the WAL archive, but not read its files. So it may miss the WAL of another "
-         "cluster, or a history file that a test restore has left."});
+         "The exporter can list the WAL archive, but not read its files. So it may miss a compressed segment "
+         "that is cut off, the WAL of another cluster, or a history file that a test restore has left."});
   if (IsWalStartUnknown(backup))
     caveats.push_back({"Not checked",
                        "The WAL archive may not reach back to " + backup.last_run.value().file.file.name +

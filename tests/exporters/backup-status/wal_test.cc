@@ -9,6 +9,7 @@
 #include "tests/exporters/backup-status/replay.h"
 #include "tests/support/dump_files.h"
 #include "tests/support/files.h"
+#include "tests/support/process.h"
 
 namespace wal_test {
 
@@ -385,6 +386,51 @@ TEST_F(WalFolderTest, EmptyAndShortSegmentsAreMissing) {
   EXPECT_EQ(Look(), Seen(3, WalName(1, 3, kBytes), kBytes));
   Put(WalName(1, 7, kBytes), 16'333);  // Barman has begun to compress, so short files prove nothing.
   EXPECT_EQ(Look(), Seen(1, WalName(1, 5, kBytes), kBytes));
+}
+
+TEST_F(WalFolderTest, ACompressedSegmentThatIsCutOffIsMissing) {
+  constexpr std::uint64_t kBytes = 1 << 20;
+  std::string plain = std::string("\x10\xD1\x02", 3) + std::string(31, '\0') + '\x10' + std::string(5, '\0');
+  while (plain.size() < kBytes / 4) plain += std::to_string(plain.size());
+  plain.resize(kBytes);
+  const TemporaryDirectory work;
+  WriteText(work / "in", plain);
+  // Barman adds no ending, and a gzip file of two members does not end with its whole size.
+  for (const auto& [command, ending] : {std::pair<std::string, std::string>("gzip", ".gz"),
+                                        {"gzip", ""},
+                                        {"(head -c 4096 | gzip; tail -c +4097 in | gzip)", ".gz"},
+                                        {"zstd", ".zst"},
+                                        {"lz4", ".lz4"},
+                                        {"lz4 -l", ".lz4"},
+                                        {"xz", ".xz"},
+                                        {"bzip2", ".bz2"}}) {
+    SCOPED_TRACE(command + ending);
+    const std::string script = "cd " + work.path() + " && " + command + " <in >out";
+    ASSERT_EQ(RunCommand({"sh", "-c", script}, Deadline::In(std::chrono::seconds(60))).code, 0);
+    const std::string whole = ReadText(work / "out");
+    const TemporaryDirectory archive;
+    WalOptions options;
+    options.source.directory = archive.path();
+    options.segment_bytes = kBytes;
+    const auto recorder = std::make_shared<RecordingBoard>();
+    WalEye eye(recorder, options);
+    const auto missing_after = [&, &ending = ending](std::uint64_t number, std::size_t bytes) {
+      WriteText(archive / (WalName(1, number, kBytes) + ending), whole.substr(0, bytes));
+      EXPECT_TRUE(eye.Look(Deadline::In(std::chrono::seconds(20))).status.ok());
+      return FollowWal(*std::get<WalLook>(recorder->last->seen).archive, {}, 0, 1e12).value().missing;
+    };
+    EXPECT_EQ(missing_after(1, whole.size()), 0u);
+    EXPECT_EQ(missing_after(2, whole.size() / 2), 0u) << "it is being written";
+    EXPECT_EQ(missing_after(3, whole.size()), 1u);
+    EXPECT_EQ(missing_after(2, whole.size() - 1), 1u);
+    EXPECT_EQ(missing_after(2, whole.size()), 0u);
+  }
+}
+
+TEST_F(WalFolderTest, AnEncryptedSegmentMayBeginLikeACompressedOne) {
+  for (std::uint64_t n : {1, 3}) Put(WalName(1, n, 16 << 20) + ".lz4");
+  WriteText(directory_ / (WalName(1, 2, 16 << 20) + ".lz4"), "\x78\x9c" + std::string(999, '\xff'));
+  EXPECT_EQ(std::get<0>(Look()), 0u);
 }
 
 TEST_F(WalFolderTest, AnArchiveWithoutARecognisedSegmentIsNotOk) {
