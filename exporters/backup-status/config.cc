@@ -271,7 +271,9 @@ BackupOptions ReadBackup(Fields& fields) {
   if (fields.Has("wal")) b.wal = ReadWal(fields.Map("wal"));
   if (fields.Has("pgbackrest")) b.pgbackrest = ReadPgbackrest(fields.Map("pgbackrest"), b.wal);
   b.stored_on = ReadHost(fields, "stored_on", fields.String("stored_on"));
-  if (!b.HasRepository()) WarnOfNoEffect(fields, {"stored_on"}, "on places, which have their own key machine");
+  const bool has_wal_folder = b.wal && !b.wal->source.s3;
+  if (!b.HasRepository() && !has_wal_folder)
+    WarnOfNoEffect(fields, {"stored_on"}, "on places, which have their own key machine");
   if (!b.places.empty()) b.access_advice = AccessAdvice(b.places.front().source);
   if (b.places.size() > kMaxPlaces) fields.Error("places", "more than 8");
   const bool sets_ratio_of_pgbackrest = b.pgbackrest && fields.Map("files").Has("min_ratio");

@@ -108,7 +108,7 @@ struct BackupOptions {
   std::optional<WalOptions> wal;
   std::optional<PgbackrestOptions> pgbackrest;
   std::string access_advice{};  // How to let the exporter read the primary place.
-  std::string stored_on{};      // The machine with the repository of pgBackRest, restic or borg, if it is known.
+  std::string stored_on{};      // The machine with a tool's repository and with the WAL folder, if it is known.
 
   bool HasRepository() const { return places.empty() || pgbackrest; }
   bool HasOnlyReports() const { return places.empty() && !pgbackrest; }

@@ -21,10 +21,11 @@ struct Item {
   std::string_view database;
   std::string_view size_group;
   std::string_view format;
-  std::string_view name;  // Of the database, for the user.
-  bool has_fixed_name;    // The name contains no time.
-  bool listed;            // The last listing of the primary place contains it, however old that listing is.
-  PlaceSet places{};      // The places whose current listings contain it, unchanged.
+  std::string_view name;       // Of the database, for the user.
+  bool has_fixed_name;         // The name contains no time.
+  bool listed;                 // The last listing of the primary place contains it, however old that listing is.
+  PlaceSet places{};           // The places whose current listings contain it, unchanged.
+  bool needs_archive = false;  // It does not contain the WAL that makes it consistent.
   bool lacks_wal = false;
   bool has_unseen_wal = false;  // It needs the archive, which has never been listed or has a gap near its end.
   bool is_of_earlier_cluster = false;
@@ -47,9 +48,9 @@ struct Item {
   bool IsOtherData() const { return state == FileState::kNotCheckable && finding->kind != FindingKind::kEncrypted; }
   // Whether it counts as a backup in the checks that need no contents: schedule, size, copies and retention.
   bool IsPresumedGood() const { return state == FileState::kValid || IsUnknown(state) || is_not_downloaded; }
-  bool IsRestorableFrom(PlaceSet from) const {
+  bool IsRestorableFrom(PlaceSet from, bool has_archive = true) const {
     return state == FileState::kValid && !lacks_wal && !has_unseen_wal && !is_of_earlier_cluster &&
-           (places & from).any();
+           (places & from).any() && (has_archive || !needs_archive);
   }
   FileRecord Record() const;
 };

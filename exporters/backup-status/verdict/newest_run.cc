@@ -257,11 +257,11 @@ std::optional<LastRun> NewestRun::Result() const {
   return LastRun{LastRun::kSucceeded, end, newest.Record()};
 }
 
-std::optional<double> NewestRun::RecoveryPoint(PlaceSet from) const {
+std::optional<double> NewestRun::RecoveryPoint(PlaceSet from, bool has_archive) const {
   std::optional<double> point;
   for (auto& backups : required_) {
-    const auto newest =
-        std::find_if(backups.rbegin(), backups.rend(), [&](auto* item) { return item->IsRestorableFrom(from); });
+    const auto newest = std::find_if(backups.rbegin(), backups.rend(),
+                                     [&](auto* item) { return item->IsRestorableFrom(from, has_archive); });
     if (newest == backups.rend() || (*newest)->has_lasting_data.IsUnknown()) return std::nullopt;
     point = std::min(point.value_or((*newest)->data_at), (*newest)->data_at);
   }

@@ -180,7 +180,8 @@ void MarkUnusableBackups(std::vector<Item>& items, const BackupOptions& options,
     if (!finding.parent.empty()) item.places &= item.parent != nullptr ? item.parent->places : PlaceSet();
     item.is_of_earlier_cluster = IsOfEarlierCluster(finding.system_id, item.file->modified, sources) ||
                                  (!knows_server && IsOtherCluster(finding.system_id, present[item.series]));
-    if (!finding.needs_archive && !IsMetadataFile(item.file->name)) continue;
+    item.needs_archive = finding.needs_archive || IsMetadataFile(item.file->name);
+    if (!item.needs_archive) continue;
     item.has_unseen_wal = options.wal && (!archive || MayLackOwnWal(item, Seconds(options.wal->grace), sources));
     const std::string& last = finding.last_wal.empty() ? finding.first_wal : finding.last_wal;
     item.lacks_wal = LacksOwnWal(finding.first_wal, last, item.file->modified, options, sources) ||

@@ -99,6 +99,7 @@ struct LossScenario {
   Recovery remaining;
   std::optional<double> listed_at;  // The oldest listing of the remaining places.
   std::string site{};               // Of a place or machine, if it is known.
+  Tri loses_wal{};                  // Whether the WAL archive is there.
 };
 
 struct BackupSnapshot {

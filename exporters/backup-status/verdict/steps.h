@@ -74,7 +74,7 @@ class NewestRun {
   // The last valid file of the newest run that did not fail, or null. Files from `failing_since` on do not count.
   const Item* LastSuccess(const Schedule& schedule, double failing_since) const;
   // The time to which the data could be restored from these places: the oldest of each database's newest backup.
-  std::optional<double> RecoveryPoint(PlaceSet from) const;
+  std::optional<double> RecoveryPoint(PlaceSet from, bool has_archive = true) const;
   // The space that the next run may need: for each file, a tenth more than the largest of its last three.
   std::optional<double> NextRunBytes() const;
   // Whether the file, which may be unchecked, began after the previous run and not after this run's newest checked one.
@@ -136,7 +136,8 @@ bool IsInfoFileSuperseded(const BackupOptions& options, const Sources& sources);
 void MarkUnusableBackups(std::vector<Item>& items, const BackupOptions& options, const Sources& sources);
 
 // The answer is unknown as long as one of the places in `from`, or a file in it, has not been verified.
-Tri HasValidFile(const std::vector<Item>& items, const std::vector<PlaceSnapshot>& places, PlaceSet from);
+Tri HasValidFile(const std::vector<Item>& items, const std::vector<PlaceSnapshot>& places, PlaceSet from,
+                 bool has_archive = true);
 // Returns what remains after the loss of each backup location, and of each machine and site that has one.
 std::vector<LossScenario> ScenariosOf(const std::vector<Item>& items, const NewestRun& run,
                                       const BackupSnapshot& snapshot);

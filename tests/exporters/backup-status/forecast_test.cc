@@ -41,14 +41,50 @@ TEST(WithoutAPlace, LosingTheLastValidCopyNeedsManualAction) {
   EXPECT_TRUE(w.Show(13.1).Is("backup_place_files", {{"place", "disk"}}, 2));
 }
 
-TEST(WithoutAPlace, RemainingBackupsAssumeThatTheirWalArchiveRemains) {
-  for (const std::string wal : {"", "wal: {directory: /wal}, "}) {
-    Watched w("backups: [{name: a, " + wal + "places: [{name: disk, directory: /a}, {name: copy, directory: /b}]}]");
-    for (const char* place : {"disk", "copy"}) w.List(1, place, {FileOf(0)});
-    ReadAll(w, 1);
-    const Forecast forecast = ForecastsOf(w.backup.Snapshot(HourNow(1)), HourNow(1)).at(0);
-    EXPECT_EQ(forecast.after, After::kWorks);
-    EXPECT_THAT(forecast.assumptions, testing::Contains(HasSubstr("WAL archive")).Times(wal.empty() ? 0 : 1));
+// A base backup in the places `first` on db1 and `copy` on nas.
+Watched BaseBackupWith(const std::string& keys, bool needs_archive = true,
+                       const std::string& first = "directory: /b/meta, machine: db1") {
+  Watched w("backups: [{name: a, " + keys + ", places: [{name: first, target_site: home, " + first +
+            "}, {name: copy, directory: /copy, machine: nas}]}]");
+  for (const char* place : {"first", "copy"}) w.List(1, place, {FileOf(0)});
+  w.Wal(1, {0, 1});
+  Finding finding{FileState::kValid, 5'000'000};
+  finding.first_wal = finding.last_wal = WalName(1, 1, 16 << 20);
+  finding.needs_archive = needs_archive;
+  w.Post(1, ContentsLook{FileOf(0), finding});
+  return w;
+}
+
+TEST(WithoutTheArchive, ABackupThatNeedsItIsLostWithThePlaceThatHoldsIt) {
+  for (Watched w : {BaseBackupWith("wal: {directory: /b/meta/wal}"), BaseBackupWith("wal: {directory: /b/wals}"),
+                    BaseBackupWith("wal: {s3: {url: 'http://db1', bucket: b, prefix: wals/}}", true,
+                                   "s3: {url: 'http://db1', bucket: b, prefix: base/}")}) {
+    for (const char* gone : {"place first", "db1", "home"})
+      EXPECT_THAT(Follows(w, 1, gone), testing::ContainsRegex("by_hand: .* WAL archive"));
+    EXPECT_THAT(Follows(w, 1, "nas"), HasSubstr("works: "));
+    EXPECT_EQ(Follows(w, 1, "repository"), "");
+  }
+}
+
+TEST(WithoutTheArchive, ItMayHaveAMachineOfItsOwn) {
+  for (const char* keys :
+       {"wal: {directory: /b/meta/wal}, stored_on: store", "wal: {s3: {url: 'http://store', bucket: b}}"}) {
+    Watched w = BaseBackupWith(keys);
+    EXPECT_THAT(Follows(w, 1, "store"), HasSubstr("by_hand: "));
+    for (const char* gone : {"db1", "nas"}) EXPECT_THAT(Follows(w, 1, gone), HasSubstr("works: "));
+  }
+  // whatif gives no yes for any machine while such a part has none.
+  Watched anywhere = BaseBackupWith("wal: {directory: /b/meta-wal}");
+  EXPECT_THAT(Follows(anywhere, 1, "repository"), HasSubstr("by_hand: "));
+}
+
+TEST(WithoutTheArchive, ABackupWithItsOwnWalRemains) {
+  Watched inside = BaseBackupWith("wal: {directory: /b/meta/wal}", false);
+  EXPECT_THAT(Follows(inside, 1, "db1"), testing::ContainsRegex("works: .* WAL archive .* lost"));
+  Watched anywhere = BaseBackupWith("wal: {directory: /wal}", false);
+  for (const Forecast& forecast : ForecastsOf(anywhere.backup.Snapshot(HourNow(1)), HourNow(1))) {
+    EXPECT_EQ(forecast.after, After::kWorks) << forecast.gone;
+    EXPECT_THAT(forecast.assumptions, testing::Contains(HasSubstr("WAL archive")));
   }
 }
 
