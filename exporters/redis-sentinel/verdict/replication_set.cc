@@ -111,7 +111,8 @@ void ReplicationSet::Step(const RedisEvidence& e, const NodeLook& look, const No
   if (node == nullptr) return;
   const bool is_master = look.node == announced();
   auto pings = [&] { return PingsOf(members_, look.node, e.end); };
-  PollOutcome outcome = look.info ? node->refusal.Step(*look.info, look.ping, pings, e.begin, e.end)
+  const std::optional<int> required_replicas = look.settings ? look.settings->min_replicas_to_write : std::nullopt;
+  PollOutcome outcome = look.info ? node->refusal.Step(*look.info, look.ping, pings, e.begin, e.end, required_replicas)
                                   : OutcomeOfError(members_, look.node, look.status, e);
   if (DeniesFormerClients(look.node, look.status)) outcome = PollOutcome::kRefusingWork;
   node->reached = node->reached || HasReached(outcome);

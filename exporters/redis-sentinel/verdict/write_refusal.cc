@@ -64,7 +64,7 @@ void WriteRefusal::TrackErrors(const Info& info, Instant at) {
   unfamiliar_error_ = persist || (errors_ && errors_->code == "CLUSTERDOWN") ? errors_->code : "";
 }
 
-bool WriteRefusal::HasTooFewReplicas(const Info& info) {
+bool WriteRefusal::HasTooFewReplicas(const Info& info, std::optional<int> required) {
   const bool comparable = last_ && last_->run_id == info.run_id && last_->good_replicas;
   if (!info.good_replicas || !comparable) too_few_ = 0;
   if (!info.good_replicas) return false;
@@ -73,6 +73,7 @@ bool WriteRefusal::HasTooFewReplicas(const Info& info) {
   else if (comparable && std::max(*info.good_replicas, *last_->good_replicas) <= too_few_ &&
            HasWrittenSinceLastPoll(info))
     too_few_ = 0;  // The setting has been lowered.
+  if (required > 0) too_few_ = info.good_replicas < required ? *required - 1 : std::min(too_few_, *required - 1LL);
   return *info.good_replicas <= too_few_;
 }
 
@@ -118,8 +119,8 @@ Instant WriteRefusal::last_ok() const {
 }
 
 PollOutcome WriteRefusal::Step(const Info& info, const std::optional<absl::Status>& ping, const Pings& pings,
-                               Instant begin, Instant end) {
-  const bool too_few = HasTooFewReplicas(info);
+                               Instant begin, Instant end, std::optional<int> required_replicas) {
+  const bool too_few = HasTooFewReplicas(info, required_replicas);
   const bool out_of_memory = RejectsWritesForMemory(info, end);
   TrackErrors(info, end);
   if (HasWrittenSinceLastPoll(info)) took_writes_ = last_begin_;
@@ -127,6 +128,7 @@ PollOutcome WriteRefusal::Step(const Info& info, const std::optional<absl::Statu
     seen_with_[*info.good_replicas] = begin;
   else
     took_writes_ = begin;  // No replicas are required.
+  if (required_replicas && !too_few) took_writes_ = begin;
   last_begin_ = begin;
   last_ = info;
   if (info.rdb_ok.value_or(true))

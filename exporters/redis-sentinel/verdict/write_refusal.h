@@ -15,8 +15,8 @@
 // these:
 // - A failed RDB save stops writes by default (stop-writes-on-bgsave-error). PING is then refused as well, so the
 //   response to the exporter's or the Sentinels' PING decides.
-// - INFO counts the replicas that satisfy min-replicas-to-write, but does not show how many are required. Refused
-//   writes reveal that the current number is too low.
+// - INFO counts the replicas that satisfy min-replicas-to-write, but does not show how many are required. The
+//   setting does if it can be read. Otherwise refused writes reveal that the current number is too low.
 // - A full job queue hovers around maxmemory, because each consumed job frees a little. The count of OOM errors shows
 //   that writes are rejected.
 // - INFO does not show whether a node in cluster mode serves any slot, and later versions or modules may have reasons
@@ -35,9 +35,10 @@ const Cause* RefusalIn(const Info& info);
 class WriteRefusal {
  public:
   using Pings = std::function<std::vector<PingResponse>()>;
-  // Takes a response to INFO. `ping` is the result of the exporter's PING, if it sent one.
+  // Takes a response to INFO. `ping` is the result of the exporter's PING, if it sent one. `required_replicas` is
+  // min-replicas-to-write, if the same poll has read it. An earlier value may have been lowered since.
   PollOutcome Step(const Info& info, const std::optional<absl::Status>& ping, const Pings& pings, Instant begin,
-                   Instant end);
+                   Instant end, std::optional<int> required_replicas = {});
   // One of kWriteRefusals as of the latest response. Null if writes are accepted, or if that is unknown.
   const Cause* reason() const { return reason_; }
   // The code with which the node has been rejecting commands while it accepted no write, or "".
@@ -48,7 +49,7 @@ class WriteRefusal {
 
  private:
   PollOutcome AfterFailedSave(const std::optional<absl::Status>& ping, const Pings& pings) const;
-  bool HasTooFewReplicas(const Info& info);
+  bool HasTooFewReplicas(const Info& info, std::optional<int> required);
   bool RejectsWritesForMemory(const Info& info, Instant at);
   bool HasWrittenSinceLastPoll(const Info& info) const;
   void TrackErrors(const Info& info, Instant at);

@@ -144,6 +144,32 @@ TEST(Writability, BoundsHoldIfNoClientWroteWhenReplicasWereLost) {
   EXPECT_LE(*outage.high_seconds, 14);
 }
 
+// No client writes. One of two replicas is left, and the setting changes with the poll at 10 s and at 15 s.
+TEST(Writability, TheSettingRevealsTooFewReplicas) {
+  Course c;
+  Info master = MasterInfo();
+  master.good_replicas = 1;
+  const auto live_with = [&](int required, double from) {
+    RedisEvidence poll = NodeEvidence(from, from + 0.01, k1, master);
+    std::get<NodeLook>(poll.seen).settings.emplace().min_replicas_to_write = required;
+    c.Step(poll);
+    Live(c, from + 0.5, from + 5, master, ReplicaInfo());
+    return c.Value("ha_service_up");
+  };
+  EXPECT_EQ(live_with(1, 5), 1);
+  EXPECT_EQ(live_with(2, 10), 0);
+  EXPECT_EQ(live_with(1, 15), 1);
+  ASSERT_EQ(c.service().outages().size(), 1u);
+  EXPECT_NEAR(c.service().outages().back().high_seconds.value_or(0), 10, 1);
+
+  // A planned failover requires all replicas for a moment. A replica may stop as soon as that is undone.
+  master.good_replicas = 2;
+  EXPECT_EQ(live_with(2, 20), 1);
+  master.good_replicas = 1;
+  Live(c, 25, 28, master, ReplicaInfo());
+  EXPECT_EQ(c.Value("ha_outages_total"), 1);
+}
+
 // The Sentinels' PINGs decide if the exporter may not send its own.
 TEST(Writability, AFailedSaveIsAnOutageIfTheSentinelsAreRefused) {
   for (bool refused : {true, false}) {
