@@ -3,6 +3,7 @@
 #include "exporters/pihole/verdict/verdict.h"
 
 #include <algorithm>
+#include <cmath>
 #include <utility>
 
 #include "common/endpoint/host_port.h"
@@ -17,6 +18,8 @@ constexpr double kCompleteListsRatio = 0.8;
 // PiholesDown pages for this many Pi-holes, even while another one works.
 constexpr std::size_t kSeveral = 2;
 constexpr std::size_t kKeptSeveralDown = 60;  // The most outages that ten minutes hold.
+// Like the eye, the verdict expects for a day that lists which have blocked ads still do. It saves that once an hour.
+constexpr double kExpectsAdsSeconds = 86'400, kSavesAdsSeconds = 3600;
 
 ServiceOptions ToServiceOptions(const PiholesOptions& all, const std::string& scope,
                                 const std::string& essence, const std::string& runbook) {
@@ -74,6 +77,7 @@ Piholes::Watched Piholes::Configured(const PiholeOptions& o, bool is_route) {
   watched.service.Configure(service);
   const std::string address = ToText(HostPort{o.dns.host, o.dns.port});
   if (address != watched.address) watched.has_resolved = false;
+  if (address != watched.address) watched.blocked_ads_unix_seconds = 0;
   watched.address = address;
   watched.dns.Configure(options_.probes, options_.intervals.chaos);
   watched.degradation.Configure(options_.probes, options_.intervals.dns);
@@ -178,9 +182,15 @@ void Piholes::Step(const PiholeEvidence& e, const Now& now) {
 
 DnsLook Piholes::Judged(const DnsLook& look, Watched& watched, const Now& now) {
   DnsLook judged = look;
-  // The API says so: no ad needs to be on the lists.
+  const double ads_age_seconds = std::abs(now.unix_seconds - watched.blocked_ads_unix_seconds);
+  const bool blocks_ads = look.should_block_ads && ProvenBy(options_.probes, look.probes).blocked == ProbeOutcome::kPassed;
+  if (blocks_ads && ads_age_seconds > kSavesAdsSeconds) {
+    watched.blocked_ads_unix_seconds = now.unix_seconds;
+    ++own_saved_revision_;
+  }
+  // The API says so: no ad needs to be on the lists. Or an earlier eye has found ads on them.
   for (auto& seen : judged.probes)
-    if (seen.outcome == ProbeOutcome::kUnlisted && watched.api.BlocksNothing(now.at))
+    if (seen.outcome == ProbeOutcome::kUnlisted && (watched.api.BlocksNothing(now.at) || ads_age_seconds < kExpectsAdsSeconds))
       seen.outcome = ProbeOutcome::kNotBlocked;
   // The eye has tried other well-known names. A Pi-hole that has never resolved one may allow only a few on purpose.
   if (const auto resolve = ProvenBy(options_.probes, look.probes).resolve) {
@@ -434,6 +444,11 @@ JsonObject Piholes::SaveDetails(const Now& now) const {
     for (auto& [name, watched] : *all)
       if (watched.has_resolved) resolved.emplace_back(name, watched.address);
   details.emplace_back("resolved", resolved);
+  JsonObject blocked_ads;
+  for (auto* all : {&piholes_, &routes_})
+    for (auto& [name, watched] : *all)
+      if (watched.blocked_ads_unix_seconds > 0) blocked_ads.emplace_back(name, watched.blocked_ads_unix_seconds);
+  if (!blocked_ads.empty()) details.emplace_back("blocked_ads_at", blocked_ads);
   JsonObject incomplete;
   for (auto& [name, watched] : piholes_)
     if (watched.lists_incomplete_since) incomplete.emplace_back(name, now.Unix(*watched.lists_incomplete_since));
@@ -464,6 +479,7 @@ void Piholes::RestoreDetails(JsonView file, const Now& now) {
     Watched* watched = Find(std::string(name));
     if (watched == nullptr || address.String() != watched->address) continue;
     watched->has_resolved = true;
+    watched->blocked_ads_unix_seconds = file["blocked_ads_at"][name].Number().value_or(0);
     watched->dns.NoteReached();
   }
   for (auto& [name, watched] : piholes_) {

@@ -84,6 +84,7 @@ class Piholes final : public ServiceVerdict {
     std::string address = {};        // Of its DNS server.
     bool has_resolved = false;       // For the exporter, also before a restart.
     bool blocks_everything = false;  // Even the names that it used to resolve.
+    double blocked_ads_unix_seconds = 0;  // When its lists last blocked well-known ads, also before a restart.
     std::optional<RouteHolder> route = {};  // Present for a route.
 
     // Whether its clients get their names resolved, which the probes alone do not show.
@@ -117,8 +118,8 @@ class Piholes final : public ServiceVerdict {
   DnsLook Judged(const DnsLook& look, Watched& watched, const Now& now);
   std::vector<const Service*> Services() const override;
   int DetailsRevision() const override;
-  // Seats (SIDs: the file is for the owner only), drift, which servers have resolved names, and the name of this
-  // installation.
+  // Seats (SIDs: the file is for the owner only), drift, which servers have resolved names and blocked ads, and the
+  // name of this installation.
   JsonObject SaveDetails(const Now& now) const override;
   void RestoreDetails(JsonView file, const Now& now) override;
 

@@ -176,6 +176,27 @@ TEST(PiholeHousehold, TheAdviceForAMissingDatabaseRestoresBlocking) {
   }
 }
 
+TEST(PiholeHousehold, EmptyListsAreNoticedAfterARestartOfTheExporter) {
+  const auto after_restart = [](std::size_t listed_ads, Duration pause) {
+    Household home;
+    const JsonArray ads(kWellKnownAds.begin(), kWellKnownAds.begin() + static_cast<long>(listed_ads));
+    home.fake.Tell(JsonValue(JsonObject{{"ads", ads}}).text());
+    home.After(2min);
+    const std::string saved = home.piholes.Save(NowAt(120));
+    home.fake.Tell(R"({"ads": [], "load_lists": true})");
+    Piholes restarted(home.options);
+    DnsEye eye(nullptr, "pi", home.options.piholes.at(0).dns, home.options.probes, 10s, 60s);
+    const Instant start = home.now + pause;
+    EXPECT_TRUE(restarted.Restore(saved, NowAt(120 + Seconds(pause))).ok());
+    for (const Instant at : {start, start + 10s, start + 20s})
+      Feed(restarted, {{"dns pi", at, at}, "pi", eye.Ask(Deadline::In(30s), at)});
+    return restarted.state("pi", start + 20s);
+  };
+  EXPECT_EQ(after_restart(kWellKnownAds.size(), 1min), PiholeState::kFilteringBroken);
+  EXPECT_EQ(after_restart(kWellKnownAds.size(), 25h), std::nullopt);
+  EXPECT_EQ(after_restart(1, 1min), std::nullopt) << "a single rule beside lists without ads";
+}
+
 TEST(PiholeHousehold, AFailedDnsEngineLeadsToItsLog) {
   for (const auto& [fault, has_failed] : {std::pair<std::string, bool>(R"({"state": "interface-missing"})", true),
                                           {R"({"state": "port-taken", "dns": "refused"})", true},
