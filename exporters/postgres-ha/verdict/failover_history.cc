@@ -213,11 +213,11 @@ void FailoverHistory::RecordFailover(const Poll& poll, const Member* old_leader)
   FormerLeader former = FormerLeaderOf(wal_.written, old_leader->writes, time);
   former.goodbye = old_leader->stop.shut_down_as_primary;
   // An unreachable leader may have gone on writing until the promotion, even if it has stopped by now. So may one that
-  // seems to have crashed, because a broken link can reset and refuse connections in the same way.
+  // seems to have crashed on another site, because a broken link can reset and refuse connections in the same way.
   const bool was_unreachable = !HasStopped(*old_leader) || former.silent;
-  if (was_unreachable || !former.goodbye) former.stopped_end = std::max(former.stopped_end, time.end);
-  former.was_out_of_sight =
-      was_unreachable && !former.goodbye && (leader_.site != poll.id.site || !old_leader->patroni.entry);
+  const bool may_be_cut_off = !former.goodbye && leader_.site != poll.id.site;
+  if (was_unreachable || may_be_cut_off) former.stopped_end = std::max(former.stopped_end, time.end);
+  former.was_out_of_sight = was_unreachable && (may_be_cut_off || (!former.goodbye && !old_leader->patroni.entry));
   const int ended_timeline = std::min(timeline, tenure_->timeline) - (keeps_timeline ? 1 : 0);
   RecordLoss({std::move(former), ended_timeline, poll.id.site, true, regressed ? "timeline_regression" : "", {}}, poll);
 }

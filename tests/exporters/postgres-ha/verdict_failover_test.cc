@@ -135,6 +135,16 @@ TEST(Succession, ALeaderBehindABrokenLinkMayHaveWrittenUntilThePromotion) {
   }
 }
 
+TEST(Succession, ALinkThatRefusesConnectionsDoesNotProveACrash) {
+  DataSet set(TwoSites());
+  for (double t = 0; t < 160; t += 0.25) {
+    DeliverSql(set, "pg1", t, 0, t < 5 ? Primary(1000, 1, 11) : Failed(Answer::kRefused));
+    DeliverSql(set, "pg2", t, 0, t < 5 ? Standby(1000, 1, 12) : Failed(Answer::kRefused));
+    DeliverSql(set, "pgc1", t, 0, t < 155 ? Standby(1000, 1, 13) : Primary(1100, 2, 13));
+  }
+  EXPECT_GE(set.postgres().failovers().at(0).loss.high_seconds, 150);
+}
+
 // A switchover was asked for, and soon after it the new leader dies: nobody asked for that.
 TEST(Succession, ARequestIsForTheLeaderItWasMadeOf) {
   Looks looks;
@@ -196,7 +206,7 @@ TEST(Succession, LagIsUnknownWhileTheLeaderIsUnseen) {
   EXPECT_THAT(PageOf(looks.set, 20), Not(HasSubstr("postgres_ha_site_prospective_loss_seconds{")));
 }
 
-// Neither silence nor a reset proves a stop: the leader may have written until another one was promoted.
+// Silence proves no stop: the leader may have written until another one was promoted.
 TEST(Succession, ASilentLeaderMayHaveLostUntilThePromotion) {
   for (Answer answer : {Answer::kTimeout, Answer::kRefused}) {
     Looks looks;
@@ -205,8 +215,9 @@ TEST(Succession, ASilentLeaderMayHaveLostUntilThePromotion) {
       looks.At(t + 0.01, "pg2", t < 35 ? Standby(5900) : Primary(6000, 2));
     }
     auto& fact = looks.set.postgres().failovers().back();
-    EXPECT_GT(*fact.loss.high_seconds, 29);
-    EXPECT_LT(fact.loss.seconds.value_or(0), 1);
+    bool silent = answer == Answer::kTimeout;
+    EXPECT_EQ(*fact.loss.high_seconds > 29, silent) << *fact.loss.high_seconds;
+    EXPECT_EQ(*fact.loss.high_seconds < 1, !silent) << *fact.loss.high_seconds;
   }
 }
 
