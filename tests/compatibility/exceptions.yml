@@ -22,6 +22,9 @@ Redis pages only for a loss that was seen:
 A job's output is no longer shown:
   stored_data:
     - "*/backup-status.yml: *.json: .failed_run.message was *, is None"
+Leftovers of old versions are gone:
+  interfaces:
+    - "sentinel-rules: thresholds.yml is refused: *:83: thresholds.redis:failover_aftermath_seconds: unknown threshold *'redis:failover_steps_seconds'?"
 An equal name overrules nothing:
   interfaces:
     - "alerts: ExporterLabelsRenamed in *.yml has `interval: 60s`"
