@@ -4468,7 +4468,11 @@ groups:
                   unless ha_service_up{service="postgres",exported_service=""} == 1
                   and on (namespace, env, environment, team, job, instance) (
                     count by (namespace, env, environment, team, job, instance) (
-                      sentinel_exporter_collector_success{target=~".*/(127[.].*|localhost:.*|.::1.:.*|/.*)"} == 0
+                      (
+                        sentinel_exporter_collector_success{target=~".*/(127[.].*|localhost:.*|.::1.:.*|/.*)",exported_target=""}
+                        == 0
+                      )
+                      or sentinel_exporter_collector_success{exported_target=~".*/(127[.].*|localhost:.*|.::1.:.*|/.*)"} == 0
                     )
                     == count by (namespace, env, environment, team, job, instance) (sentinel_exporter_collector_success)
                   )

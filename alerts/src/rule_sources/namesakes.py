@@ -2,8 +2,11 @@
 from rule_compiler.dates import firing
 
 # The exporters that poll only their own machine, where nothing responds. A target is `NAME/ADDRESS`, or `NAME//SOCKET`.
-ONLY_DEAD_LOCAL_SERVERS = """(
-    count by (job, instance) (sentinel_exporter_collector_success{target=~".*/(127[.].*|localhost:.*|.::1.:.*|/.*)"} == 0)
+LOCAL_TARGET = ".*/(127[.].*|localhost:.*|.::1.:.*|/.*)"
+ONLY_DEAD_LOCAL_SERVERS = f"""(
+    count by (job, instance) (
+      sentinel_exporter_collector_success{{target=~"{LOCAL_TARGET}",exported_target=""}} == 0
+      or sentinel_exporter_collector_success{{exported_target=~"{LOCAL_TARGET}"}} == 0)
     == count by (job, instance) (sentinel_exporter_collector_success))"""
 
 
