@@ -11,13 +11,7 @@ namespace {
 
 constexpr int kNoPort = -1;
 
-// libcurl only accepts or refuses a URL, and reads 010.0.0.11 as 8.0.0.11. So the address is checked as it was typed.
-std::string_view TypedAddress(std::string_view url) {
-  url.remove_prefix(url.find("//") + 2);
-  return url.substr(0, url.find_first_of("/?#"));
-}
-
-// Returns why the HTTP client could not use `url`, or "".
+// Returns why the HTTP client could not use `url`, or "". libcurl only accepts or refuses it, so the address is checked here.
 std::string UrlProblem(const std::string& url, const std::string& example) {
   const bool has_scheme = url.starts_with("http://") || url.starts_with("https://");
   const std::string address(has_scheme ? TypedAddress(url) : "");

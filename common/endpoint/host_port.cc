@@ -17,16 +17,6 @@ bool IsIpv6(std::string_view host) {
   return inet_pton(AF_INET6, std::string(host.substr(0, host.find('%'))).c_str(), &address) == 1;
 }
 
-// getaddrinfo takes 010.0.0.11 for 8.0.0.11, which would get the passwords.
-bool IsMisspelt(const std::string& host) {
-  if (host.empty() || host.find_first_not_of("0123456789.") != host.npos) return false;
-  const std::string parts = "." + host + ".";
-  for (auto zero = parts.find(".0"); zero != parts.npos; zero = parts.find(".0", zero + 1))
-    if (parts[zero + 2] != '.') return true;
-  in_addr address;
-  return inet_aton(host.c_str(), &address) == 0;
-}
-
 // Underscores are not valid in DNS host names, but containers have them.
 bool IsWellFormedName(std::string_view host) {
   constexpr std::string_view kAllowed = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_.";
@@ -43,12 +33,21 @@ absl::StatusOr<std::string> ParseHost(std::string_view host) {
   if (host.find(':') != host.npos && host.find('/') == host.npos)
     return absl::InvalidArgumentError("an IPv6 address needs brackets, as in [::1]:80");
   if (!IsWellFormedName(host)) return absl::InvalidArgumentError("no host name");
-  if (IsMisspelt(std::string(host)))
+  if (IsMisspeltIpv4(std::string(host)))
     return absl::InvalidArgumentError("no IPv4 address: four numbers up to 255, without leading zeros");
   return std::string(host);
 }
 
 }  // namespace
+
+bool IsMisspeltIpv4(const std::string& host) {
+  if (host.empty() || host.find_first_not_of("0123456789.") != host.npos) return false;
+  const std::string parts = "." + host + ".";
+  for (auto zero = parts.find(".0"); zero != parts.npos; zero = parts.find(".0", zero + 1))
+    if (parts[zero + 2] != '.') return true;
+  in_addr address;
+  return inet_aton(host.c_str(), &address) == 0;
+}
 
 absl::StatusOr<HostPort> ParseHostPort(std::string_view text) {
   std::size_t colon = text.rfind(':');

@@ -15,6 +15,9 @@ struct HostPort {
 absl::StatusOr<HostPort> ParseHostPort(std::string_view text);
 // Also accepts an address without a port: "host", "[v6]", "v6".
 absl::StatusOr<HostPort> ParseHostPort(std::string_view text, int default_port);
+// Whether `host` has only digits and dots, but is no address or has a leading zero. getaddrinfo takes 010.0.0.11 for
+// 8.0.0.11, which would get the passwords.
+bool IsMisspeltIpv4(const std::string& host);
 // Returns "10.0.0.1:6379" or "[::1]:6379".
 std::string ToText(const HostPort& address);
 // Puts an IPv6 address in brackets, so that a port can follow it.

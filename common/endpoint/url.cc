@@ -25,9 +25,22 @@ std::string PartOf(const CurlUrl& url, CURLUPart part, unsigned flags = 0) {
   return copy;
 }
 
+// libcurl reads 010.0.0.11 as 8.0.0.11, which would get the password.
+bool HasMisspeltIpv4(std::string_view url) {
+  std::string_view address = TypedAddress(url);
+  address.remove_prefix(address.rfind('@') + 1);
+  return IsMisspeltIpv4(std::string(address.substr(0, address.find(':'))));
+}
+
 }  // namespace
 
+std::string_view TypedAddress(std::string_view url) {
+  if (const std::size_t slashes = url.find("//"); slashes != url.npos) url.remove_prefix(slashes + 2);
+  return url.substr(0, url.find_first_of("/?#"));
+}
+
 std::optional<Url> ParseUrl(std::string_view text) {
+  if (HasMisspeltIpv4(text)) return std::nullopt;
   const CurlUrl url = ReadByCurl(std::string(text), CURLU_PATH_AS_IS);
   const std::string scheme = url ? PartOf(url, CURLUPART_SCHEME) : "";
   if (scheme != "http" && scheme != "https") return std::nullopt;

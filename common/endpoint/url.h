@@ -28,6 +28,8 @@ inline std::string HostPortOf(std::string_view url) { return ToText(UrlOf(url).s
 // Returns "shop.example" for "https://shop.example:8443/ready", or an empty string for an invalid URL.
 inline std::string HostOfUrl(std::string_view url) { return UrlOf(url).server.host; }
 
+// Returns what stands between the scheme and the path, with any login, also of a malformed URL.
+std::string_view TypedAddress(std::string_view url);
 // Puts the scheme before an address that has none, as in "shop.example/ready".
 std::string WithScheme(std::string_view address, std::string_view scheme = "http");
 // Replaces the host of a valid URL. An IPv6 address needs its brackets.

@@ -18,8 +18,9 @@ std::string FromVariables() {
     const bool has_scheme = address.find("://") != address.npos;
     const std::string scheme = has_scheme ? given : DefaultScheme(all.size(), addresses.size()) + "://";
     const int usual = scheme == "https://" ? 443 : 80;
-    const auto web = ParseHostPort(has_scheme ? HostPortOf(address) : address, usual);
-    const std::string host = web.ok() ? web->host : address;
+    const std::string typed(has_scheme ? TypedAddress(address) : address);
+    const auto web = ParseHostPort(has_scheme && ParseUrl(address) ? HostPortOf(address) : typed, usual);
+    const std::string host = web.ok() ? web->host : typed;
     const std::string url = scheme + (web.ok() && web->port != usual ? ToText(*web) : Bracketed(host));
     all.push_back({.name = host, .dns = host, .url = url, .api = {GivenSecret("password", "PIHOLE_PASSWORD")}});
   }

@@ -32,6 +32,12 @@ TEST(Url, IsOnlyWhatTheClientCanRequest) {
   EXPECT_FALSE(ParseUrl(std::string_view("http://a\0b", 10)));
 }
 
+TEST(Url, LeadingZerosLeadToNoOtherHost) {
+  for (const char* text : {"http://127.0.0.010", "https://010.0.0.11:9090/x", "http://user:pw@10.0.0.010/"})
+    EXPECT_FALSE(ParseUrl(text)) << text;
+  EXPECT_EQ(HostPortOf("http://010.example/1.2.3.04"), "010.example:80");
+}
+
 TEST(Url, GetsASchemeOnlyIfItHasNone) {
   EXPECT_EQ(WithScheme("https://db"), "https://db");
   EXPECT_EQ(WithScheme("db:8008", "https"), "https://db:8008");
