@@ -25,7 +25,7 @@ struct DnsLook {
   int blocked_beside = 0;  // of these, those that were blocked
   // One query between two polls has passed (eyes/poll_times.h). Only chaos_sent is set then.
   bool is_spot_check = false;
-  bool should_block_ads = false;  // See ListedNames::ShouldBeBlocked().
+  bool should_block_ads = false;  // See ListedNames::ShouldBeBlockedAfterRestart().
 };
 
 // One poll of the API. What it could not learn is absent from the snapshot, never old: parts that

@@ -186,7 +186,7 @@ DnsLook DnsEye::Ask(const Deadline& deadline, Instant now) {
     JudgeSameAddress(asked, deadline, now, look);
     AskForOthers(asked, deadline, now, look);
     JudgeListed(asked, deadline, now, look);
-    look.should_block_ads = names_.ShouldBeBlocked(now);
+    look.should_block_ads = names_.ShouldBeBlockedAfterRestart(now);
   }
   if (const PiholeCause* cause = look.status.ok() ? CauseOf(probes_, look.probes) : nullptr)
     look.status = absl::FailedPreconditionError(std::string(cause->is));

@@ -123,6 +123,14 @@ bool ListedNames::ShouldBeBlocked(Instant now) const {
   return std::count_if(blocked_.begin(), blocked_.end(), lately) >= kSeveralBlocked;
 }
 
+bool ListedNames::ShouldBeBlockedAfterRestart(Instant now) const {
+  const auto was_blocked = [&](const std::string& name) {
+    const auto blocked = blocked_.find(name);
+    return blocked != blocked_.end() && now - blocked->second < kForgotten;
+  };
+  return ShouldBeBlocked(now) && std::any_of(kWellKnownAds.begin(), kWellKnownAds.begin() + kOthers + 1, was_blocked);
+}
+
 std::vector<std::string> ListedNames::ToBeCounted(Instant now) {
   if (!WasUnknown(now)) {
     if (found_ || counted_) return {};

@@ -47,6 +47,8 @@ class ListedNames {
   // Whether the lists should block such names: several were blocked in the last day, or the API found them there. A
   // single one may be an individual rule, and malware lists contain no ads.
   bool ShouldBeBlocked(Instant now) const;
+  // Whether that holds for the dozen names with which a new eye begins, before the API has reported any.
+  bool ShouldBeBlockedAfterRestart(Instant now) const;
   // More names to query when one is blocked, to count how many are. This happens once if the API reports nothing, and
   // whenever it was unknown that any should be blocked. Count() records a blocked one.
   std::vector<std::string> ToBeCounted(Instant now);

@@ -197,6 +197,21 @@ TEST(PiholeHousehold, EmptyListsAreNoticedAfterARestartOfTheExporter) {
   EXPECT_EQ(after_restart(1, 1min), std::nullopt) << "a single rule beside lists without ads";
 }
 
+TEST(PiholeHousehold, AdsThatOnlyTheApiFindsCauseNoOutageAfterARestartOfTheExporter) {
+  Household home;
+  const std::string& rare = kWellKnownAds.back();
+  home.fake.Tell(JsonValue(JsonObject{{"ads", JsonArray{rare}}}).text());
+  home.eye.Learn(std::make_shared<ListedAnswer>(ListedAnswer{.names = {rare}}), home.now, false);
+  ASSERT_EQ(home.After(2min), "ok");
+  Piholes restarted(home.options);
+  DnsEye eye(nullptr, "pi", home.options.piholes.at(0).dns, home.options.probes, 10s, 60s);
+  ASSERT_TRUE(restarted.Restore(home.piholes.Save(NowAt(120)), NowAt(130)).ok());
+  for (const Instant at : {At(130), At(140), At(150)}) {
+    Feed(restarted, {{"dns pi", at, at}, "pi", eye.Ask(Deadline::In(30s), at)});
+    EXPECT_NE(restarted.state("pi", at), PiholeState::kFilteringBroken);
+  }
+}
+
 TEST(PiholeHousehold, AFailedDnsEngineLeadsToItsLog) {
   for (const auto& [fault, has_failed] : {std::pair<std::string, bool>(R"({"state": "interface-missing"})", true),
                                           {R"({"state": "port-taken", "dns": "refused"})", true},
