@@ -1,3 +1,4 @@
+#include <time.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -9,7 +10,6 @@
 #include <set>
 
 #include "absl/strings/str_format.h"
-#include "absl/time/time.h"
 
 #include "common/json.h"
 #include "common/text/json_writer.h"
@@ -93,8 +93,12 @@ absl::StatusOr<DrillOptions> ReadDrillOptions(const std::vector<std::string_view
   return options;
 }
 
+// Unlike abseil, the C library obeys a rule in TZ, such as CET-1CEST.
 std::string LocalTimeText(double unix_seconds, const char* format) {
-  return absl::FormatTime(format, absl::UnixEpoch() + absl::Seconds(unix_seconds), absl::LocalTimeZone());
+  const time_t at = static_cast<time_t>(unix_seconds);
+  tm local{};
+  localtime_r(&at, &local);
+  return UtcText(unix_seconds + static_cast<double>(local.tm_gmtoff), format);
 }
 
 std::string DeadlineText(const Deadline& deadline) { return LocalTimeText(Now::Read().Unix(deadline.at()), "%H:%M"); }
