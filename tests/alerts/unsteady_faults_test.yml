@@ -84,7 +84,7 @@ tests:
         exp_samples: [{labels: '{env="b"}', value: 1}, {labels: '{env="c"}', value: 1}]
 
   - name: "SiteUnreachable: quiet in a, whose clients reach a site that serves a share, still unproven; those of b are sent elsewhere;
-      those of c get its one dead address"
+      those of c get its one dead address; those of d stay with a site that served a share, and then stopped"
     interval: 15s
     input_series:
       - {series: 'sentinel_exporter_time_seconds{env="a"}', values: 0+15x20}
@@ -108,10 +108,17 @@ tests:
       - {series: 'ha_service_up{service="site_path",scope="r",env="c"}', values: 0x20}
       - {series: 'ha_open_outage_seconds{service="site_path",scope="r",env="c"}', values: 0+15x20}
       - {series: 'site_dns_active{resolver="r",target_site="s",env="c"}', values: 1x20}
+      - {series: 'sentinel_exporter_time_seconds{env="d"}', values: 0+15x20}
+      - {series: 'site_check_last_success_timestamp_seconds{target_site="s",check="public",env="d"}', values: 0x20}
+      - {series: 'ha_recent_outages{service="site_check",scope="s/public",env="d"}', values: 2x20}
+      - {series: 'ha_service_up{service="site",scope="t",env="d"}', values: 1x20}
+      - {series: 'ha_service_up{service="site_path",scope="r",env="d"}', values: 0x20}
+      - {series: 'ha_open_outage_seconds{service="site_path",scope="r",env="d"}', values: 0+15x20}
+      - {series: 'site_dns_active{resolver="r",target_site="s",env="d"}', values: 1x20}
     promql_expr_test:
       - eval_time: 4m
         expr: 'count by (env) (ALERTS{alertname="SiteUnreachable",alertstate="firing"})'
-        exp_samples: [{labels: '{env="b"}', value: 1}, {labels: '{env="c"}', value: 1}]
+        exp_samples: [{labels: '{env="b"}', value: 1}, {labels: '{env="c"}', value: 1}, {labels: '{env="d"}', value: 1}]
 
   - name: "SiteClientsNotServed: quiet in a, whose clients reach a site that serves a share; those of b are sent elsewhere"
     interval: 15s
