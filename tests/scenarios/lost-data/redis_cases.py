@@ -592,6 +592,12 @@ def beside_full_cache(trial: Trial, policy: str) -> Machine:
     return server
 
 
+def await_aged_cache(server: Machine) -> None:
+    """Redis counts idle time in seconds, and would evict a new key if the cache were as young as it is."""
+    idle_seconds = "return redis.call('OBJECT', 'IDLETIME', redis.call('RANDOMKEY'))"
+    until("the cache has aged", lambda: ask_in(server, CACHE, "EVAL", idle_seconds, 0) >= 3, 30)
+
+
 @TABLE.add
 def manual_jobs_evicted_beside_cache(trial: Trial) -> None:
     server = beside_full_cache(trial, "allkeys-lru")
@@ -606,13 +612,14 @@ def manual_jobs_evicted_beside_cache(trial: Trial) -> None:
 @TABLE.add
 def manual_queue_drains_beside_full_cache(trial: Trial) -> None:
     server = beside_full_cache(trial, "allkeys-lru")
+    await_aged_cache(server)
     keep_caching(server, CACHE, 1_000_000, 50)
     keep_sending(server, QUEUE, "LLEN", "jobs")  # Redis evicts no key that is in use.
     enqueue(server, 1)
     watch(trial, server, "aof")
-    script = (f"redis.call('LPOP', 'jobs') redis.call('SELECT', {CACHE}) "
-              "for i = 1, 100 do redis.call('SET', 'new ' .. i, string.rep('x', 1000)) end")
-    ask(server, "EVAL", script, 0)
+    script = (f"local job = redis.call('LPOP', 'jobs') redis.call('SELECT', {CACHE}) "
+              "for i = 1, 100 do redis.call('SET', 'new ' .. i, string.rep('x', 1000)) end return job")
+    assert ask(server, "EVAL", script, 0), "the job was evicted too early"
     trial.expect_ticket(TICKET, "0 of 1 keys")
     expect_inference(trial)
 
@@ -620,9 +627,7 @@ def manual_queue_drains_beside_full_cache(trial: Trial) -> None:
 @TABLE.add
 def manual_sessions_expire_beside_full_cache(trial: Trial) -> None:
     server = beside_full_cache(trial, "volatile-lru")
-    # Redis counts idle time in seconds, and would evict the sessions if the cache were as young as they are.
-    idle_seconds = "return redis.call('OBJECT', 'IDLETIME', redis.call('RANDOMKEY'))"
-    until("the cache has aged", lambda: ask_in(server, CACHE, "EVAL", idle_seconds, 0) >= 3, 30)
+    await_aged_cache(server)
     fill(server, keys=1000, expires=True)
     repeat(lambda: ask(server, "TOUCH", *(f"key {number + 1}" for number in range(1000))), pause=1)
     keep_caching(server, CACHE, 1_000_000, 50)
