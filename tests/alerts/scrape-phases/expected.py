@@ -27,7 +27,7 @@ SAFE_ADVICE = (
     r"Request \S+ from another network\. If that fails too, repair \S+\. Point DNS to \S+ only if \S+ accepts writes\.",
     r"Flush the cache of each resolver that still points to",
     r"Start its DNS server \(pihole-FTL on a Pi-hole\)\. If it is running, read its log, and check the firewall\.$",
-    r"Check that its machine is up, and check the firewall\. On a Pi-hole, run `dig pi\.hole @127\.0\.0\.1` there\. If that fails too, kill",
+    r"Check that its machine is up, and check the firewall\. On a Pi-hole, run dig pi\.hole @127\.0\.0\.1 there\. If that fails too, kill",
 )
 # The causes of each pair exclude each other.
 CONTRADICTIONS = (("only_by_hand", "about_to_take_over"), ("nobody_takes_over", "about_to_take_over"),
