@@ -87,9 +87,14 @@ class OrdinaryWork : public WatchedCluster {
       table.counted_rows = factor * table.rows;
     }
   }
+  // The method names the page for a drop that leaves only tables whose rows the server has forgotten.
+  bool MayDropOldest() const {
+    const auto has_known_rows = [](const Table& table) { return table.analysed_rows + table.counted_rows > 0; };
+    return !IsPurge(tables_.front().rows) && std::any_of(tables_.begin() + 1, tables_.end(), has_known_rows);
+  }
   // The manual names the page for replacing half of the tables at once.
   void RotatePartitions() {
-    for (int drops = Below((tables_.size() + 1) / 2); drops > 0 && !IsPurge(tables_.front().rows); --drops)
+    for (int drops = Below((tables_.size() + 1) / 2); drops > 0 && MayDropOldest(); --drops)
       tables_.erase(tables_.begin());
     AddTables(Below(2) * Below(30));
   }
