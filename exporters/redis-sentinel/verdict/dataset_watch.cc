@@ -217,7 +217,8 @@ std::optional<Removal> DatasetWatch::Step(const Info& info, bool in_use, const N
   const bool lacks_keys = expected > before->keys / 4 && kept <= expected / 2;
   const bool is_successor = !before->replication_id.empty() && info.second_replication_id == before->replication_id;
   const bool is_stranger = info.run_id != before->run_id && info.role == Role::kMaster && !is_successor;
-  if (!is_stranger || (is_new && lacks_keys)) return lacks_keys ? std::optional(Removal::kReset) : std::nullopt;
+  const bool keys_decide = !is_stranger || started_empty_ || (is_new && lacks_keys);
+  if (keys_decide) return lacks_keys ? std::optional(Removal::kReset) : std::nullopt;
   const std::optional<Removal> removal = JudgeCopy(*before, info, is_new ? TransientList() : transient, lacks_keys);
   started_empty_ = removal && LacksMemory(*before, info);
   return removal;

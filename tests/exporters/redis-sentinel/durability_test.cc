@@ -355,8 +355,13 @@ TEST(Durability, HashesWhoseFieldsMayHaveExpiredAreNotLost) {
   for (const std::string detail : {"keys_with_volatile_items=3000", "keys_with_volatile_items=0"}) {
     SingleServer server("rdb");
     server.info.databases = ParseInfo("# Keyspace\r\ndb0:keys=3000,expires=0,avg_ttl=0," + detail + "\r\n")->databases;
+    server.Saves(false, true);
+    server.info.memory_used_bytes = 2'000'000;
     server.Run(5);
     server.RestartEmpty();
+    server.info.memory_used_bytes = 900'000;
+    server.info.loaded_keys = server.info.expired_keys_at_load = 0;
+    server.info.uptime = std::chrono::seconds(0);
     server.Run(50);
     EXPECT_EQ(server.Faults(), detail.ends_with("=0") ? kPage : "");
   }
