@@ -10,13 +10,13 @@ ONLY_DEAD_LOCAL_SERVERS = f"""(
     == count by (job, instance) (sentinel_exporter_collector_success))"""
 
 
-def overruled_without_proof(service: str, label: str) -> str:
+def overruled_without_proof(service: str, label: str, only_dead_local_servers: str = ONLY_DEAD_LOCAL_SERVERS) -> str:
     """The names whose service is up for one exporter, while another has a dead server, which cannot show that it is a different one.
     Either that server is on the exporter's own machine, so that no broken path explains the difference, or the conflict is known."""
     up = f'ha_service_up{{service="{service}"}}'
     return f"""
         group by ({label}) (label_join((
-          ha_look_interval_seconds{{service="{service}"}} unless {up} == 1 and on (job, instance) {ONLY_DEAD_LOCAL_SERVERS}
+          ha_look_interval_seconds{{service="{service}"}} unless {up} == 1 and on (job, instance) {only_dead_local_servers}
           or {up} == 0 and on (scope) label_join({firing("ServiceNameConflict")}, "scope", "", "{label}")
         ) and on (scope) {up} == 1, "{label}", "", "scope"))"""
 
