@@ -74,7 +74,8 @@ absl::StatusOr<PatroniLook> ParseCluster(std::string_view body) {
   }
   if (look.members.size() > kMaxPatroniMembers) {
     look.omission = "only 64 of " + std::to_string(look.members.size()) + " are monitored";
-    std::ranges::stable_partition(look.members, [](auto& member) { return member.role.ends_with("leader"); });
+    const auto is_leader = [](const PatroniMember& member) { return member.role.ends_with("leader"); };
+    std::stable_partition(look.members.begin(), look.members.end(), is_leader);
     look.members.resize(kMaxPatroniMembers);
   }
   return look;
