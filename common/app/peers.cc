@@ -60,8 +60,9 @@ class PeerEye : public Collector {
     const auto response = reports.ok() ? std::make_shared<const PeerReports>(*std::move(reports)) : nullptr;
     if (response) last_response_ = response;
     // A reload may have changed this exporter's list, so even a silent peer is compared again.
-    const auto conflicts = last_response_ ? ConflictsBetween(DeclaredMachines(), last_response_->declared_machines, url_)
-                                          : std::vector<Unmatched>();
+    const auto conflicts = last_response_
+                               ? ConflictsBetween(DeclaredMachines(), last_response_->declared_machines, url_)
+                               : std::vector<Unmatched>();
     std::vector<Unmatched> known = conflicts;
     board_->With([&](std::vector<PeerState>& peers) {
       auto peer = std::find_if(peers.begin(), peers.end(), [&](auto& one) { return one.url == url_; });

@@ -11,7 +11,7 @@ namespace {
 
 constexpr int kNoPort = -1;
 
-// Returns why the HTTP client could not use `url`, or "". libcurl only accepts or refuses it, so the address is checked here.
+// Returns why the HTTP client could not use `url`, or "". libcurl gives no reason for a malformed address.
 std::string UrlProblem(const std::string& url, const std::string& example) {
   const bool has_scheme = url.starts_with("http://") || url.starts_with("https://");
   const std::string address(has_scheme ? TypedAddress(url) : "");

@@ -75,9 +75,10 @@ const Cause kNewClientUnchecked{
     "new_client_unchecked",
     "the exporter's login fails on a new connection, so it is unknown whether clients can connect",
     "Correct the exporter's password, certificate or rights.", kNobodyLooking, FaultLevel::kDanger};
-const Cause kUnwatched{"unwatched", "the exporter cannot watch all of it",
-                       "Act on the error that the status page quotes. A right that you grant counts from the exporter's next start.",
-                       kNeedsAttention, FaultLevel::kDefect};
+const Cause kUnwatched{
+    "unwatched", "the exporter cannot watch all of it",
+    "Act on the error that the status page quotes. A right that you grant counts from the exporter's next start.",
+    kNeedsAttention, FaultLevel::kDefect};
 
 const Cause kRouteRefused{"route_refused", "it refuses connections",
                           "Check that the proxy runs or the Service has an endpoint, and check the firewall.",

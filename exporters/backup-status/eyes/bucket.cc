@@ -91,7 +91,8 @@ absl::StatusOr<std::string> Bucket::GetOnce(const std::string& key, const Query&
   const Url url = UrlOf(options_.url);
   const std::string subdomain = options_.virtual_host ? options_.bucket + "." : "";
   const std::string top = url.scheme + "://" + subdomain + url.authority;
-  S3Request request{subdomain + HostOf(url), options_.virtual_host ? "/" : "/" + PercentEncoded(options_.bucket), query};
+  S3Request request{subdomain + HostOf(url), options_.virtual_host ? "/" : "/" + PercentEncoded(options_.bucket),
+                    query};
   if (!key.empty()) request.path += (options_.virtual_host ? "" : "/") + PercentEncoded(key, "/");
   for (bool again = false;; again = true) {
     HttpCall call{.url = top + request.path + (query.empty() ? "" : "?" + S3Query(request))};

@@ -87,8 +87,7 @@ absl::StatusOr<S3Page> ReadS3Page(const std::string& xml) {
     object.etag = Unquoted(item.child_value("ETag"));
     object.bytes = ParseExact<std::int64_t>(item.child_value("Size")).value_or(-1);
     auto modified = ParseIsoTime(item.child_value("LastModified"));
-    if (!modified || object.bytes < 0)
-      return absl::DataLossError("the listing has an object without size or time");
+    if (!modified || object.bytes < 0) return absl::DataLossError("the listing has an object without size or time");
     object.modified = *modified;
     page.objects.push_back(std::move(object));
   }

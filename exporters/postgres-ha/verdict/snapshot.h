@@ -137,7 +137,7 @@ struct ClusterSnapshot {
   DataStatus data = {};
   bool login_has_worked = false;
   std::vector<std::string> unresolvable = {};  // See ServerNames.
-  double watched_since_unix_seconds = 0;  // By this process, or by an earlier one whose state it has.
+  double watched_since_unix_seconds = 0;       // By this process, or by an earlier one whose state it has.
 
   const MemberSnapshot* leader() const;  // The last leader, or null if it is unknown or no longer a member.
   const SiteSnapshot& site(const std::string& name) const;

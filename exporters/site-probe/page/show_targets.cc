@@ -34,8 +34,9 @@ std::string ConfidentialByteOf(const TcpCheck& check) {
 struct Request {
   std::string operator()(const HttpCheck& check) const {
     const Url url = UrlOf(check.url);
-    std::string text = absl::StrCat("http ", url.server.port, " ", url.path, " ", check.host_header, " ", check.tls.server_name,
-                                    "\n", absl::StrJoin(check.statuses, ","), "\n", ConfidentialByteOf(check));
+    std::string text =
+        absl::StrCat("http ", url.server.port, " ", url.path, " ", check.host_header, " ", check.tls.server_name, "\n",
+                     absl::StrJoin(check.statuses, ","), "\n", ConfidentialByteOf(check));
     for (const std::string& address : check.addresses) absl::StrAppend(&text, "\n", FingerprintOf(address, ""));
     return text;
   }

@@ -123,7 +123,8 @@ TEST(RedisKeyScan, AnEndlessScanStopsSaysSoAndIsContinued) {
   std::atomic<int> passes = 0;
   Peer node([&](const Socket& client) {
     RespReader reader(1 << 30);
-    for (char buffer[4096]; const ssize_t size = std::max<ssize_t>(0, recv(client.fd(), buffer, sizeof buffer, 0));) {
+    char buffer[4096];
+    for (ssize_t size = 0; (size = recv(client.fd(), buffer, sizeof buffer, 0)) > 0;) {
       reader.Feed({buffer, static_cast<std::size_t>(size)}).IgnoreError();
       while (const std::optional<Reply> command = reader.Next().value()) {
         const std::string& name = command->items.at(0).text;
