@@ -899,16 +899,11 @@ groups:
             pihole:end_timestamp_seconds and present_over_time(pihole:end_timestamp_seconds[89s])
           )
           and (
-            (pihole:reportable_outage_seconds and present_over_time(pihole:reportable_outage_seconds[89s]))
-            > max by (namespace, env, environment, team, service, scope) (
+            max by (namespace, env, environment, team, service, scope) (
               ha_rto_objective_seconds{service="dns",scope="all",exported_service=""}
             )
-          )
-          and (
-            pihole:reportable_outage_seconds offset 90s
-            > max by (namespace, env, environment, team, service, scope) (
-              ha_rto_objective_seconds{service="dns",scope="all",exported_service=""}
-            )
+            < (pihole:reportable_outage_seconds and present_over_time(pihole:reportable_outage_seconds[89s]))
+            < pihole:reportable_outage_seconds offset 90s
           )
 
       # The shared series also report an outage while the Pi-holes resolve but do not block. PiholeBlockingOff and

@@ -2949,16 +2949,11 @@ groups:
             postgres:end_timestamp_seconds and present_over_time(postgres:end_timestamp_seconds[89s])
           )
           and (
-            (postgres:reportable_outage_seconds and present_over_time(postgres:reportable_outage_seconds[89s]))
-            > max by (namespace, env, environment, team, service, scope) (
+            max by (namespace, env, environment, team, service, scope) (
               ha_rto_objective_seconds{service=~"postgres|postgres_rw",exported_service=""}
             )
-          )
-          and (
-            postgres:reportable_outage_seconds offset 90s
-            > max by (namespace, env, environment, team, service, scope) (
-              ha_rto_objective_seconds{service=~"postgres|postgres_rw",exported_service=""}
-            )
+            < (postgres:reportable_outage_seconds and present_over_time(postgres:reportable_outage_seconds[89s]))
+            < postgres:reportable_outage_seconds offset 90s
           )
 
       # It waits while a promotion is asked for, because a site that returns may prove that its leader never stopped. Only

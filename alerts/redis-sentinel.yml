@@ -2527,16 +2527,11 @@ groups:
             redis:end_timestamp_seconds and present_over_time(redis:end_timestamp_seconds[89s])
           )
           and (
-            (redis:reportable_outage_seconds and present_over_time(redis:reportable_outage_seconds[89s]))
-            > max by (namespace, env, environment, team, service, scope) (
+            max by (namespace, env, environment, team, service, scope) (
               ha_rto_objective_seconds{service="redis",exported_service=""}
             )
-          )
-          and (
-            redis:reportable_outage_seconds offset 90s
-            > max by (namespace, env, environment, team, service, scope) (
-              ha_rto_objective_seconds{service="redis",exported_service=""}
-            )
+            < (redis:reportable_outage_seconds and present_over_time(redis:reportable_outage_seconds[89s]))
+            < redis:reportable_outage_seconds offset 90s
           )
 
       # Thresholds: redis:event_window_seconds = 3600.

@@ -2484,8 +2484,9 @@ groups:
           )
           and (
             (site:outage_limit_seconds and present_over_time(site:outage_limit_seconds[89s]))
-            <= on (namespace, env, environment, team) group_left ()
-              max by (namespace, env, environment, team) (ha_rto_objective_seconds{service="site",exported_service=""})
+            <= max by (namespace, env, environment, team, service, scope) (
+              ha_rto_objective_seconds{service="site",scope="all",exported_service=""}
+            )
           )
 
       # The last outage, unless it has proved to be within the objective. The exporter that proved this may restart or be
@@ -2500,16 +2501,44 @@ groups:
             < max_over_time(site:acceptable_outage_end_timestamp_seconds[65m]) + 5
           )
 
+      # When an outage ended that was too long, once all exporters were scraped. A later, shorter outage replaces it in the
+      # exporters' series.
+      - record: site:missed_outage_end_timestamp_seconds
+        expr: >-
+          max by (namespace, env, environment, team, service, scope) (
+            site:end_timestamp_seconds and present_over_time(site:end_timestamp_seconds[89s])
+          )
+          and (
+            max by (namespace, env, environment, team, service, scope) (
+              ha_rto_objective_seconds{service="site",scope="all",exported_service=""}
+            )
+            < (site:reportable_outage_seconds and present_over_time(site:reportable_outage_seconds[89s]))
+            < site:reportable_outage_seconds offset 90s
+          )
+
+      # Thresholds: site:event_window_seconds = 3600.
       - alert: SiteRtoMissed
         expr: >-
           max by (namespace, env, environment, team, scope) (
-            min by (namespace, env, environment, team, service, scope) (
-              site:witnessed_outage_seconds and present_over_time(site:witnessed_outage_seconds[89s])
+            (
+              min by (namespace, env, environment, team, service, scope) (
+                site:witnessed_outage_seconds and present_over_time(site:witnessed_outage_seconds[89s])
+              )
+              > max by (namespace, env, environment, team, service, scope) (
+                ha_rto_objective_seconds{service="site",scope="all",exported_service=""}
+              )
             )
-            or (site:reportable_outage_seconds and present_over_time(site:reportable_outage_seconds[89s]))
+            or (
+              (site:reportable_outage_seconds and present_over_time(site:reportable_outage_seconds[89s]))
+              > max by (namespace, env, environment, team, service, scope) (
+                ha_rto_objective_seconds{service="site",scope="all",exported_service=""}
+              )
+            )
+            or (
+              max_over_time(site:reportable_outage_seconds[1h])
+              and time() - max_over_time(site:missed_outage_end_timestamp_seconds[1h]) < 3600
+            )
           )
-          > on (namespace, env, environment, team) group_left ()
-            max by (namespace, env, environment, team) (ha_rto_objective_seconds{service="site",exported_service=""})
         keep_firing_for: 2m
         labels:
           severity: warning

@@ -970,6 +970,9 @@
 - {rule: SiteFailoverUnexpected, name: the counter's value, old: "- min_over_time(site_failovers_unexpected_total[1h])", new: ""}
 - {rule: "site:reported_outage_seconds:fresh", alert: SiteRtoMissed, name: the longest outage,
    old: "min by", new: "max by"}
+- {rule: SiteRtoMissed, name: a short outage ends it,
+   old: "max_over_time(site:missed_outage_end_timestamp_seconds[1h])",
+   new: "site:missed_outage_end_timestamp_seconds"}
 - {rule: "site:last_outage_low_seconds", alert: SiteRtoMissed, name: for ever,
    old: "and time() - site:end_timestamp_seconds < scalar(site:event_window_seconds)", new: ""}
 

@@ -169,6 +169,23 @@ tests:
                 all sites: some users were without the service for at least 6m 40s, longer than the objective
       - {eval_time: 65m, alertname: SiteRtoMissed}
 
+  - name: "SiteRtoMissed: a shorter outage does not end it before its hour"
+    interval: 1m
+    input_series:
+      - {series: 'ha_rto_objective_seconds{service="site",scope="all",instance="x"}', values: 300x70}
+      - {series: 'ha_last_outage_low_seconds{service="site",scope="all",instance="x"}', values: _x2 400x8 20x60}
+      - {series: 'ha_last_outage_high_seconds{service="site",scope="all",instance="x"}', values: _x2 405x8 25x60}
+      - {series: 'ha_last_outage_end_timestamp_seconds{service="site",scope="all",instance="x"}', values: _x2 110x8 650x60}
+    alert_rule_test:
+      - eval_time: 55m
+        alertname: SiteRtoMissed
+        exp_alerts:
+          - exp_labels: {scope: all, severity: warning, priority: P2, component: site, site: all}
+            exp_annotations:
+              summary: >-
+                all sites: some users were without the service for at least 6m 40s, longer than the objective
+      - {eval_time: 65m, alertname: SiteRtoMissed}
+
   - name: "SiteRtoMissed: an exporter that was blind shortens no outage. It saw the end only (a), was restarted (b), saw
       nothing (c), or returns while the outage lasts (d)"
     interval: 1m

@@ -370,9 +370,26 @@ def reportable_outage(prefix: str, match: str, within_objective: str, low: str =
                 unless on (service, scope) {end} < max_over_time({acceptable}[65m]) + {_CLOCK_JITTER_SECONDS}""")]
 
 
+def missed_outage(prefix: str) -> list[Rule]:
+    """Compares the open and the last outage with PREFIX:rto_objective_seconds, for `rto_missed`."""
+    return [
+        define(f"{prefix}:overdue_outage_seconds",
+               f"{prefix}:reported_outage_seconds:fresh > on (service, scope) {prefix}:rto_objective_seconds"),
+        record(
+            f"{prefix}:missed_outage_end_timestamp_seconds",
+            why="""
+                When an outage ended that was too long, once all exporters were scraped. A later, shorter outage replaces it in
+                the exporters' series.""",
+            expr=f"""
+                {prefix}:outage_end_timestamp_seconds
+                and on (service, scope)
+                {prefix}:rto_objective_seconds
+                  < on (service, scope) {prefix}:reportable_outage_seconds
+                  < on (service, scope) {prefix}:reportable_outage_seconds offset 90s""")]
+
+
 def last_outage(prefix: str, match: str, spans_sites: bool = False) -> list[Rule]:
     """What `rto_missed` compares with PREFIX:rto_objective_seconds. spans_sites: the file has the rules of `behind_link`."""
-    too_long = f"{prefix}:reportable_outage_seconds%s > on (service, scope) {prefix}:rto_objective_seconds"
     low = open_seconds = last_behind_link = open_behind_link = ""
     if spans_sites:
         lost = f"{prefix}:site_lost_timestamp_seconds"
@@ -389,20 +406,8 @@ def last_outage(prefix: str, match: str, spans_sites: bool = False) -> list[Rule
         start_time(prefix),
         *(site_loss(prefix) if spans_sites else []),
         *reported_outage(prefix, match, open_seconds, open_behind_link),
-        define(f"{prefix}:overdue_outage_seconds",
-               f"{prefix}:reported_outage_seconds:fresh > on (service, scope) {prefix}:rto_objective_seconds"),
         *reportable_outage(prefix, match, f"<= on (service, scope) {prefix}:rto_objective_seconds", low, witnesses, last_behind_link),
-        record(
-            f"{prefix}:missed_outage_end_timestamp_seconds",
-            why="""
-                When an outage ended that was too long, once all exporters were scraped. A later, shorter outage replaces it in
-                the exporters' series.""",
-            expr=f"""
-                {prefix}:outage_end_timestamp_seconds
-                and on (service, scope)
-                {too_long % ""}
-                and on (service, scope)
-                {too_long % " offset 90s"}""")]
+        *missed_outage(prefix)]
 
 
 def weakened(begin: str, prefix: str, service: str, scope: str, covered_by: Mapping[str, Reason]) -> list[Rule]:

@@ -6,8 +6,8 @@ from rule_compiler.rule import (FAILOVER, FOR_ALERTMANAGER, HEALTH, OVERVIEW, P0
                                 define, record, threshold)
 from rule_sources.between_sites import SERVERS_RESPOND, SILENT_SITES, SITE_UP, UNREACHED, cut_off, newly_seen
 from rule_sources.common import (about_to_fire, cause_query, certificate_expiring, declared, event_window, exporter_down, exporter_faults,
-                                 first_names, freshness, labels_renamed, name_conflict, no_exporter, nothing_shared, one_cause,
-                                 reportable_outage, reported_outage, same_event)
+                                 first_names, freshness, labels_renamed, missed_outage, name_conflict, no_exporter, nothing_shared,
+                                 one_cause, reportable_outage, reported_outage, rto_missed, same_event)
 from rule_sources.inhibitions import DATABASE_FAILS, POSTGRES_DOWN, SERVICE_DOWN
 from rule_sources.namesakes import seen_by
 from rule_sources.undiagnosed import (counted_downtime, failing_again, fails_often, lowest, needs_attention, often_down, repeated_outages,
@@ -986,12 +986,12 @@ RULES: list[Rule] = [
         dashboard=FAILOVER),
 
     *reported_outage("site", 'service="site",scope="all"'),
-    *reportable_outage("site", 'service="site",scope="all"', '<= on () group_left () max(ha_rto_objective_seconds{service="site"})'),
+    define("site:rto_objective_seconds", 'max by (service, scope) (ha_rto_objective_seconds{service="site",scope="all"})'),
+    *reportable_outage("site", 'service="site",scope="all"', "<= on (service, scope) site:rto_objective_seconds"),
+    *missed_outage("site"),
     alert(
         "SiteRtoMissed", P2,
-        expr="""
-            max by (scope) (site:reported_outage_seconds:fresh or site:reportable_outage_seconds)
-            > on () group_left () max(ha_rto_objective_seconds{service="site"})""",
+        expr=f"max by (scope) {rto_missed('site')}",
         summary="""
             {{ $labels.scope }} sites: some users were without the service for at least {{ $value |
             humanizeDuration }}, longer than the objective""",
