@@ -1430,14 +1430,17 @@ groups:
       # The next snapshot may replace the last copy.
       - alert: RedisDatasetReset
         expr: >-
-          max by (namespace, env, environment, team, master_name, node) (
+          max by (namespace, env, environment, team, master_name, node, kind) (
             label_replace(
               label_replace(
-                ha_cause_level_info{cause_alert="RedisDatasetReset",exported_service=""}
-                and present_over_time(ha_cause_level_info[89s]),
-                "node", "$1", "who", "(.+)"
+                label_replace(
+                  ha_cause_level_info{cause_alert="RedisDatasetReset",exported_service=""}
+                  and present_over_time(ha_cause_level_info[89s]),
+                  "node", "$1", "who", "(.+)"
+                ),
+                "master_name", "$1", "scope", "(.+)"
               ),
-              "master_name", "$1", "scope", "(.+)"
+              "kind", "$1", "cause", "(lost_again)|.*"
             )
           )
         keep_firing_for: 1m
@@ -1448,11 +1451,16 @@ groups:
           site: all
         annotations:
           summary: >-
-            {{ $labels.master_name }}/{{ $labels.node }}: lost data{{ with printf "group by (cause, who, is)
-            (ha_cause_level_info{scope=%q,who=%q,cause_alert='RedisDatasetReset',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            {{ $labels.master_name }}/{{ $labels.node }}: lost data{{ if $labels.kind }} again{{ with printf "group by
+            (cause, who, is)
+            (ha_cause_level_info{scope=%q,who=%q,cause_alert='RedisDatasetReset',cause='lost_again',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
             $labels.master_name $labels.node $labels.namespace $labels.env $labels.environment $labels.team | query |
-            sortByLabel "who" | sortByLabel "cause" }}{{ with first . }}; {{ .Labels.is }}{{ end }}{{ end }}{{ range printf
-            "group by (deployment)
+            sortByLabel "who" | sortByLabel "cause" }}{{ with first . }}; {{ .Labels.is }}{{ end }}{{ end }}{{ else }}{{ with
+            printf "group by (cause, who, is)
+            (ha_cause_level_info{scope=%q,who=%q,cause_alert='RedisDatasetReset',cause!='lost_again',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            $labels.master_name $labels.node $labels.namespace $labels.env $labels.environment $labels.team | query |
+            sortByLabel "who" | sortByLabel "cause" }}{{ with first . }}; {{ .Labels.is }}{{ end }}{{ end }}{{ end }}{{ range
+            printf "group by (deployment)
             (redis_sentinel_deployment_info{master_name=%q,deployment!=%q,namespace=%q,env=%q,environment=%q,team=%q})"
             $labels.master_name $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query }}
             (deployment {{ .Labels.deployment }}){{ end }}

@@ -191,6 +191,7 @@ constexpr char kCopyDataNow[] =
     "Copy its data directory now, before a snapshot or a rewrite replaces the old files. If the whole server is a "
     "cache, set persistence: none (SENTINEL_PERSISTENCE=none).";
 const Cause kLostData{"lost_data", "it has lost data", kCopyDataNow, "RedisDatasetReset", FaultLevel::kDanger};
+const Cause kLostAgain{"lost_again", "it has lost data again", kCopyDataNow, "RedisDatasetReset", FaultLevel::kDanger};
 const Cause kFlushed{"flushed", "a client has flushed its data", kCopyDataNow, "RedisDatasetReset",
                      FaultLevel::kDanger};
 const Cause kUndeclaredLoss{"undeclared_loss", "it has lost data that may have been a cache", kCopyDataNow,

@@ -34,7 +34,8 @@ extern const Cause kSecondMaster, kRivalMaster, kUnannouncedMaster;
 extern const Cause kRespondsSlowly, kTooManyClients, kForeignServer, kNodeUnresponsive, kProtectedMode, kNotReplicating,
     kWritableReplica, kListedTwice, kStaleEntry, kReplicaRejected, kRepeatedFullCopies, kWritesToReplica;
 // Data has vanished. See durability.h.
-extern const Cause kLostData, kUndeclaredLoss, kFlushed, kUnclearFlush, kWritesLost, kAcceptanceAhead, kEvicted;
+extern const Cause kLostData, kLostAgain, kUndeclaredLoss, kFlushed, kUnclearFlush;
+extern const Cause kWritesLost, kAcceptanceAhead, kEvicted;
 // A master without Sentinel has lost all its replicas.
 extern const Cause kNoReplicaLeft;
 // Only the exporter's path to a replica fails.

@@ -481,6 +481,7 @@
 - {rule: RedisBacklogTooSmall, name: for too short, old: "for: 15m", new: "for: 14m"}
 
 # ---- Redis, evidence: nodes
+- {rule: RedisDatasetReset, name: each kind of loss pages, old: '"(lost_again)|.*"', new: '"(.*)"'}
 - {rule: RedisDatasetReset, name: a ticket's loss pages, old: 'cause_alert="RedisDatasetReset"', new: 'cause_alert=~"RedisData.+"'}
 - {rule: "redis:aof_off", alert: RedisPersistenceOff, name: on is off, old: "== 0", new: ">= 0"}
 - {rule: "redis:unsaved_changes:stale", alert: RedisPersistenceOff, name: nothing to save, old: "> 0\n", new: ">= 0\n"}

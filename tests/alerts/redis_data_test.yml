@@ -93,6 +93,27 @@ tests:
       - {eval_time: 150s, alertname: RedisDatasetReset}
       - {eval_time: 4m, alertname: RedisDatasetReset}
 
+  - name: "RedisDatasetReset: a later loss pages beside the open one, once for two exporters, and ends by itself"
+    interval: 15s
+    input_series:
+      - series: 'ha_cause_level_info{service="redis",scope="a",who="n",cause="lost_data",is="0 of 90 keys were left",cause_alert="RedisDatasetReset"}'
+        values: 1x40
+      - series: 'ha_cause_level_info{service="redis",scope="a",who="n",cause="lost_again",is="0 of 7 keys were left",cause_alert="RedisDatasetReset"}'
+        values: _x8 1x8 stale
+      - series: >-
+          ha_cause_level_info{service="redis",scope="a",who="n",cause="lost_again",is="0 of 7 keys were left",cause_alert="RedisDatasetReset",instance="y"}
+        values: _x9 1x7 stale
+    alert_rule_test:
+      - eval_time: 3m
+        alertname: RedisDatasetReset
+        exp_alerts:
+          - &first_loss
+            exp_labels: {master_name: a, node: "n", severity: critical, priority: P1, component: redis, site: all}
+            exp_annotations: {summary: "a/n: lost data; 0 of 90 keys were left"}
+          - exp_labels: {master_name: a, node: "n", kind: lost_again, severity: critical, priority: P1, component: redis, site: all}
+            exp_annotations: {summary: "a/n: lost data again; 0 of 7 keys were left"}
+      - {eval_time: 7m, alertname: RedisDatasetReset, exp_alerts: [*first_loss]}
+
   - name: "RedisWritesLost: a is a cache, also while its exporter is down; the canary's loss of b lasts as long as the exporter says"
     interval: 1m
     input_series:

@@ -57,7 +57,8 @@ def of_those(expression, labels):
 def questions(at, expression, expected, late):
     """Yields checks that each expected alert appears at most `late` seconds after `at`, and that no other alert
     is present at `at`."""
-    ours = [of_those(expression, labels) for labels in expected]
+    absent = {label: "" for labels in expected for label in labels}  # One alert may have all labels of another, and more.
+    ours = [of_those(expression, absent | labels) for labels in expected]
     yield {"eval_time": f"{at}s", "expr": f"{expression} unless ({' or '.join(ours)})"}
     for labels, one in zip(expected, ours):
         yield {"eval_time": f"{at + late}s",

@@ -65,9 +65,9 @@ def _nodes_with(cause: str = "", alert_name: str = "") -> str:
         {" or ".join(filter(None, (named, declaring)))}, "node", "$1", "who", "(.+)"), "master_name", "$1", "scope", "(.+)")"""
 
 
-def _observed(alert_name: str) -> str:
+def _observed(alert_name: str, matchers: str = "") -> str:
     """The end of a summary on one node: the text of its cause that declares this alert."""
-    selector = f"ha_cause_level_info{{scope=%q,who=%q,cause_alert='{alert_name}'}}"
+    selector = f"ha_cause_level_info{{scope=%q,who=%q,cause_alert='{alert_name}'{matchers}}}"
     return one_cause(cause_query(selector, arguments="$labels.master_name $labels.node"), IS)
 
 
@@ -642,8 +642,12 @@ RULES: list[Rule] = [
         "RedisDatasetReset", P1, keep="1m",
         when="data that must last is gone, and neither restored nor accepted",
         why="The next snapshot may replace the last copy.",
-        expr=f'max by (master_name, node) ({_nodes_with(alert_name="RedisDatasetReset")})',
-        summary="{{ $labels.master_name }}/{{ $labels.node }}: lost data" + _observed("RedisDatasetReset"),
+        expr=f"""
+            max by (master_name, node, kind) (label_replace({_nodes_with(alert_name="RedisDatasetReset")},
+              "kind", "$1", "cause", "(lost_again)|.*"))""",
+        summary="{{ $labels.master_name }}/{{ $labels.node }}: lost data{{ if $labels.kind }} again"
+        + _observed("RedisDatasetReset", ",cause='lost_again'") + "{{ else }}"
+        + _observed("RedisDatasetReset", ",cause!='lost_again'") + "{{ end }}",
         description="""
             Copy each node's data directory now, before a snapshot or a rewrite replaces the old files. If a node still has
             the data, run SAVE there and copy its dump.rdb elsewhere. Do not stop or restart it. If the loss was intended, the

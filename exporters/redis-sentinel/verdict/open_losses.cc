@@ -168,16 +168,24 @@ void OpenLosses::Add(const DataLoss& loss, double now) {
 
 std::vector<Found> OpenLosses::Causes(const std::string& master, double now) const {
   std::vector<Found> causes;
+  std::optional<double> first_paged;
   for (const DataLoss& loss : losses_) {
     const Cause* cause = CauseOf(loss, now);
     const std::string& node = loss.node.empty() ? master : loss.node;
     if (cause == nullptr || node.empty() || AwaitsReload(loss, now)) continue;
-    // The first loss of a kind names the fault, and the advice covers the later ones too.
+    // A page that has been open for its hour may be waiting for an acceptance, and must not hide a new loss.
+    if (cause->alert == kLostAgain.alert) {
+      first_paged = first_paged.value_or(loss.noticed);
+      if (loss.noticed - *first_paged >= kEventSeconds) cause = &kLostAgain;
+    }
+    // The first loss of a kind names the fault. The advice accepts the later ones too, so it names the last of them.
     auto found = std::ranges::find(causes, cause, &Found::cause);
     if (found == causes.end()) found = causes.insert(found, {.cause = cause, .who = node});
     if (cause == &kEvicted || cause == &kWritesLost) continue;
-    if (found->wording.empty()) found->wording = ObservationOf(loss);
-    found->detail = AcceptanceAdvice("accept_data_loss", loss.noticed);
+    const bool is_first = found->wording.empty();
+    if (is_first) found->wording = ObservationOf(loss);
+    found->detail = is_first ? "" : "more was lost later, and the last time " + ObservationOf(loss) + "; ";
+    found->detail += AcceptanceAdvice("accept_data_loss", loss.noticed);
     if (MayBeTransient(loss) && !loss.is_inferred)
       found->detail += "; " + TransientAdvice(transient_, NamesOf(loss.databases));
   }

@@ -610,6 +610,32 @@ TEST(Durability, AnAcceptanceCoversNoLaterLoss) {
   EXPECT_EQ(server.Faults(), kPage);
 }
 
+TEST(Durability, ALossAfterTheFirstHourOfAPageIsAFurtherCause) {
+  for (const int seconds_between : {600, 3700}) {
+    SingleServer server("aof");
+    server.Run(5);
+    server.RestartEmpty();
+    server.Run(5);
+    const double between_losses = NowAt(server.end).unix_seconds;
+    server.info.databases = {{0, 300, 0}};
+    server.Run(seconds_between);
+    server.RestartEmpty();
+    server.Run(60);
+    server.RestartExporter();
+    server.Run(5);
+    const std::string again = seconds_between > 3600 ? "lost_again danger RedisDatasetReset," : "";
+    EXPECT_EQ(server.Faults(), again + kPage);
+    // The printed time accepts both losses, so the status must show both.
+    std::string status;
+    const ReportCard card = server.Status().now;
+    for (const auto& [heading, text] : card.rows) status += text;
+    EXPECT_THAT(status, testing::AllOf(HasSubstr("0 of 2000 keys"), HasSubstr("0 of 300 keys")));
+    server.Accept(between_losses);
+    server.Run(5);
+    EXPECT_EQ(server.Faults(), kPage);
+  }
+}
+
 // The server `k1` has 2000 keys and a busy client until `k2` takes over. That lacks the writes of the last seconds.
 struct Pair : Replay {
   explicit Pair(const std::string& persistence) {
