@@ -25,7 +25,16 @@ groups:
 
       # The newest good backup grows older with each such run, and the rotation may delete it.
       - alert: BackupFailed
-        expr: "(backup:last_run_success and present_over_time(backup:last_run_success[89s])) == 0"
+        expr: >-
+          group by (namespace, env, environment, team, backup, who) (
+            label_replace(
+              ha_cause_level_info{cause_alert="BackupFailed",who!="",exported_service=""},
+              "backup", "$1", "scope", "(.+)"
+            )
+          )
+          or on (namespace, env, environment, team, backup) (
+            (backup:last_run_success and present_over_time(backup:last_run_success[89s])) == 0
+          )
         keep_firing_for: 1m
         labels:
           severity: critical
@@ -38,10 +47,10 @@ groups:
             (backup_newest_file_state{backup=%q,state!='valid',namespace=%q,env=%q,environment=%q,team=%q}) == 1"
             $labels.backup $labels.namespace $labels.env $labels.environment $labels.team | query }}, the newest file is {{
             .Labels.state }}{{ end }}{{ range printf "topk(1,
-            ha_cause_level_info{scope=%q,cause_alert='BackupFailed',is!='the last run
-            failed',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})" $labels.backup $labels.namespace
-            $labels.env $labels.environment $labels.team | query }}; {{ .Labels.is }}{{ end }}{{ with printf "group by
-            (instance)
+            ha_cause_level_info{scope=%q,who=%q,cause_alert='BackupFailed',is!='the last run
+            failed',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})" $labels.backup $labels.who
+            $labels.namespace $labels.env $labels.environment $labels.team | query }}; {{ with .Labels.who }}{{ . }}: {{ end
+            }}{{ .Labels.is }}{{ end }}{{ with printf "group by (instance)
             (ha_cause_level_info{service='backup',scope=%q,cause_level=~'danger|outage',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}
             and on () count(backup_retention_objective_seconds{backup=%q,namespace=%q,env=%q,environment=%q,team=%q}) > 1)"
             $labels.backup $labels.namespace $labels.env $labels.environment $labels.team $labels.backup $labels.namespace
@@ -333,9 +342,9 @@ groups:
         annotations:
           summary: >-
             {{ $labels.drill }}: the last drill failed{{ range printf "topk(1,
-            ha_cause_level_info{scope=%q,cause='drill_failed',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
-            $labels.drill $labels.namespace $labels.env $labels.environment $labels.team | query }}; {{ .Labels.is }}{{ end
-            }}
+            ha_cause_level_info{scope=%q,who=%q,cause='drill_failed',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            $labels.drill $labels.who $labels.namespace $labels.env $labels.environment $labels.team | query }}; {{ with
+            .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}
           description: >-
             The restore or failover that it tests would not have worked in an emergency, either. The exporter's status page
             shows the drill's reason.

@@ -1,8 +1,8 @@
 """The rules of alerts/backup-status.yml."""
 from rule_compiler.rule import HEALTH, OVERVIEW, P1, P2, TARGET_SITE, Rule, RuleFile, Together, alert, define, record, threshold
 from rule_sources.between_sites import SILENT_SITES, cut_off
-from rule_sources.common import (IS, causes, certificate_expiring, declared, exporter_faults, freshness, labels_renamed, name_conflict,
-                                 no_exporter, one_cause, same_event)
+from rule_sources.common import (WHO_IS, causes, certificate_expiring, declared, exporter_faults, freshness, labels_renamed,
+                                 name_conflict, no_exporter, one_cause, same_event)
 from rule_sources.namesakes import seen_by
 from rule_sources.undiagnosed import needs_attention
 
@@ -27,8 +27,8 @@ IF_ARCHIVE_IS_EMPTY = """{{ if printf "backup:wal_archive_state{backup='%s',plac
 
 def failure_of(label: str, matchers: str) -> str:
     """The end of a summary, in the words of the status page."""
-    return f"""{{{{ range printf "topk(1, ha_cause_level_info{{scope=%q,{matchers}}})" $labels.{label} | query
-        }}}}{IS}{{{{ end }}}}"""
+    return f"""{{{{ range printf "topk(1, ha_cause_level_info{{scope=%q,who=%q,{matchers}}})" $labels.{label} $labels.who | query
+        }}}}{WHO_IS}{{{{ end }}}}"""
 
 
 RULES: list[Rule] = [
@@ -56,7 +56,10 @@ RULES: list[Rule] = [
         "BackupFailed", P1, keep="1m",
         when="the last backup failed, or has less than a tenth of its usual size",
         why="The newest good backup grows older with each such run, and the rotation may delete it.",
-        expr="backup:last_run_success == 0",
+        expr="""
+            group by (backup, who) (label_replace(
+              ha_cause_level_info{cause_alert="BackupFailed",who!=""}, "backup", "$1", "scope", "(.+)"))
+            or on (backup) backup:last_run_success == 0""",
         summary="""
             {{ $labels.backup }}: the last backup failed{{ range printf "max by (state)
             (backup_newest_file_state{backup='%s',state!='valid'}) == 1" $labels.backup | query

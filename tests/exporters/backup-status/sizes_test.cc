@@ -63,6 +63,23 @@ TEST_F(SizesTest, ThePrintedKeyAcceptsOneDatabaseOfSeveralButNoLaterCollapse) {
   EXPECT_EQ(Run({400, 390}), "BackupFailed");
 }
 
+TEST_F(SizesTest, EachCollapsedDatabaseIsACauseOfItsOwn) {
+  const auto collapsed = [&] {
+    std::set<std::string> databases;
+    for (const auto& cause : w_.Show(hour_).All("ha_cause_info", {{"cause", "too_small"}}))
+      databases.insert(cause.labels.at("who"));
+    return databases;
+  };
+  Run({50'000'000, 50'000'000, 50'000'000});
+  Run({390, 50'000'000, 20'000'000});
+  const std::set<std::string> first = collapsed();
+  ASSERT_THAT(first, testing::ElementsAre(testing::StartsWith("database ")));
+  Run({400, 390, 20'000'000});
+  EXPECT_THAT(collapsed(), testing::AllOf(testing::SizeIs(2), testing::IsSupersetOf(first)));
+  Run({50'000'000, 50'000'000, 50'000'000});
+  EXPECT_THAT(collapsed(), testing::IsEmpty());
+}
+
 TEST_F(SizesTest, AMinimumDoesNotAcceptACollapse) {
   w_.backup.Configure(OptionsFrom(Config("", "names: '*_%Y%m%d_%H%M.sql.gz', min_size: 1kB")));
   Run({50'000'000});
