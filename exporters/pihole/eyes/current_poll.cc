@@ -43,15 +43,17 @@ void CurrentPoll::AddSensors(Duration interval) {
 
 void CurrentPoll::AddLimitedClients() {
   auto ask = [this](const Deadline& end, ApiSnapshot& snapshot) {
+    absl::Status last;
     const auto get = [&](const std::string& path) {
       auto answer = Get(path, end, kMaxBytes);
+      last = answer.status();
       if (!ended_) snapshot.paths[path.substr(0, path.find('?'))] = PartOf(answer.ok(), fast_);
       return answer;
     };
     auto clients = limited_.Poll(*snapshot.messages.value, get, Clock::now());
     if (!clients.ok()) return clients.status();
     snapshot.limited = PartOf(*std::move(clients), fast_);
-    return absl::OkStatus();
+    return ended_ ? last : absl::OkStatus();
   };
   auto needed = [this](const ApiSnapshot& snapshot) { return snapshot.messages.value && limited_.Due(*snapshot.messages.value); };
   requests_.push_back({.interval = fast_, .ask = ask, .needed = needed});

@@ -17,7 +17,7 @@ struct PollDeadlines {
 };
 
 // Follows up FTL's messages about rate limits. FTL writes one when a limit begins, none when it ends, and counts no
-// refused query. So the limit lasts for as long as the query log has no newer query of that client.
+// refused query. So the limit lasts until the query log has a newer query of that client, or FTL's own log has its end.
 class LimitedClients {
  public:
   using Get = std::function<absl::StatusOr<Json>(const std::string& path)>;

@@ -15,6 +15,17 @@ constexpr long long kQueryLogSeconds = 600;
 // A few hosts often query a Pi-hole directly although its router forwards for all others.
 constexpr int kMaxClientsBesideAGateway = 2;
 
+// Whether FTL's newest line on the limit of this client reports its end. The oldest line comes first.
+bool HasLoggedEnd(JsonView ftl_log, const std::string& address) {
+  bool has_ended = false;
+  for (JsonView line : ftl_log["log"].Items()) {
+    const std::string_view message = line["message"].String().value_or("");
+    if (message.starts_with("Rate-limiting " + address + " ")) has_ended = false;
+    if (message == "Ending rate-limitation of " + address) has_ended = true;
+  }
+  return has_ended;
+}
+
 }  // namespace
 
 std::vector<FtlWarning> LimitedClients::Open(const MessagesAnswer& messages) const {
@@ -70,7 +81,12 @@ absl::StatusOr<std::vector<LimitedClient>> LimitedClients::Poll(const MessagesAn
     // The newest query comes first. Without any, the privacy level or excludeClients hides this client.
     const std::vector<JsonView> queries = log->view()["queries"].Items();
     const std::optional<double> accepted = queries.empty() ? std::nullopt : queries.front()["time"].Number();
-    const bool refused = accepted && *accepted <= warning.unix_seconds + kMessageToleranceSeconds;
+    bool refused = accepted && *accepted <= warning.unix_seconds + kMessageToleranceSeconds;
+    // The client may have stopped sending. Without FTL's log, the limit still counts.
+    if (refused) {
+      const auto ftl_log = get("/api/logs/ftl");
+      refused = !ftl_log.ok() || !HasLoggedEnd(ftl_log->view(), warning.address);
+    }
     if (!refused) ended_[warning.address] = warning.unix_seconds;
     limited.push_back({warning.address, refused, IsRouter(warning.address)});
   }

@@ -150,6 +150,7 @@ TEST(ApiPoll, NotesAFailureToFollowUpARateLimit) {
     const ApiLook look = polls.Poll();
     EXPECT_EQ(look.state, ApiState::kOk) << polls.status;
     EXPECT_EQ(*look.snapshot->paths.at("/api/queries").value, is_served);
+    EXPECT_TRUE(*look.snapshot->paths.at("/api/logs/ftl").value);
   }
 }
 

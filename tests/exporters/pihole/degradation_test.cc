@@ -238,6 +238,12 @@ class FtlWarnings : public testing::Test {
     if (path == "/api/network/gateway") return Json::Parse(R"({"gateway": [{"address": ")" + gateway_ + "\"}]}");
     if (path.starts_with("/api/queries"))
       return Json::Parse(R"({"queries": [{"time": )" + std::to_string(kOrigin + accepted_at_.value_or(at_)) + "}]}");
+    if (path == "/api/logs/ftl") {
+      if (!ftl_log_) return absl::UnavailableError("HTTP 502");
+      JsonArray lines;
+      for (const std::string& message : *ftl_log_) lines.push_back(JsonObject{{"message", message}});
+      return Json::Parse(JsonValue(JsonObject{{"log", lines}}).text());
+    }
     std::string clients =
         R"({"ip": "10.0.0.1", "count": 900}, {"ip": ")" + exporter_ + R"(", "count": 90}, {"ip": "::1", "count": 9})";
     for (int i = 0; i < other_clients_; ++i)
@@ -268,7 +274,8 @@ class FtlWarnings : public testing::Test {
   MessagesAnswer messages_;
   std::vector<ListAnswer> lists_;
   QuerySummary summary_;
-  std::optional<double> accepted_at_;  // Absent while the client's queries are accepted.
+  std::optional<double> accepted_at_;                               // Absent while the client's queries are accepted.
+  std::optional<std::vector<std::string>> ftl_log_{std::in_place};  // Absent if its request fails.
   std::string gateway_ = "10.0.0.254";
   std::string exporter_ = "10.0.0.9";
   int other_clients_ = 0;
@@ -287,6 +294,20 @@ TEST_F(FtlWarnings, TheLimitOfTheOnlyClientIsAnOutageUntilItsQueriesAreAccepted)
   const int requests = requests_;
   Run(300);
   EXPECT_EQ(requests_, requests) << "the old message needs no further request";
+}
+
+TEST_F(FtlWarnings, TheLimitOfARouterThatStopsSendingEndsWithFtlsLine) {
+  const std::string begin = "Rate-limiting 10.0.0.1 for at least 40 seconds";
+  const std::string end = "Ending rate-limitation of 10.0.0.1";
+  ftl_log_ = {begin, end, begin, "Ending rate-limitation of 10.0.0.17"};
+  RefuseTheClient();
+  EXPECT_EQ(State(), "0 router_rate_limited") << "those are the ends of an earlier limit and of another client's";
+  ftl_log_.reset();
+  Run(120);
+  EXPECT_EQ(State(), "0 router_rate_limited");
+  ftl_log_ = {begin, end, "Rate-limiting 10.0.0.17 for at least 9 seconds"};
+  Run(45);
+  EXPECT_EQ(State(), "1");
 }
 
 TEST_F(FtlWarnings, TheGatewayIsTheRouterBesideAFewDirectClients) {

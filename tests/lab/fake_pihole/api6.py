@@ -49,6 +49,8 @@ class Api6:
             return 200, lists.search(self.switches, path.rpartition("/")[2].lower())
         if path == "/api/queries":
             return 200, {"queries": self.answers.clients.newest_query(request.query.get("client_ip", [""])[0])}
+        if path == "/api/logs/ftl":
+            return 200, {"log": self.answers.clients.log()}
         if path == "/api/info/client":
             return 200, {"remote_addr": request.client}
         if path == "/api/network/gateway":
