@@ -26,14 +26,12 @@ groups:
       # The newest good backup grows older with each such run, and the rotation may delete it.
       - alert: BackupFailed
         expr: >-
-          group by (namespace, env, environment, team, backup, who) (
+          (backup:last_run_success and present_over_time(backup:last_run_success[89s])) == 0
+          or group by (namespace, env, environment, team, backup, who) (
             label_replace(
               ha_cause_level_info{cause_alert="BackupFailed",who!="",exported_service=""},
               "backup", "$1", "scope", "(.+)"
             )
-          )
-          or on (namespace, env, environment, team, backup) (
-            (backup:last_run_success and present_over_time(backup:last_run_success[89s])) == 0
           )
         keep_firing_for: 1m
         labels:

@@ -65,34 +65,32 @@ tests:
             exp_annotations:
               summary: "b: the last backup failed"
 
-  - name: "BackupFailed: each emptied database pages, also while the page on a failed run or on another database is open"
+  - name: "BackupFailed: the databases that the exporter names page beside the open alert, which outlasts them"
     interval: 15s
     input_series:
       - {series: 'backup_last_run_success{backup="a"}', values: 0x40 1x20}
       - series: 'ha_cause_level_info{service="backup",scope="a",cause="run_failed",is="the last run failed",cause_alert="BackupFailed"}'
-        values: 1x7 stale
+        values: 1x40 stale
       - series: 'ha_cause_level_info{service="backup",scope="a",who="database crm",is="it has shrunk from 9 MB to 1 kB",cause_alert="BackupFailed"}'
-        values: _x8 1x32 stale
+        values: _x8 1x16 stale
       - series: 'ha_cause_level_info{service="backup",scope="a",who="database shop",is="it has shrunk from 2 MB to 2 kB",cause_alert="BackupFailed"}'
-        values: _x24 1x16 stale
+        values: _x8 1x16 stale
     alert_rule_test:
       - eval_time: 1m
         alertname: BackupFailed
         exp_alerts:
-          - exp_labels: {backup: a, severity: critical, priority: P1, component: backup, site: all}
+          - &failed_run
+            exp_labels: {backup: a, severity: critical, priority: P1, component: backup, site: all}
             exp_annotations: {summary: "a: the last backup failed"}
-      - eval_time: 5m
+      - eval_time: 4m
         alertname: BackupFailed
         exp_alerts:
-          - &first_database
-            exp_labels: {backup: a, who: database crm, severity: critical, priority: P1, component: backup, site: all}
+          - *failed_run
+          - exp_labels: {backup: a, who: database crm, severity: critical, priority: P1, component: backup, site: all}
             exp_annotations: {summary: "a: the last backup failed; database crm: it has shrunk from 9 MB to 1 kB"}
-      - eval_time: 8m
-        alertname: BackupFailed
-        exp_alerts:
-          - *first_database
           - exp_labels: {backup: a, who: database shop, severity: critical, priority: P1, component: backup, site: all}
             exp_annotations: {summary: "a: the last backup failed; database shop: it has shrunk from 2 MB to 2 kB"}
+      - {eval_time: 9m, alertname: BackupFailed, exp_alerts: [*failed_run]}
       - {eval_time: 13m, alertname: BackupFailed}
 
   - name: "BackupMissed: a fires after a minute; b on time, c failed, d that never

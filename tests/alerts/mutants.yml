@@ -779,7 +779,7 @@
 
 # ---- Backups
 - {rule: "backup:last_run_success", alert: BackupFailed, name: a healthy namesake hides it, old: min by, new: max by}
-- {rule: BackupFailed, name: an emptied database pages twice, old: or on (backup), new: or}
+- {rule: BackupFailed, name: the open page hides an emptied database, old: or group, new: or on (backup) group}
 - {rule: BackupFailed, name: the states that it is not in, old: "'}) == 1\"", new: "'}) == 0\""}
 - {rule: BackupNoneLeft, name: a healthy namesake hides it, old: min by, new: max by}
 - {rule: "backup:first_overdue_seconds", alert: BackupNoneLeft, name: not where there never was one, old: "> 0", new: "!= 0"}

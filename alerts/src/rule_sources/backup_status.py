@@ -57,9 +57,9 @@ RULES: list[Rule] = [
         when="the last backup failed, or has less than a tenth of its usual size",
         why="The newest good backup grows older with each such run, and the rotation may delete it.",
         expr="""
-            group by (backup, who) (label_replace(
-              ha_cause_level_info{cause_alert="BackupFailed",who!=""}, "backup", "$1", "scope", "(.+)"))
-            or on (backup) backup:last_run_success == 0""",
+            backup:last_run_success == 0
+            or group by (backup, who) (label_replace(
+              ha_cause_level_info{cause_alert="BackupFailed",who!=""}, "backup", "$1", "scope", "(.+)"))""",
         summary="""
             {{ $labels.backup }}: the last backup failed{{ range printf "max by (state)
             (backup_newest_file_state{backup='%s',state!='valid'}) == 1" $labels.backup | query

@@ -26,7 +26,8 @@ void AddMetrics(const BackupSnapshot& backup, const Now& now, Samples& out) {
   AddBackupMetrics(backup, out);
   AddSourceMetrics(backup, out);
   for (const BackupFault& fault : FaultsOf(backup, now))
-    ShowCauses("backup", backup.options.name, CausesOf(backup, fault), out);
+    ShowCauses("backup", backup.options.name, {{.cause = fault.cause, .wording = WordingOf(backup, fault)}}, out);
+  ShowCauses("backup", backup.options.name, EmptiedDatabasesOf(backup), out);
   ShowForecasts(ForecastsOf(backup, now), out);
 }
 

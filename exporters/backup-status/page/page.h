@@ -53,9 +53,11 @@ struct Problem {
 
 // Describes the most urgent problem and what to do about it. The rows of a good card are remarks.
 ReportCard StatusCardOf(const BackupSnapshot& backup, const Now& now);
-// Returns the fault as alerts quote it. Each database that has collapsed is a cause of its own, so that an open page
-// does not hide the next one. The texts change at most once for each run.
-std::vector<Found> CausesOf(const BackupSnapshot& backup, const BackupFault& fault);
+// Returns a more precise text that replaces that of the cause in alerts, or "". It changes at most once for each run.
+std::string WordingOf(const BackupSnapshot& backup, const BackupFault& fault);
+// Names each database whose backup is too small, if there are several. The page on the failed run stands for a single
+// one, and would hide the next.
+std::vector<Found> EmptiedDatabasesOf(const BackupSnapshot& backup);
 // Returns the details of the state of a file, or "".
 std::string NoteOf(const FileRecord& file);
 // States how and when a job failed, and where to look. The status page, the log and the alerts all use these words.

@@ -479,38 +479,29 @@ ReportCard CardWithoutAlert(const BackupSnapshot& backup, const Now& now) {
   return card;
 }
 
-// Why the last run has failed. `note` describes its file.
-std::string FailureWording(const BackupSnapshot& backup, const std::string& note) {
-  if (!backup.last_run.value().has_failed_job) return note;
-  return (note.empty() ? "" : note + "; ") + FailureInWords(backup.finished_report.value());
-}
+}  // namespace
 
-// Returns a more precise text than that of the cause, or "".
 std::string WordingOf(const BackupSnapshot& backup, const BackupFault& fault) {
   if (fault.cause == &cause::kShrunk) return "a backup has shrunk " + SizesOf(backup.shrunk.at(0));
   if (fault.cause == &cause::kNotDumped) return MissingInWords(backup);
   if (fault.cause == &cause::kBackupUnchecked && fault.hides_backups) return "no backup has been verified yet";
-  if (fault.cause == &cause::kTooSmall) return FailureWording(backup, NoteOf(backup.last_run.value().file));
-  return fault.cause == &cause::kRunFailed ? FailureWording(backup, "") : "";
+  if (fault.cause != &cause::kTooSmall && fault.cause != &cause::kRunFailed) return "";
+  const LastRun& run = backup.last_run.value();
+  std::vector<std::string> parts;
+  if (fault.cause == &cause::kTooSmall) parts.push_back(NoteOf(run.file));
+  if (run.has_failed_job) parts.push_back(FailureInWords(backup.finished_report.value()));
+  return Join(parts, "; ");
 }
 
-std::vector<Found> CollapsedDatabases(const BackupSnapshot& backup) {
+std::vector<Found> EmptiedDatabasesOf(const BackupSnapshot& backup) {
+  if (!backup.last_run || !backup.last_run->failed()) return {};
   std::vector<Found> causes;
-  for (const FileRecord& file : backup.shrunk) {
+  for (const FileRecord& file : backup.too_small) {
     const std::string who = "database " + file.database;
-    const bool is_named = std::ranges::count(causes, who, &Found::who) > 0;
-    if (file.state != FileState::kTooSmall || is_named || causes.size() == kMaxNamed) continue;
-    causes.push_back({.cause = &cause::kTooSmall, .who = who, .wording = FailureWording(backup, NoteOf(file))});
+    if (causes.size() < kMaxNamed && std::ranges::count(causes, who, &Found::who) == 0)
+      causes.push_back({.cause = &cause::kTooSmall, .who = who, .wording = NoteOf(file)});
   }
-  return causes;
-}
-
-}  // namespace
-
-std::vector<Found> CausesOf(const BackupSnapshot& backup, const BackupFault& fault) {
-  std::vector<Found> causes = fault.cause == &cause::kTooSmall ? CollapsedDatabases(backup) : std::vector<Found>();
-  if (causes.empty()) causes.push_back({.cause = fault.cause, .wording = WordingOf(backup, fault)});
-  return causes;
+  return causes.size() > 1 ? causes : std::vector<Found>();
 }
 
 std::string NoteOf(const FileRecord& file) {

@@ -240,6 +240,13 @@ const Item* NewestRun::LastSuccess(const Schedule& schedule, double failing_sinc
   return nullptr;
 }
 
+std::vector<FileRecord> NewestRun::TooSmallFiles() const {
+  std::vector<FileRecord> records;
+  for (const Item* item : files_)
+    if (item->state == FileState::kTooSmall && IsRegular(*item)) records.push_back(item->Record());
+  return records;
+}
+
 std::optional<LastRun> NewestRun::Result() const {
   if (only_copies_) return std::nullopt;
   const Item& newest = *checked_.back();

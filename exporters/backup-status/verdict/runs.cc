@@ -200,6 +200,7 @@ void EvaluateRuns(const std::vector<Item>& items, const NewestRun& run, const So
     snapshot.last_valid = success->Record();
     snapshot.last_success_at = success->has_old_data ? success->data_at : success->file->modified;
   }
+  snapshot.too_small = run.TooSmallFiles();
   snapshot.not_renewed = run.not_renewed();
   snapshot.retired_but_current = run.retired_but_current();
   for (const Item* item : run.files()) {

@@ -116,6 +116,7 @@ struct BackupSnapshot {
   std::vector<std::string> retired_but_current;  // Files that match files.retired, although they are up to date.
   std::optional<OldData> old_data;               // Set if the newest file is, or may be, a fresh copy of old data.
   std::vector<FileRecord> shrunk;                // The backups of the newest run that have shrunk or collapsed.
+  std::vector<FileRecord> too_small;             // Its files that have collapsed, or are below files.min_size.
   std::vector<MissingDatabase> missing;          // Without those that are retired, accepted or transient.
   // The databases of the last run with lasting data, if only other files have come since, or are left.
   std::vector<MissingDatabase> abandoned;

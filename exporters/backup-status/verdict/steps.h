@@ -81,6 +81,8 @@ class NewestRun {
   bool Includes(const Item& item) const;
   // The last file of each series.
   const std::vector<const Item*>& files() const { return files_; }
+  // Those that fail the run because of their size.
+  std::vector<FileRecord> TooSmallFiles() const;
   // For each database that a restore needs, its backups.
   const std::vector<std::vector<const Item*>>& required() const { return required_; }
   const std::vector<MissingDatabase>& missing() const { return missing_; }

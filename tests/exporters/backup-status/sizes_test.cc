@@ -63,21 +63,17 @@ TEST_F(SizesTest, ThePrintedKeyAcceptsOneDatabaseOfSeveralButNoLaterCollapse) {
   EXPECT_EQ(Run({400, 390}), "BackupFailed");
 }
 
-TEST_F(SizesTest, EachCollapsedDatabaseIsACauseOfItsOwn) {
-  const auto collapsed = [&] {
-    std::set<std::string> databases;
-    for (const auto& cause : w_.Show(hour_).All("ha_cause_info", {{"cause", "too_small"}}))
-      databases.insert(cause.labels.at("who"));
-    return databases;
-  };
-  Run({50'000'000, 50'000'000, 50'000'000});
-  Run({390, 50'000'000, 20'000'000});
-  const std::set<std::string> first = collapsed();
-  ASSERT_THAT(first, testing::ElementsAre(testing::StartsWith("database ")));
-  Run({400, 390, 20'000'000});
-  EXPECT_THAT(collapsed(), testing::AllOf(testing::SizeIs(2), testing::IsSupersetOf(first)));
-  Run({50'000'000, 50'000'000, 50'000'000});
-  EXPECT_THAT(collapsed(), testing::IsEmpty());
+TEST_F(SizesTest, ASecondEmptiedDatabaseAddsCausesToThatOfTheRun) {
+  for (const std::string minimum : {"", ", min_size: 1MB"}) {
+    w_.backup.Configure(OptionsFrom(Config("", "names: '*_%Y%m%d_%H%M.sql.gz'" + minimum)));
+    const auto causes = [&] { return w_.Show(hour_).All("ha_cause_info", {{"cause", "too_small"}}).size(); };
+    Run({50'000'000, 50'000'000, 50'000'000});
+    EXPECT_EQ(causes(), 0) << minimum;
+    Run({390, 50'000'000, 20'000'000});
+    EXPECT_EQ(causes(), 1) << minimum;
+    Run({400, 390, 20'000'000});
+    EXPECT_EQ(causes(), 3) << minimum;
+  }
 }
 
 TEST_F(SizesTest, AMinimumDoesNotAcceptACollapse) {

@@ -472,4 +472,4 @@ def manual_second_loss(trial: Trial) -> None:
     trial.expect_page(Dumps.PAGE, Dumps.OBSERVATION)
     job.sql("wiki", "delete from data")
     job.run(int(time.time()))
-    trial.expect_once(Dumps.PAGE, 130)
+    trial.expect_page(Dumps.PAGE, "database")
