@@ -1421,13 +1421,13 @@ groups:
               max by (namespace, env, environment, team, pihole, fingerprint, path) (
                 (
                   max_over_time(
-                    pihole_api_endpoint_up{path=~"/api/(dns/blocking|stats/(summary|top_clients)|info/(ftl|messages|client)|auth/sessions|lists|config|groups|clients|domains|queries|logs/ftl)"}[15m]
+                    pihole_api_endpoint_up{path=~"/api/(dns/blocking|stats/(summary|top_clients)|info/(ftl|messages|client)|auth/sessions|lists|config|groups|clients|domains|queries)"}[15m]
                   )
                   * on (namespace, env, environment, team, job, instance, pihole) group_left (fingerprint)
                     topk by (namespace, env, environment, team, job, instance, pihole) (1, pihole_target_info)
                 )
                 or on (namespace, env, environment, team, job, instance, pihole) max_over_time(
-                  pihole_api_endpoint_up{path=~"/api/(dns/blocking|stats/(summary|top_clients)|info/(ftl|messages|client)|auth/sessions|lists|config|groups|clients|domains|queries|logs/ftl)"}[15m]
+                  pihole_api_endpoint_up{path=~"/api/(dns/blocking|stats/(summary|top_clients)|info/(ftl|messages|client)|auth/sessions|lists|config|groups|clients|domains|queries)"}[15m]
                 )
               ) == 0
             )

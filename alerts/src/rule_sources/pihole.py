@@ -20,7 +20,7 @@ README.md explains the conventions, and runbooks/ALERT.md what to do.
 MARKER = "pihole_drift_objective_seconds"
 # As kPathsOfAlerts in the exporter.
 PATHS_OF_ALERTS = ("/api/(dns/blocking|stats/(summary|top_clients)|info/(ftl|messages|client)|auth/sessions"
-                   "|lists|config|groups|clients|domains|queries|logs/ftl)")
+                   "|lists|config|groups|clients|domains|queries)")
 # Without the Internet, no upstream responds.
 CUT_OFF = {"pihole:cut_off": Together()}
 

@@ -23,7 +23,6 @@ constexpr std::pair<const char*, const char*> kPathsOfAlerts[] = {
     {"/api/stats/top_clients", "rate-limited routers"},
     {"/api/info/client", "rate-limited routers"},
     {"/api/queries", "rate-limited routers"},
-    {"/api/logs/ftl", "the end of a rate limit"},
 };
 
 Resolving CountResolving(const auto& snapshots) {

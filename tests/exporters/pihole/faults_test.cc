@@ -82,9 +82,8 @@ objectives: {drift: 1m}
     api.lists = PartAt(at_, contents.lists, 1min);
     api.settings = PartAt(at_, PiholeSettings{{"dns.dnssec", contents.dnssec}}, 5min);
     api.config = PartAt(at_, FingerprintsOf({{"groups", {contents.group}}}), 5min);
-    for (const char* path :
-         {"/api/config", "/api/dns/blocking", "/api/stats/summary", "/api/lists", "/api/groups", "/api/auth/sessions",
-          "/api/queries", "/api/logs/ftl", "/api/info/sensors", "/api/network/gateway"})
+    for (const char* path : {"/api/config", "/api/dns/blocking", "/api/stats/summary", "/api/lists", "/api/groups",
+                             "/api/auth/sessions", "/api/queries", "/api/info/sensors", "/api/network/gateway"})
       api.paths[path] = PartAt(at_, path != contents.failing_path, 5min);
     return api;
   }
@@ -342,7 +341,7 @@ TEST_F(PiholeFaults, DifferingSettingsAndComponentsAreExportedApart) {
 
 TEST_F(PiholeFaults, AFailingPathCountsAfterFifteenMinutesAsInItsRule) {
   for (const char* path : {"/api/config", "/api/dns/blocking", "/api/stats/summary", "/api/lists", "/api/groups",
-                           "/api/auth/sessions", "/api/queries", "/api/logs/ftl"}) {
+                           "/api/auth/sessions", "/api/queries"}) {
     b_.failing_path = path;
     Run(840);
     EXPECT_THAT(Causes(), IsEmpty()) << path;
