@@ -472,4 +472,5 @@ def manual_second_loss(trial: Trial) -> None:
     trial.expect_page(Dumps.PAGE, Dumps.OBSERVATION)
     job.sql("wiki", "delete from data")
     job.run(int(time.time()))
-    trial.expect_page(Dumps.PAGE, "database")
+    trial.expect_page(Dumps.PAGE)
+    assert any(each.alert == Dumps.PAGE and "wiki" in each.text for each in trial.notifications()), "no page names the second database"
