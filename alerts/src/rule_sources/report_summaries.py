@@ -40,7 +40,7 @@ WITH_CONDITIONS = (
     "BackupCopiesLate", "BackupPlaceUnreadable", "BackupWalGap", "MonthBudgetBurning", "NeedsAttention",
     "PiholeApiDead", "PiholeListFailing", "PostgresDataLost", "PostgresDcsMemberDown", "PostgresFailover",
     "PostgresNoFailoverCandidate", "PostgresStandbyMissing",
-    "RedisClientsNearLimit", "RedisFailover", "RedisFailoverAborted", "RedisFailoverNotPossible",
+    "RedisClientsNearLimit", "RedisDatasetReset", "RedisFailover", "RedisFailoverAborted", "RedisFailoverNotPossible",
     "RedisGhostSentinel", "RedisReplicaListWrong", "RedisReplicaMissing", "RedisSentinelMissing",
     "ServerCertificateExpiring", "SiteCertificateExpiring", "SiteCheckDown", "SiteCheckFailsOften", "SiteCheckUnknown",
     "SiteDependencyDown", "SiteFailoverUnexpected", "SiteProviderCheckMisleads", "SiteResolverDown", "SiteSlow",

@@ -63,6 +63,7 @@ constexpr PlainSummary kPlainSummaries[] = {
     {"PostgresStandbyMissing", "{{ $value }} member is missing", AlertValue::kOne},
     {"PostgresStandbyMissing", "{{ $value }} members are missing", AlertValue::kAny},
     {"RedisClientsNearLimit", "{{ $value | humanizePercentage }} of the allowed clients are connected", AlertValue::kAny},
+    {"RedisDatasetReset", "lost data", AlertValue::kAny},
     {"RedisFailover", "{{ $labels.to }} took over from {{ $labels.from }} ({{ $labels.kind }})", AlertValue::kAny},
     {"RedisFailoverAborted", "the Sentinels aborted a failover", AlertValue::kAny},
     {"RedisFailoverNotPossible", "the Sentinels cannot fail over safely", AlertValue::kAny},
