@@ -72,9 +72,9 @@ elseif(SANITIZE STREQUAL "thread")
   target_compile_options(flags INTERFACE -fsanitize=thread -O1 -g1)
   target_link_options(flags INTERFACE -fsanitize=thread)
   # The programs end without joining their threads, as they promise, so that is no leak. InodeOf asks the kernel whether a
-  # descriptor has been reused, so it meets those of other threads by design. Copies of an absl::Status count their references
-  # down inside Abseil's library, where the sanitizer cannot see that the last one waits for the others. The options are
-  # linked in, because many tests start a program with an empty environment.
+  # descriptor has been reused, so it meets those of other threads by design. Abseil is not instrumented, so the sanitizer
+  # misses the atomic reference count of absl::Status, and reports a race when the last copy frees the message. The options
+  # are linked in, because many tests start a program with an empty environment.
   file(CONFIGURE OUTPUT tsan_options.cc CONTENT [[
     extern "C" const char* __tsan_default_options() { return "report_thread_leaks=0"; }
     extern "C" const char* __tsan_default_suppressions() { return "race:^InodeOf(\nrace:^absl::*::Status::Unref("; }]])
