@@ -168,6 +168,8 @@ def evicted(trial: Trial) -> None:
     ask(server, "CONFIG", "SET", "maxmemory", "2mb")
     trial.expect_page(PAGE, "after evictions")
     ask(server, "CONFIG", "SET", "maxmemory", "50mb")
+    # That connection may evict keys too. If one poll saw this and the repair, they might have been evicted afterwards.
+    until("a poll of the raised limit", lambda: trial.exporter.scrape().get("redis_sentinel_node_memory_max_bytes") == 50 << 20)
     restore(trial, server, SNAPSHOT)
     trial.expect_end()
 
