@@ -141,12 +141,6 @@ def alerts_in(test):
     return set("|".join(named).split("|")) - {""}
 
 
-def tests_on(alert):
-    """The tests, as text by file, that say something on the alert."""
-    found = {path: [test for test in tests_in(path.read_text())[1] if alert in alerts_in(test)] for path in test_files()}
-    return {path: tests for path, tests in found.items() if tests}
-
-
 def reduced(rules, test):
     """Only the rules that the text of a test names, and the records behind them, but for those that it tells itself as
     series: it saves most of the time."""
