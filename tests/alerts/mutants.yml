@@ -209,10 +209,9 @@
 - {rule: PostgresConnectionsNearLimit, name: a number instead of the metric,
    old: "> on (pg_cluster) group_left ()\n          max by (pg_cluster) (postgres_ha_connections_objective_ratio)",
    new: "> 0.8"}
-- {rule: PostgresPoolNearLimit, name: all the rest as one application, old: '|other', new: ""}
-- {rule: PostgresPoolNearLimit, name: all without a name as one application, old: '|unnamed', new: ""}
-- {rule: PostgresPoolNearLimit, name: sum over observers, old: "max by (pg_cluster, target_site, member, application)",
-   new: "sum by (pg_cluster, target_site, member, application)"}
+- {rule: "postgres:pool_connections", alert: PostgresPoolNearLimit, name: all the rest as one application, old: '|other', new: ""}
+- {rule: "postgres:pool_connections", alert: PostgresPoolNearLimit, name: all without a name as one application, old: '|unnamed', new: ""}
+- {rule: "postgres:pool_connections", alert: PostgresPoolNearLimit, name: sum over observers, old: max by, new: sum by}
 - {rule: PostgresPoolNearLimit, name: boundary, old: "> on", new: ">= on"}
 - {rule: PostgresArchiverFailing, name: standbys too,
    old: "and on (pg_cluster, target_site, member) postgres:member_writable:fresh == 1", new: ""}
@@ -643,18 +642,18 @@
 - {rule: "pihole:failed", alert: PiholesDown, name: a dead upstream does not count,
    old: 'or pihole:state:fresh{state="upstream_dead"} == 1', new: ""}
 - {rule: "pihole:failed", alert: PiholesDown, name: twice if it is down for its upstream, old: 'state="upstream_dead"} == 1', new: "} == 1"}
-- {rule: "pihole:outage", alert: PiholesDown, name: one is enough, old: "(pihole:failed) > 1", new: "(pihole:failed) > 0"}
-- {rule: "pihole:outage", alert: PiholesDown, name: only all of them, old: "count(pihole:failed) > 1 or ", new: ""}
+- {rule: "pihole:outage", alert: PiholesDown, name: one is enough, old: "(pihole:failed)) > 1", new: "(pihole:failed)) > 0"}
+- {rule: "pihole:outage", alert: PiholesDown, name: only all of them, old: "count(group by (pihole) (pihole:failed)) > 1 or ", new: ""}
 - {rule: "pihole:outage", alert: PiholesDown, name: the only one does not matter,
    old: "or count(pihole:failed) == count(pihole:dns_up:fresh) unless max(pihole_configured) > 1", new: ""}
 - {rule: PiholesDown, name: for of one scrape a minute, old: "for: 90s", new: "for: 45s"}
-- {rule: "pihole:outage", alert: PiholesDown, name: more than are there, old: "(pihole:failed) > 1", new: "(pihole:failed) > 2"}
+- {rule: "pihole:outage", alert: PiholesDown, name: more than are there, old: "(pihole:failed)) > 1", new: "(pihole:failed)) > 2"}
 - {rule: "pihole:outage", alert: PiholesDown, name: one of an exporter's two is enough,
    old: "and on (job, instance) pihole_configured == 1", new: ""}
 - {rule: "pihole:outage", alert: PiholesDown, name: although the shared address resolves,
    old: "unless on (job, instance) pihole_route_dns_up == 1", new: ""}
 - {rule: PiholeDown, name: also with a dead upstream, old: 'unless on (pihole, fingerprint) pihole:state:fresh{state="upstream_dead"} == 1', new: ""}
-- {rule: PiholeDown, name: the states that it is not in, old: "'} == 1\"", new: "'} == 0\""}
+- {rule: PiholeDown, name: the states that it is not in, old: "'} == 1)\"", new: "'} == 0)\""}
 - {rule: PiholeUpstreamDead, name: every state, old: '{state="upstream_dead"}', new: ""}
 - {rule: PiholeUpstreamDead, name: for too short, old: "for: 2m", new: "for: 1m"}
 - {rule: "pihole:blocking_off:fresh", alert: PiholeFilteringBroken, name: no freshness guard,
@@ -916,8 +915,9 @@
 - {rule: "site:single_failures:ratio", alert: SiteRequestsFail, name: any failure, old: "> scalar(site:failure_ratio)", new: "> 0"}
 - {rule: "site:single_failures:ratio", alert: SiteRequestsFail, name: rare errors keep it open, old: "> scalar(site:failure_ratio) / 2", new: "> 0"}
 - {rule: "site:single_failures:ratio", alert: SiteRequestsFail, name: a repair does not end it, old: "< scalar(site:repair_seconds)", new: "< 1e9"}
-- {rule: SiteSlow, name: one observer is enough, old: min by, new: max by}
-- {rule: SiteSlow, name: an exporter for which the check fails contradicts, old: "site:check_results == 1", new: "site:check_results"}
+- {rule: "site:slow_response_seconds", alert: SiteSlow, name: one observer is enough, old: min by, new: max by}
+- {rule: "site:slow_response_seconds", alert: SiteSlow, name: an exporter for which the check fails contradicts,
+   old: "site:check_results == 1", new: "site:check_results"}
 - {rule: SiteSlow, name: for too short, old: "for: 5m", new: "for: 4m"}
 - {rule: SiteVpnUnwatched, name: for too short, old: "for: 5m", new: "for: 4m"}
 - {rule: SiteProviderCheckMisleads, name: whatever users see,
