@@ -258,7 +258,7 @@ tests:
         exp_samples: [{labels: '{scope="b"}', value: 1}]
 
   - name: "PostgresRtoMissed: an exporter that was blind shortens no outage. It saw the end only (a), was restarted (b), saw
-      nothing (c), or returns while the outage lasts (d)"
+      nothing (c), returns while the outage lasts (d), or started as it ended (e)"
     interval: 1m
     input_series:
       - {series: 'ha_rto_objective_seconds{service="postgres",scope="db",env="a",instance="x"}', values: 300x10}
@@ -285,15 +285,24 @@ tests:
       - {series: 'ha_look_interval_seconds{service="postgres",scope="db",env="c",instance="y"}', values: 1x10}
       - {series: 'ha_service_up{service="postgres",scope="db",env="c",instance="y"}', values: 1 stale _x4 1x4}
       - {series: 'sentinel_exporter_start_time_seconds{env="c",instance="y"}', values: -9000x10}
+      - {series: 'sentinel_exporter_time_seconds{env="c",instance="y"}', values: 0+60x10}
       - {series: 'ha_service_up{service="postgres",scope="db",env="d",instance="x"}', values: 0x10}
       - {series: 'ha_open_outage_seconds{service="postgres",scope="db",env="d",instance="x"}', values: 0+60x10}
       - {series: 'ha_service_up{service="postgres",scope="db",env="d",instance="y"}', values: _x4 0x6}
       - {series: 'ha_open_outage_seconds{service="postgres",scope="db",env="d",instance="y"}', values: _x4 0+60x6}
+      - {series: 'ha_rto_objective_seconds{service="postgres",scope="db",env="e",instance="x"}', values: 300x10}
+      - {series: 'ha_last_outage_low_seconds{service="postgres",scope="db",env="e",instance="x"}', values: _x6 328x4}
+      - {series: 'ha_last_outage_high_seconds{service="postgres",scope="db",env="e",instance="x"}', values: _x6 340x4}
+      - {series: 'ha_last_outage_end_timestamp_seconds{service="postgres",scope="db",env="e",instance="x"}', values: _x6 335x4}
+      - {series: 'ha_look_interval_seconds{service="postgres",scope="db",env="e",instance="y"}', values: _x6 1x4}
+      - {series: 'ha_service_up{service="postgres",scope="db",env="e",instance="y"}', values: _x6 1x4}
+      - {series: 'sentinel_exporter_start_time_seconds{env="e",instance="y"}', values: _x6 334x4}
+      - {series: 'sentinel_exporter_time_seconds{env="e",instance="y"}', values: _x6 360+60x4}
     promql_expr_test:
       - eval_time: 7m
         expr: 'group by (env) (ALERTS{alertname="PostgresRtoMissed",alertstate="firing"})'
         exp_samples: [{labels: '{env="a"}', value: 1}, {labels: '{env="b"}', value: 1},
-                      {labels: '{env="c"}', value: 1}, {labels: '{env="d"}', value: 1}]
+                      {labels: '{env="c"}', value: 1}, {labels: '{env="d"}', value: 1}, {labels: '{env="e"}', value: 1}]
 
   - name: "PostgresRtoMissed: an outage stays acceptable after its witness restarts (a) or is removed (b). The alert fires
       for a later long outage (c), and if the second exporter is merely scraped later (d)"
