@@ -70,11 +70,14 @@ def text_of_rules(path, on_each_site):
     return rule_file("", groups_of(file, SOURCES[file], settings_for(on_each_site)))
 
 
-def passes(test, rule_files):
+def run_promtool(test, rule_files):
     with tempfile.TemporaryDirectory() as name:
         for file, text in (rule_files | {"test.yml": test}).items():
             pathlib.Path(name, file).write_text(text)
-        return subprocess.run(["promtool", "test", "rules", f"{name}/test.yml"], capture_output=True, env=FAST_GO).returncode == 0
+        run = subprocess.run(["promtool", "test", "rules", f"{name}/test.yml"], capture_output=True, text=True, env=FAST_GO)
+    if run.returncode != 1:  # A crash must not count as a failed test.
+        run.check_returncode()
+    return run
 
 
 class Test:
@@ -150,7 +153,7 @@ class Test:
             return json.dumps({"groups": [{"name": "needed", "rules": rules}]})
 
         test = self.file_for_promtool(other_pace)
-        return not test or passes(test, {f"{number}.rules": text_of(file) for number, file in enumerate(self.files)})
+        return not test or run_promtool(test, {f"{number}.rules": text_of(file) for number, file in enumerate(self.files)}).returncode == 0
 
 
 @functools.cache
