@@ -70,14 +70,17 @@ def text_of_rules(path, on_each_site):
     return rule_file("", groups_of(file, SOURCES[file], settings_for(on_each_site)))
 
 
-def run_promtool(test, rule_files):
+def passes(test, rule_files):
+    """Neither a crash nor an invalid rule counts as a failed test. The latter raises ValueError."""
     with tempfile.TemporaryDirectory() as name:
         for file, text in (rule_files | {"test.yml": test}).items():
             pathlib.Path(name, file).write_text(text)
         run = subprocess.run(["promtool", "test", "rules", f"{name}/test.yml"], capture_output=True, text=True, env=FAST_GO)
-    if run.returncode != 1:  # A crash must not count as a failed test.
+    if run.returncode != 1:
         run.check_returncode()
-    return run
+    if invalid := re.search(r"\.rules: (.*)", run.stdout + run.stderr):
+        raise ValueError(invalid[1])
+    return run.returncode == 0
 
 
 class Test:
@@ -153,7 +156,7 @@ class Test:
             return json.dumps({"groups": [{"name": "needed", "rules": rules}]})
 
         test = self.file_for_promtool(other_pace)
-        return not test or run_promtool(test, {f"{number}.rules": text_of(file) for number, file in enumerate(self.files)}).returncode == 0
+        return not test or passes(test, {f"{number}.rules": text_of(file) for number, file in enumerate(self.files)})
 
 
 @functools.cache
