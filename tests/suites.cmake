@@ -3,6 +3,7 @@ set(tests ${CMAKE_CURRENT_SOURCE_DIR})
 # Tests that compute give way to the labs beside them. Those of the basic set do not, because they would starve on a busy machine.
 set(idle ${tests}/tools/idle)
 file(GLOB golden RELATIVE ${PROJECT_SOURCE_DIR} exporters/*/golden.prom)
+file(GLOB_RECURSE rule_files ${PROJECT_SOURCE_DIR}/alerts/*.yml)
 # A lab takes so many of ctest's slots. The usual runs have about four slots for each core, and those of the sanitizers have one.
 set(lab_slots 3)
 if(SANITIZE)
@@ -101,7 +102,19 @@ checks(incidents_returns ${notifications} tests/alerts COMMAND ${idle} ${tests}/
 checks(incidents_many_checks ${notifications} tests/alerts COMMAND ${idle} ${tests}/alerts/incidents/many_checks)
 checks(scrape_phases ${notifications} tests/alerts tests/alerts/scrape-phases COMMAND ${idle} ${tests}/alerts/scrape-phases/run)
 checks(scrape_phases_judge tests/alerts/incidents tests/alerts/scrape-phases COMMAND ${idle} ${tests}/alerts/scrape-phases/run_test)
-checks(alerts alerts packaging/examples tests/alerts ${golden} COMMAND ${idle} ${tests}/alerts/run)
+set(of_rules alerts packaging/examples tests/alerts ${golden})
+checks(alerts_pairs ${of_rules} COMMAND ${idle} ${tests}/alerts/holds/pairs)
+checks(alerts_pruning ${of_rules} COMMAND ${idle} ${tests}/alerts/pruning_test)
+checks(alerts_one_event ${of_rules} COMMAND ${idle} ${tests}/alerts/holds/one_event)
+checks(alerts_generator ${of_rules} COMMAND ${idle} ${tests}/alerts/generator_test)
+checks(alerts_wiring ${of_rules} COMMAND ${idle} ${tests}/alerts/wiring_test)
+checks(alerts_portability ${of_rules} COMMAND ${idle} ${tests}/alerts/portability)
+checks(alerts_schedule ${of_rules} COMMAND ${idle} ${tests}/alerts/schedule_test)
+checks(alerts_inhibitions ${of_rules} COMMAND ${idle} ${tests}/alerts/inhibitions_test)
+checks(alerts_ruler_labels ${of_rules} COMMAND ${idle} ${tests}/alerts/ruler_labels_test)
+checks(alerts_changed ${of_rules} COMMAND ${idle} ${tests}/alerts/test_rules --changed)
+checks(alerts_changed_mistakes ${of_rules} COMMAND ${idle} ${tests}/alerts/mutants --changed)
+checks(alerts_syntax basic COMMAND promtool check rules ${rule_files})
 checks(alerts_and_metrics basic COMMAND ${tests}/alerts/check)
 checks(alerts_and_causes basic COMMAND ${tests}/alerts/causes_test)
 checks(alerts_and_healthy_cases basic COMMAND ${tests}/alerts/healthy_cases_test)
@@ -150,7 +163,8 @@ checks(runbook_logins servers alerts/runbooks/procedures tests/packaging/docs CO
 
 checks(lint_all release COMMAND ${idle} ${tests}/lint --all)
 checks(alerts_oldest_python release COMMAND ${tests}/alerts/oldest_python_test)
-checks(alerts_all all_rules COMMAND ${idle} ${tests}/alerts/run --release)
+checks(alerts_all all_rules COMMAND ${idle} ${tests}/alerts/test_rules --all)
+checks(alerts_check_mistakes all_rules COMMAND ${idle} ${tests}/alerts/check_test)
 checks(alerts_mistakes all_rules COMMAND ${idle} ${tests}/alerts/mutants --mistakes)
 checks(alerts_clauses all_rules COMMAND ${idle} ${tests}/alerts/mutants --clauses)
 checks(alerts_holds all_rules COMMAND ${idle} ${tests}/alerts/holds/one_event --deleting)
@@ -165,7 +179,7 @@ checks(month_delayed all_rules COMMAND ${idle} ${tests}/alerts/month/rules --del
 checks(month_mistakes all_rules COMMAND ${idle} ${tests}/alerts/month/rules --mistakes)
 
 # They read the programs' catalogues of causes.
-set_property(TEST alerts alerts_all alerts_and_metrics alerts_and_causes PROPERTY ENVIRONMENT BUILD_DIR=${PROJECT_BINARY_DIR})
+set_property(TEST alerts_and_metrics alerts_and_causes alerts_check_mistakes PROPERTY ENVIRONMENT BUILD_DIR=${PROJECT_BINARY_DIR})
 
 # What has a subject of its own.
 checks(dashboards dashboards tests/dashboards ${golden} COMMAND ${tests}/dashboards/run)
@@ -273,7 +287,8 @@ checks(compose_example programs COMMAND ${tests}/packaging/compose/reference-des
 
 # The release gate leaves these out, because lint_all, alerts_all, alerts_mistakes, alerts_clauses, incidents_everywhere,
 # incidents_restarts and dashboards_all_versions contain them.
-set_property(TEST lint alerts alerts_behaviour incidents_installed incidents_returns dashboards dashboards_queries APPEND PROPERTY LABELS subset)
+set_property(TEST lint alerts_behaviour alerts_changed alerts_changed_mistakes incidents_installed incidents_returns
+  dashboards dashboards_queries APPEND PROPERTY LABELS subset)
 
 add_executable(core_bench bench/core_bench.cc)
 target_link_libraries(core_bench PRIVATE flags common prometheus-cpp::core)
