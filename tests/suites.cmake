@@ -90,20 +90,25 @@ checks(site-probe_failover ${lab} exporters/site-probe tests/scenarios/outages
 checks(alerts_behaviour basic COMMAND ${tests}/alerts/test_rules PROPERTIES COST 2000)
 checks(dashboards_queries basic COMMAND ${tests}/dashboards/run --queries PROPERTIES COST 2000)
 
+# The long tests of the rules read no manual and no runbook, and share only rules.py with the other tests.
+file(GLOB rules RELATIVE ${PROJECT_SOURCE_DIR} ${PROJECT_SOURCE_DIR}/alerts/* ${PROJECT_SOURCE_DIR}/alerts/src/*)
+list(FILTER rules EXCLUDE REGEX "\\.md$|/runbooks$|/src$")
+list(APPEND rules tests/alerts/rules.py)
+
 # Recorded incidents run five times as fast, so they have the machine for themselves.
-set(notifications alerts packaging/examples/alertmanager.yml tests/alerts/incidents)
+set(notifications ${rules} packaging/examples/alertmanager.yml tests/alerts/incidents)
 checks(incidents ${notifications} COMMAND ${tests}/alerts/incidents/run --single)
 checks(incidents_sequences ${notifications} COMMAND ${tests}/alerts/incidents/run --sequences)
 set_tests_properties(incidents incidents_sequences PROPERTIES RUN_SERIAL ON)
 checks(messages ${notifications} COMMAND ${tests}/alerts/incidents/messages)
-checks(incidents_installed ${notifications} tests/alerts
+checks(incidents_installed ${notifications}
   COMMAND ${idle} ${tests}/alerts/incidents/evaluate --quick --installation service-monitor --installation twin)
-checks(incidents_returns ${notifications} tests/alerts COMMAND ${idle} ${tests}/alerts/incidents/returns)
-checks(incidents_many_checks ${notifications} tests/alerts COMMAND ${idle} ${tests}/alerts/incidents/many_checks)
-checks(scrape_phases ${notifications} tests/alerts tests/alerts/scrape-phases COMMAND ${idle} ${tests}/alerts/scrape-phases/run)
+checks(incidents_returns ${notifications} COMMAND ${idle} ${tests}/alerts/incidents/returns)
+checks(incidents_many_checks ${notifications} COMMAND ${idle} ${tests}/alerts/incidents/many_checks)
+checks(scrape_phases ${notifications} tests/alerts/scrape-phases COMMAND ${idle} ${tests}/alerts/scrape-phases/run)
 checks(scrape_phases_judge tests/alerts/incidents tests/alerts/scrape-phases COMMAND ${idle} ${tests}/alerts/scrape-phases/run_test)
+checks(alerts_pairs ${rules} tests/alerts/holds COMMAND ${idle} ${tests}/alerts/holds/pairs)
 set(of_rules alerts packaging/examples tests/alerts ${golden})
-checks(alerts_pairs ${of_rules} COMMAND ${idle} ${tests}/alerts/holds/pairs)
 checks(alerts_pruning ${of_rules} COMMAND ${idle} ${tests}/alerts/pruning_test)
 checks(alerts_one_event ${of_rules} COMMAND ${idle} ${tests}/alerts/holds/one_event)
 checks(alerts_generator ${of_rules} COMMAND ${idle} ${tests}/alerts/generator_test)
@@ -120,7 +125,7 @@ checks(alerts_and_causes basic COMMAND ${tests}/alerts/causes_test)
 checks(alerts_and_healthy_cases basic COMMAND ${tests}/alerts/healthy_cases_test)
 checks(alerts_size basic COMMAND ${tests}/alerts/size_test)
 checks(alerts_and_target_labels programs COMMAND ${tests}/alerts/target_labels_test ${PROJECT_BINARY_DIR})
-checks(month_rules alerts tests/alerts tests/alerts/month COMMAND ${idle} ${tests}/alerts/month/rules)
+checks(month_rules ${rules} tests/alerts/month COMMAND ${idle} ${tests}/alerts/month/rules)
 checks(sentinelctl_commands programs COMMAND ${tests}/exporters/sentinelctl/commands_test ${PROJECT_BINARY_DIR})
 checks(coverage_gaps programs COMMAND ${tests}/common/coverage_test ${PROJECT_BINARY_DIR})
 checks(coverage_gaps_servers servers tests/common/coverage_test exporters/postgres-ha/coverage.cc
@@ -135,7 +140,7 @@ checks(secrets_in_outputs ${lab} exporters packaging/sentinel-backup-run tests/c
 checks(given_ca ${lab} ${drop_ins} exporters/backup-status exporters/sentinelctl tests/common/given_ca_test
   COMMAND ${tests}/common/given_ca_test ${PROJECT_BINARY_DIR} PROPERTIES COST 100 PROCESSORS ${lab_slots})
 checks(month_reports exporters/sentinelctl tests/alerts/month COMMAND ${tests}/alerts/month/reports ${PROJECT_BINARY_DIR})
-checks(month_totals alerts exporters/sentinelctl tests/alerts/month COMMAND ${idle} ${tests}/alerts/month/totals ${PROJECT_BINARY_DIR})
+checks(month_totals ${rules} exporters/sentinelctl tests/alerts/month COMMAND ${idle} ${tests}/alerts/month/totals ${PROJECT_BINARY_DIR})
 checks(lint always COMMAND ${idle} ${tests}/lint)
 checks(odr always COMMAND ${tests}/tools/check-odr ${PROJECT_BINARY_DIR})
 checks(released_interfaces programs COMMAND ${tests}/compatibility/interfaces/check ${PROJECT_BINARY_DIR})
