@@ -81,6 +81,10 @@ spec:
             - {{ $name }}-exporter
             - --config.file=/etc/sentinel/{{ $name }}.yml
             - --state.dir=/var/lib/sentinel
+            {{- /* `env` and `args` may make the exporter a drop-in, which would keep this port on loopback. */}}
+            {{- if not (regexMatch (printf ":%v(,|$)" .port) (join "," .args)) }}
+            - --web.listen-address=:{{ .port }}
+            {{- end }}
             {{- with .args }}{{ toYaml . | nindent 12 }}{{ end }}
           env:
             - {name: PEER_URLS, value: {{ join "," $peers | quote }}}
