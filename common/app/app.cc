@@ -14,6 +14,7 @@
 #include "common/app/drop_in.h"
 #include "common/app/flags.h"
 #include "common/app/installation.h"
+#include "common/app/listen_addresses.h"
 #include "common/app/listening.h"
 #include "common/app/running.h"
 #include "common/app/self.h"

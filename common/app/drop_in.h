@@ -1,5 +1,4 @@
 #pragma once
-#include <optional>
 #include <string>
 #include <vector>
 
@@ -40,25 +39,3 @@ std::string_view UsualVariable(const UsualExporter& usual, UsualSetting::Use use
 
 // Returns the value of that variable, or "".
 std::string UsualValue(const UsualExporter& usual, UsualSetting::Use use);
-
-// Which series the path of the metrics has.
-enum class ServedSeries { kOwn, kUsual, kBoth };
-
-struct WebListener {
-  std::string addresses;  // Separated by commas.
-  ServedSeries series = ServedSeries::kOwn;
-  bool is_required = true;  // The exporter starts without the others, as long as it can listen somewhere.
-  bool operator==(const WebListener&) const = default;
-};
-
-// Whether one of the addresses, which are separated by commas, has that port.
-bool HasPort(const std::string& addresses, int port);
-
-// Fails if the usual exporter's variables choose an invalid address to listen on.
-absl::Status CheckUsualHost(const UsualExporter& usual);
-
-// Gives each address that is only a port the host that the usual exporter's variables choose.
-std::string WithUsualHost(const UsualExporter& usual, const std::string& addresses);
-
-// Returns where a drop-in listens. `given` is the value of --web.listen-address, if the flag is there.
-std::vector<WebListener> DropInListeners(const Exporter& exporter, const std::optional<std::string>& given);

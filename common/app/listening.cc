@@ -1,6 +1,7 @@
 #include "common/app/listening.h"
 
 #include "common/app/drop_in.h"
+#include "common/app/listen_addresses.h"
 #include "common/app/self.h"
 #include "common/log.h"
 

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "common/app/app.h"
-#include "common/app/drop_in.h"
+#include "common/app/listen_addresses.h"
 #include "common/app/peers.h"
 #include "common/pages/report_page.h"
 #include "common/guarded.h"

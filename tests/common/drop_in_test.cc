@@ -5,6 +5,7 @@
 #include <cstdlib>
 #include <map>
 
+#include "common/app/listen_addresses.h"
 #include "common/scrape/probe_page.h"
 #include "tests/support/files.h"
 
