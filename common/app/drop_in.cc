@@ -10,6 +10,7 @@
 #include "common/system/state_files.h"
 #include "common/text/redact.h"
 #include "common/text/strings.h"
+#include "common/text/typed_value.h"
 
 namespace {
 
@@ -27,6 +28,14 @@ const UsualSetting* FirstSetting(const UsualExporter& usual, Predicate predicate
 std::string IgnoredText(const UsualExporter& usual, const std::string& name, const UsualSetting& setting) {
   const std::string text = name + " of " + std::string(usual.name) + " is ignored";
   return setting.text.empty() ? text : text + ": " + std::string(setting.text);
+}
+
+// What is switched off needs no equivalent. A pattern may cover switches, but for another setting "0" or "f" is a
+// value.
+bool IsSwitchedOff(const UsualSetting& setting, std::string_view text) {
+  const std::string value = AsciiLower(BareValue(text));
+  const bool may_be_switch = setting.is_switch || setting.variable.ends_with('*') || setting.flag.ends_with('*');
+  return value == "false" || (may_be_switch && (value == "f" || value == "0"));
 }
 
 // One word of a command line, such as --no-collector.locks or -port=9617.
@@ -128,9 +137,8 @@ absl::StatusOr<SplitArguments> TakeUsualFlags(const Exporter& exporter, const st
     if (has_next && (!flag.value || (is_ignored && arguments[i] == flag.name))) flag.value = arguments[++i];
     split.usual_flags.push_back(flag.name);
     if (is_ignored) {
-      // What is switched off needs no equivalent.
-      const UsualSetting setting = flag.value == "false" ? UsualSetting{UsualSetting::kIgnored} : *flag.setting;
-      split.flag_warnings.push_back(IgnoredText(*exporter.replaces, flag.name, setting));
+      if (!IsSwitchedOff(*flag.setting, flag.value.value_or("")))
+        split.flag_warnings.push_back(IgnoredText(*exporter.replaces, flag.name, *flag.setting));
       continue;
     }
     const std::string variable(flag.setting->variable);
@@ -183,6 +191,7 @@ std::vector<std::string> IgnoredVariables(const Exporter& exporter, const std::s
   std::vector<std::string> sentences;
   for (const std::string& name : SetVariables()) {
     const UsualSetting* setting = FirstSetting(usual, [&](auto& s) { return MatchesSetting(s.variable, name); });
+    if (setting != nullptr && IsSwitchedOff(*setting, VariableText(name))) continue;
     if (!is_drop_in) {
       if (setting != nullptr) sentences.push_back(WhyNotADropIn(exporter, name, *setting, config_file));
     } else if (setting != nullptr) {

@@ -12,7 +12,7 @@
 struct SplitArguments {
   std::vector<std::string> own;            // The command line without the flags of the usual exporter.
   std::vector<std::string> usual_flags;    // Those flags, without their values.
-  std::vector<std::string> flag_warnings;  // One for each that is ignored, or has a secret.
+  std::vector<std::string> flag_warnings;  // One for each that has a secret, or is ignored and not switched off.
 };
 
 // Takes the usual exporter's flags out of a command line, and sets the variables of those that are obeyed. Fails if one
@@ -30,7 +30,7 @@ bool IsDropIn(const Exporter& exporter, const std::string& config_file, bool has
 // exporter's. We would refuse such a file.
 void IgnoreUsualConfigFile(const Exporter& exporter, std::vector<Flag>& flags, SplitArguments& arguments);
 
-// Returns a sentence for each variable that is set, but has no effect.
+// Returns a sentence for each variable that is set and not switched off, but has no effect.
 std::vector<std::string> IgnoredVariables(const Exporter& exporter, const std::string& config_file,
                                           bool has_usual_flags = false);
 

@@ -77,9 +77,29 @@ TEST_F(DropIn, IgnoredFlagsAreNamedWithoutTheirValues) {
       exporter_, {"x", "--keys", "a", "--collector.a", "--no-collector.b", "--collector.a.limit", "5", "--unknown"});
   ASSERT_TRUE(split.ok()) << split.status();
   EXPECT_THAT(split->own, ElementsAre("x", "--unknown"));
-  EXPECT_THAT(split->flag_warnings,
-              ElementsAre("--keys of x_exporter is ignored: use `keys`", HasSubstr("--collector.a "),
-                          HasSubstr("--no-collector.b "), HasSubstr("--collector.a.limit ")));
+  EXPECT_THAT(split->flag_warnings, ElementsAre("--keys of x_exporter is ignored: use `keys`",
+                                                HasSubstr("--collector.a "), HasSubstr("--collector.a.limit ")));
+}
+
+TEST_F(DropIn, ASwitchThatIsOffCausesNoWarning) {
+  exporter_.replaces->settings.push_back({UsualSetting::kIgnored, "X_*"});
+  for (const std::string off : {"false", "False", "FALSE", "f", "F", "0", "'false'"}) {
+    const auto split = TakeUsualFlags(exporter_, {"x", "--collector.a=" + off, "--no-collector.b"});
+    ASSERT_TRUE(split.ok()) << split.status();
+    EXPECT_THAT(split->flag_warnings, IsEmpty()) << off;
+    Set({{"X_ADDR", "db"}, {"X_MORE_A", off}, {"X_ANY", off}});
+    EXPECT_THAT(IgnoredVariables(exporter_, ""), IsEmpty()) << off;
+    Set({{"X_TLS", off}, {"X_MORE_A", off}, {"X_ANY", off}});
+    EXPECT_THAT(IgnoredVariables(exporter_, ""), IsEmpty()) << off << " without a server";
+  }
+}
+
+TEST_F(DropIn, AValueThatResemblesOffIsStillNamed) {
+  for (const std::string value : {"0", "f"}) {
+    EXPECT_THAT(TakeUsualFlags(exporter_, {"x", "--keys=" + value})->flag_warnings, ElementsAre(HasSubstr("--keys")));
+    Set({{"X_ADDR", "db"}, {"X_KEYS", value}});
+    EXPECT_THAT(IgnoredVariables(exporter_, ""), ElementsAre(HasSubstr("X_KEYS")));
+  }
 }
 
 TEST_F(DropIn, ASecretOnTheCommandLineIsObeyedWithAWarning) {
