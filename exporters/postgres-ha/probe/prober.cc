@@ -14,6 +14,7 @@
 #include "exporters/postgres-ha/groups.h"
 #include "exporters/postgres-ha/probe/custom_queries.h"
 #include "exporters/postgres-ha/probe/database_sizes.h"
+#include "exporters/postgres-ha/probe/short_logins.h"
 #include "exporters/postgres-ha/probe/standard_series.h"
 #include "exporters/postgres-ha/probe/table_statistics.h"
 
@@ -39,8 +40,6 @@ constexpr Duration kLongestProbeThroughProxy = kLongestProxiedSession * 2 / 3;  
 constexpr Duration kTablesBudget = std::chrono::seconds(2);  // No further database is begun after this.
 // The server keeps a few kilobytes for each table and index that a session has measured.
 constexpr std::size_t kMostTablesOfKeptSession = 1000;
-constexpr Duration kLongestVisitLogin = std::chrono::seconds(4);
-constexpr std::size_t kMostAbandonedLogins = 2;  // One locked database must not cost the others their series.
 
 // A database in SQL_ASCII refuses to send names that are not UTF-8, unless the client's encoding is SQL_ASCII, too.
 constexpr Statement kProbeSetup = {
@@ -107,7 +106,7 @@ Rows WithoutDatabases(Rows list, const std::vector<std::string>& names) {
 // up.
 //
 // The server's statistics take one round trip. A second one follows when database sizes are due. What only another
-// database shows is read in a visit: a short login, because a lasting session there would make a restore fail.
+// database shows is read through a short login.
 class PostgresProber : public Prober {
  public:
   PostgresProber(std::shared_ptr<DataSetBoard> board, MemberId member, ConnectionOptions options,
@@ -151,16 +150,12 @@ class PostgresProber : public Prober {
   absl::StatusOr<Results> QueryPolledServer(const Polled& polled, const Deadline& deadline);
   absl::StatusOr<Results> QueryDirectly(const Polled& polled, const Deadline& deadline);
   bool MayBeUpDespite(const absl::Status& failure) const;
-  absl::StatusOr<Connection*> Visit(const std::string& database, const Deadline& deadline);
-  absl::StatusOr<Connection*> SessionIn(const std::string& database, const Deadline& deadline);
-  void EndVisit(const Deadline& deadline);
   absl::Status QueryDatabase(Results& results, const Deadline& deadline);
   absl::Status MeasureSizes(const Results& results, const Deadline& deadline);
   bool NeedsCount(const std::string& database) const;
   void ReadTablesOf(const TableStatistics::Reading& reading, Instant begin, const Deadline& deadline);
   absl::Status AddTables(const Results& results, const Deadline& deadline, ProbePage& out);
   absl::StatusOr<Collectors> AddResults(Results& results, const Deadline& deadline, ProbePage& out);
-  absl::StatusOr<Connection*> OpenShortLogin(const std::string& database, const Deadline& deadline);
   absl::Status AddCustomSeries(const Results& results, const Deadline& deadline, ProbePage& out);
 
   const std::shared_ptr<DataSetBoard> board_;
@@ -173,13 +168,10 @@ class PostgresProber : public Prober {
   CustomQueries custom_;
   std::unique_ptr<Connection> connection_;  // Between requests it is in `parked_`.
   ParkedConnection parked_;
-  std::map<std::string, Connection> visits_;  // By database. Between requests it has only abandoned logins.
-  Connection* visit_ = nullptr;               // The one that is under way.
-  bool is_in_the_way_ = false;                // `connection_` is in the application's database, and must not stay.
-  bool lacks_slot_for_visit_ = false;         // A direct probe then reads everything through one short login.
-  bool may_list_wal_ = false;                 // As of the last request.
-  bool has_failing_query_ = false;            // Likewise.
-  double start_unix_seconds_ = 0;             // Identifies the server that `sizes_` and `tables_` describe.
+  ShortLogins logins_;
+  bool may_list_wal_ = false;       // As of the last request.
+  bool has_failing_query_ = false;  // Likewise.
+  double start_unix_seconds_ = 0;   // Identifies the server that `sizes_` and `tables_` describe.
   DatabaseSizes sizes_;
   double polled_start_unix_seconds_ = 0;  // As of the last direct request.
   double requests_ = 0;
@@ -194,7 +186,8 @@ PostgresProber::PostgresProber(std::shared_ptr<DataSetBoard> board, MemberId mem
       probe_(std::move(probe)),
       table_databases_(std::move(table_databases)),
       tables_(table_databases_),
-      custom_(probe_.queries, address_) {}
+      custom_(probe_.queries, address_),
+      logins_(options_, probe_.direct, [this] { return MayLogIn(); }) {}
 
 bool PostgresProber::Serves(std::string_view collector) const {
   const bool is_wanted = std::ranges::count(kOptionalCollectors, collector) == 0 ||
@@ -332,41 +325,6 @@ bool PostgresProber::MayBeUpDespite(const absl::Status& failure) const {
   return !probe_.direct || absl::IsResourceExhausted(failure) || MayAffectOnlyThisSession(connection_->answer());
 }
 
-// Continues the visit to this database, or ends the one to another database. The caller logs in.
-absl::StatusOr<Connection*> PostgresProber::Visit(const std::string& database, const Deadline& deadline) {
-  if (visit_ != nullptr && visit_->database() == database) return visit_;
-  EndVisit(deadline);
-  // The pool may have no second session.
-  if (connection_->shares_session()) connection_->EndLogin(is_in_the_way_, deadline);
-  std::erase_if(visits_, [](auto& item) { return !item.second.HasAbandonedLogin(); });
-  if (visits_.contains(database) || visits_.size() >= kMostAbandonedLogins)
-    return absl::DeadlineExceededError(address_ + ": an earlier login still waits at the server");
-  if (auto allowed = MayLogIn(); !allowed.ok()) return allowed;
-  ConnectionOptions login = options_;
-  login.database = database;
-  login.may_fall_back = false;
-  login.session_settings = !connection_->shares_session();  // PgBouncer would log a refused connection each time.
-  visit_ = &visits_.try_emplace(database, std::move(login)).first->second;
-  const bool is_barred = connection_->uses_fallback() && !connection_->stands_in();
-  if (!is_barred) visit_->Imitate(*connection_);  // The name may have several addresses.
-  visit_->NoteStall(LoginStall::kAtServer);
-  return visit_;
-}
-
-// The database of the statistics' session needs no further login, which would cost the server more than the queries do.
-absl::StatusOr<Connection*> PostgresProber::SessionIn(const std::string& database, const Deadline& deadline) {
-  if (database != connection_->database()) return Visit(database, deadline);
-  EndVisit(deadline);
-  return connection_.get();
-}
-
-// A pooler may have lent its session in the configured database from the application.
-void PostgresProber::EndVisit(const Deadline& deadline) {
-  if (visit_ == nullptr) return;
-  if (visit_->database() == options_.database) visit_->EndLogin(/*spares_database=*/true, deadline);
-  std::exchange(visit_, nullptr)->CloseAtServer();
-}
-
 // Adds what only the configured database shows. For a direct probe, it fails if that database is gone or closed.
 absl::Status PostgresProber::QueryDatabase(Results& results, const Deadline& deadline) {
   std::vector<const StatisticsQuery*> queries = ServedQueries(results.version);
@@ -378,13 +336,10 @@ absl::Status PostgresProber::QueryDatabase(Results& results, const Deadline& dea
   for (std::size_t i = 0; i < queries.size(); ++i) groups.push_back({{queries[i]->statement.name, texts[i].c_str()}});
   if (groups.empty()) groups.push_back({{"probe_login", "select"}});  // A pooler admits a login by itself.
 
-  const auto session = SessionIn(options_.database, deadline);
-  const absl::Status opened = session.ok() ? (*session)->Open(deadline.AtMost(kLongestVisitLogin)) : session.status();
+  const auto session = logins_.SessionIn(options_.database, deadline);
+  const absl::Status opened = session.ok() ? logins_.Open(**session, deadline) : session.status();
   auto answers = opened.ok() ? RunAfter(kDatabaseSetup, **session, groups, deadline) : opened;
-  if (probe_.direct && session.ok()) {
-    if (!MayAffectOnlyThisSession((*session)->answer())) return answers.status();
-    lacks_slot_for_visit_ |= (*session)->answer() == Answer::kLimited;
-  }
+  if (probe_.direct && session.ok() && !MayAffectOnlyThisSession((*session)->answer())) return answers.status();
   for (std::size_t i = 0; i < queries.size(); ++i) {
     absl::StatusOr<Rows> rows = answers.ok() ? std::move(answers->at(i)) : answers.status();
     // The usual alerts on a full server need max_connections.
@@ -416,7 +371,7 @@ bool PostgresProber::NeedsCount(const std::string& database) const {
 }
 
 void PostgresProber::ReadTablesOf(const TableStatistics::Reading& reading, Instant begin, const Deadline& deadline) {
-  const auto session = SessionIn(reading.database, deadline);
+  const auto session = logins_.SessionIn(reading.database, deadline);
   const TableStatistics::Results results =
       session.ok() ? ReadTables(**session, reading, probe_.skipped_collectors, deadline) : session.status();
   tables_.Record(reading, results, begin);
@@ -457,7 +412,7 @@ absl::StatusOr<PostgresProber::Collectors> PostgresProber::AddResults(Results& r
     sizes_ = {};
     tables_.Clear();
     custom_.Expire();
-    visits_.clear();
+    logins_.Forget();
   }
   Collectors collectors;
   if (Serves("database")) collectors["database"] = MeasureSizes(results, deadline);
@@ -478,17 +433,6 @@ absl::StatusOr<PostgresProber::Collectors> PostgresProber::AddResults(Results& r
   return collectors;
 }
 
-// A custom query may leave settings or locks in its session, so it gets none that lasts.
-absl::StatusOr<Connection*> PostgresProber::OpenShortLogin(const std::string& database, const Deadline& deadline) {
-  const bool ends_anyway = is_in_the_way_ || connection_->shares_session() || lacks_slot_for_visit_;
-  const auto session = ends_anyway ? SessionIn(database, deadline) : Visit(database, deadline);
-  if (!session.ok()) return session;
-  const absl::Status opened = (*session)->Open(deadline.AtMost(kLongestVisitLogin));
-  if (opened.ok()) return session;
-  lacks_slot_for_visit_ |= probe_.direct && (*session)->answer() == Answer::kLimited;
-  return opened;
-}
-
 absl::Status PostgresProber::AddCustomSeries(const Results& results, const Deadline& deadline, ProbePage& out) {
   if (probe_.queries.path.empty()) return absl::OkStatus();
   std::vector<CustomQueries::Database> databases;
@@ -503,9 +447,8 @@ absl::Status PostgresProber::AddCustomSeries(const Results& results, const Deadl
   for (const Row& row : WithoutDatabases(results.readable_databases.value_or(Rows()), probe_.skipped_databases).rows)
     if (const std::string name = row.at(0).value_or(""); is_listed(name) || is_listed("*")) add(name, false);
   custom_.Run(
-      databases, [&](const std::string& database) { return OpenShortLogin(database, deadline); }, deadline);
-  EndVisit(deadline);
-  if (is_in_the_way_ || lacks_slot_for_visit_) connection_->EndLogin(is_in_the_way_, deadline);
+      databases, [&](const std::string& database) { return logins_.OpenDisposable(database, deadline); }, deadline);
+  logins_.EndDisposable(deadline);
   status.Update(custom_.AddTo(ServerLabel(), out));
   return status;
 }
@@ -520,10 +463,12 @@ absl::Status PostgresProber::Probe(const Deadline& deadline, ProbePage& out) {
     if (!probe_.direct) connection_->WaitOnlyWhile([this] { return ReadPolls().status.ok(); });
   }
   const Polled polled = ReadPolls();
-  connection_->UseFallback(polled.uses_fallback && !lacks_slot_for_visit_);
+  connection_->UseFallback(polled.uses_fallback && !logins_.lacks_slot());
   const Deadline limit = deadline.AtMost(polled.is_member || probe_.direct ? kLongestProbe : kSilenceUntilDown);
   auto results = probe_.direct ? QueryDirectly(polled, limit) : QueryPolledServer(polled, limit);
-  is_in_the_way_ = connection_->may_use_fallback() && (probe_.direct || (!polled.is_confined && !polled.uses_fallback));
+  const bool is_in_the_way =
+      connection_->may_use_fallback() && (probe_.direct || (!polled.is_confined && !polled.uses_fallback));
+  logins_.Begin(*connection_, is_in_the_way);
   const bool may_be_up = !results.ok() && polled.version != 0 && MayBeUpDespite(results.status());
   const auto collectors = results.ok() ? AddResults(*results, limit, out) : results.status();
   absl::Status error = collectors.status();
@@ -535,15 +480,15 @@ absl::Status PostgresProber::Probe(const Deadline& deadline, ProbePage& out) {
   }
   const absl::Status custom = collectors.ok() ? AddCustomSeries(*results, deadline, out) : absl::OkStatus();
   error.Update(custom);
-  EndVisit(limit);
+  logins_.End(limit);
 
   // The server is also up if it responds to the polls, and only this session is slow, lost or was not admitted.
   const bool polls_succeed = polled.status.ok() && ReadPolls().status.ok();
   out.Set(kPgUp, {}, collectors.ok() || (polls_succeed && may_be_up));
   const bool holds_up_proxy = connection_->is_proxied() && connection_->age() >= kLongestProbeThroughProxy;
   // The polls may need this session's place: under the role's connection limit, or in a pooler's pool.
-  if (!polls_succeed || connection_->shares_session() || is_in_the_way_ || holds_up_proxy)
-    connection_->EndLogin(is_in_the_way_, limit);
+  if (!polls_succeed || connection_->shares_session() || is_in_the_way || holds_up_proxy)
+    connection_->EndLogin(is_in_the_way, limit);
   parked_.Park(std::move(connection_),
                polled.start_unix_seconds != 0 ? polled.start_unix_seconds : start_unix_seconds_);
 
