@@ -59,6 +59,7 @@ HttpResponse UsualResponse(ProbeSet& probes, const std::vector<std::string>& tar
   for (const std::string& target : targets) {
     const auto page = probes.Probe(target, deadline);
     if (!page.ok()) return ErrorResponse(503, std::string(page.status().message()));
+    if (targets.size() == 1 && own_series.empty()) return PageResponse(*page);
     // A copy shares the page's tables, which may be too large to render at once.
     if (&target == &targets.front())
       *merged = **page;

@@ -33,7 +33,15 @@ void AppendLabels(std::string& series, std::span<const ProbeLabel> labels) {
   for (auto& [name, value] : labels) AppendFurtherLabel(series, name, value);
 }
 
+std::size_t HashOfSeries(std::string_view series) { return std::hash<std::string_view>()(series); }
+
 }  // namespace
+
+absl::Status DoesNotFit(std::string_view part) {
+  return absl::ResourceExhaustedError(std::string(part) + " is left out, because a response has at most " +
+                                      std::to_string(ProbePage::kMaxSamples) + " samples and " +
+                                      std::to_string(ProbePage::kMaxBytes >> 20) + " MiB");
+}
 
 std::string ValidProbeName(std::string_view name) {
   std::string valid(name);
@@ -50,31 +58,50 @@ void ProbeTable::AddRow(std::span<const ProbeLabel> labels, std::vector<double> 
   rows_.emplace(std::move(text), std::move(values));
 }
 
-ProbePage::Family& ProbePage::FamilyOf(const std::string& name, const ProbeMetric& metric) {
-  Family& family = families_[name];
-  if (family.lines.empty()) family.lines = FamilyHead(name, metric);
-  return family;
-}
-
 void ProbePage::AddTable(const std::shared_ptr<const ProbeTable>& table) {
   if (table->rows_.empty()) return;
-  for (std::size_t i = 0; i < table->metrics_.size(); ++i)
-    FamilyOf(ValidProbeName(table->metrics_[i].name), table->metrics_[i]).columns.push_back({table, i});
+  for (std::size_t i = 0; i < table->metrics_.size(); ++i) {
+    const std::string name = ValidProbeName(table->metrics_[i].name);
+    Family& family = families_[name];
+    family.columns.push_back({table, i});
+    if (!family.lines.empty()) continue;
+    family.lines = FamilyHead(name, table->metrics_[i]);
+    bytes_ += family.lines.size();
+  }
 }
 
 void ProbePage::AddSample(const ProbeMetric& metric, std::string_view suffix, std::span<const ProbeLabel> labels,
                           double value) {
-  if (series_.size() >= kMaxSamples)
+  if (series_hashes_.size() >= kMaxSamples || bytes_ >= kMaxBytes)
     truncated_ = true;
   else
     Append(metric, suffix, labels, value);
 }
 
+bool ProbePage::AddWhole(const std::function<void()>& add) {
+  const bool was_truncated = std::exchange(truncated_, false);
+  const std::size_t first = added_.size();
+  ++open_parts_;
+  add();
+  const bool fits = !std::exchange(truncated_, was_truncated);
+  for (; !fits && added_.size() > first; added_.pop_back()) {
+    const AddedSample& sample = added_.back();
+    std::string& lines = sample.family->second.lines;
+    bytes_ -= lines.size() - sample.bytes_before;
+    lines.resize(sample.bytes_before);
+    series_hashes_.erase(sample.series_hash);
+    if (lines.empty()) families_.erase(sample.family);
+  }
+  if (--open_parts_ == 0) added_.clear();
+  return fits;
+}
+
 void ProbePage::Erase(std::string_view name) {
   const auto family = families_.extract(ValidProbeName(name));
   if (!family) return;
+  bytes_ -= family.mapped().lines.size();
   for (const std::string_view line : SplitWords(family.mapped().lines, "\n"))
-    series_.erase(std::string(line.substr(0, line.rfind(' '))));
+    series_hashes_.erase(HashOfSeries(line.substr(0, line.rfind(' '))));
 }
 
 void ProbePage::Set(const ProbeMetric& metric, std::initializer_list<ProbeLabel> labels, double value) {
@@ -90,17 +117,23 @@ void ProbePage::Append(const ProbeMetric& metric, std::string_view suffix, std::
   AppendLabels(series, labels);
   for (auto& [label, text] : common_labels_)
     if (std::ranges::count(labels, label, &ProbeLabel::first) == 0) AppendFurtherLabel(series, label, text);
-  const auto [stored, is_new] = series_.insert(std::move(series));
-  if (!is_new) return;
-  std::string& lines = FamilyOf(name, metric).lines;
-  lines.append(*stored).append(" ");
+  const std::size_t hash = HashOfSeries(series);
+  if (!series_hashes_.insert(hash).second) return;
+  const auto family = families_.try_emplace(name).first;
+  std::string& lines = family->second.lines;
+  const std::size_t bytes_before = lines.size();
+  if (open_parts_ > 0) added_.push_back({family, bytes_before, hash});
+  if (lines.empty()) lines = FamilyHead(name, metric);
+  lines.append(series).append(" ");
   AppendNumber(lines, value);
   lines += '\n';
+  bytes_ += lines.size() - bytes_before;
 }
 
 void ProbePage::Finish(const std::string& comment) {
   if (!comment.empty()) comment_line_ = "# " + comment + "\n";
-  series_ = std::unordered_set<std::string>();
+  series_hashes_ = std::unordered_set<std::size_t>();
+  added_ = std::vector<AddedSample>();
 }
 
 void ProbePage::AddText(std::string_view text) {
@@ -118,8 +151,16 @@ void ProbePage::AddText(std::string_view text) {
 void ProbePage::Write(const std::function<void(std::string_view)>& sink) const {
   constexpr std::size_t kPieceBytes = 128 << 10;
   std::string piece = comment_line_;
+  const auto pass_on_if_full = [&] {
+    if (piece.size() < kPieceBytes) return;
+    sink(piece);
+    piece.clear();
+  };
   for (auto& [name, family] : families_) {
-    piece += family.lines;
+    for (std::size_t at = 0; at < family.lines.size(); at += kPieceBytes) {
+      piece.append(family.lines, at, kPieceBytes);
+      pass_on_if_full();
+    }
     for (auto& [table, index] : family.columns) {
       for (auto& [labels, values] : table->rows_) {
         if (std::isnan(values[index])) continue;
@@ -128,9 +169,7 @@ void ProbePage::Write(const std::function<void(std::string_view)>& sink) const {
         piece += ' ';
         AppendNumber(piece, values[index]);
         piece += '\n';
-        if (piece.size() < kPieceBytes) continue;
-        sink(piece);
-        piece.clear();
+        pass_on_if_full();
       }
     }
   }

@@ -10,6 +10,8 @@
 #include <utility>
 #include <vector>
 
+#include "absl/status/status.h"
+
 enum class ProbeType { kGauge, kCounter, kUntyped, kSummary, kHistogram };
 
 // A metric whose name and type another exporter has defined. Unlike a Metric, it is in no catalogue, so its name may be
@@ -41,6 +43,9 @@ class ProbeTable {
   std::map<std::string, std::vector<double>> rows_;  // By the text of their labels.
 };
 
+// The error of a part for which ProbePage::AddWhole() had no room.
+absl::Status DoesNotFit(std::string_view part);
+
 // The response to /probe. Samples may be added in any order, and all arguments are copied.
 //
 // The page is valid whatever a server reports: characters that a metric name cannot have become '_', label values are
@@ -48,6 +53,7 @@ class ProbeTable {
 class ProbePage {
  public:
   static constexpr std::size_t kMaxSamples = 100'000;
+  static constexpr std::size_t kMaxBytes = 64 << 20;
   static constexpr std::size_t kMaxLabelValueBytes = 1024;
 
   // Gives these labels to all samples that are added later, unless a sample has one of that name. The rows of tables
@@ -68,11 +74,18 @@ class ProbePage {
   void AddPart(const ProbeMetric& metric, std::string_view suffix, std::span<const ProbeLabel> labels, double value) {
     AddSample(metric, suffix, labels, value);
   }
+  // Calls `add`, and keeps the samples that it adds only if all of them fit. Returns whether they did. A part that is
+  // left out does not make the page truncated(), so the caller reports it. `add` must only add samples.
+  bool AddWhole(const std::function<void()>& add);
+  // Adds a sample even to a full page. It is for the few series that report an omission.
+  void AddAlways(const ProbeMetric& metric, std::initializer_list<ProbeLabel> labels, double value) {
+    Append(metric, "", labels, value);
+  }
   // Removes the metric of this name, with its samples.
   void Erase(std::string_view name);
   // Makes this the only sample of its metric, even on a full page. It is for the few that describe the probe itself.
   void Set(const ProbeMetric& metric, std::initializer_list<ProbeLabel> labels, double value);
-  // Shares the table, and renders it only while the page is written. Its samples do not count towards kMaxSamples, so
+  // Shares the table, and renders it only while the page is written. Its samples do not count towards the limits, so
   // the caller must bound them, and must not add a series twice.
   void AddTable(const std::shared_ptr<const ProbeTable>& table);
   // Frees what only adding needs. A `comment` becomes the first line, and must have no line feed.
@@ -85,7 +98,7 @@ class ProbePage {
   std::string Render() const;
   // Passes the same text to `sink`, in pieces.
   void Write(const std::function<void(std::string_view)>& sink) const;
-  // Whether samples were dropped because of kMaxSamples.
+  // Whether samples were dropped because of kMaxSamples or kMaxBytes.
   bool truncated() const { return truncated_; }
 
  private:
@@ -97,13 +110,21 @@ class ProbePage {
     std::string lines;
     std::vector<Column> columns;
   };
-  Family& FamilyOf(const std::string& name, const ProbeMetric& metric);
+  struct AddedSample {
+    std::map<std::string, Family>::iterator family;
+    std::size_t bytes_before;  // Of the family's lines.
+    std::size_t series_hash;
+  };
   void AddSample(const ProbeMetric& metric, std::string_view suffix, std::span<const ProbeLabel> labels, double value);
   void Append(const ProbeMetric& metric, std::string_view suffix, std::span<const ProbeLabel> labels, double value);
 
   std::vector<std::pair<std::string, std::string>> common_labels_;
   std::string comment_line_;
   std::map<std::string, Family> families_;  // By the name of the metric.
-  std::unordered_set<std::string> series_;
+  // The texts would double the memory. Two of a full page's series collide once in billions of pages.
+  std::unordered_set<std::size_t> series_hashes_;
+  std::size_t bytes_ = 0;           // Of all families' lines.
+  std::vector<AddedSample> added_;  // By the calls of AddWhole() that are under way.
+  int open_parts_ = 0;
   bool truncated_ = false;
 };

@@ -14,11 +14,14 @@ class ProbeSet::Runner {
   const MadeFrom& made_from() const { return target_.made_from; }
 
   absl::StatusOr<SharedPage> Run(const Deadline& deadline) {
-    const auto [was_running, finished_before] =
-        progress_.With([](Progress& p) { return std::pair(std::exchange(p.running, true), p.finished); });
+    const auto [was_running, finished_before] = progress_.With([](Progress& p) {
+      if (p.waiting == 0) p.last_page = nullptr;  // Two large pages must not add up.
+      p.waiting += p.running ? 1 : 0;
+      return std::pair(std::exchange(p.running, true), p.finished);
+    });
     if (was_running) return AwaitPageAfter(finished_before, deadline);
     const SharedPage page = ProbeOnce(deadline);
-    progress_.Change([&](Progress& p) { p = {false, p.finished + 1, page}; });
+    progress_.Change([&](Progress& p) { p = {.finished = p.finished + 1, .waiting = p.waiting, .last_page = page}; });
     return page;
   }
 
@@ -26,13 +29,15 @@ class ProbeSet::Runner {
   struct Progress {
     bool running = false;
     std::uint64_t finished = 0;
-    SharedPage last_page;
+    int waiting = 0;  // Requests that will share the page of the running probe.
+    SharedPage last_page = nullptr;
   };
   static constexpr double kLogIntervalSeconds = 60;
 
   absl::StatusOr<SharedPage> AwaitPageAfter(std::uint64_t finished_before, const Deadline& deadline) {
     const auto has_page = [&](const Progress& p) { return p.finished > finished_before; };
     return progress_.Await(deadline.at(), has_page, [&](Progress& p) -> absl::StatusOr<SharedPage> {
+      --p.waiting;
       if (has_page(p)) return p.last_page;
       return absl::DeadlineExceededError("an earlier probe of this target is still running");
     });
@@ -43,9 +48,7 @@ class ProbeSet::Runner {
     absl::Status status;
     const absl::Status bug = Contain("probing", [&] { status = target_.prober->Probe(deadline, page); });
     status.Update(bug);
-    if (page.truncated())
-      status.Update(absl::ResourceExhaustedError("only the first " + std::to_string(ProbePage::kMaxSamples) +
-                                                 " samples are exported"));
+    if (page.truncated()) status.Update(DoesNotFit("the rest"));
     LogChange(status);
     page.Finish(status.ok() ? "" : "error: " + JsonQuote(std::string(status.message())));
     return std::make_shared<const ProbePage>(std::move(page));

@@ -68,6 +68,37 @@ TEST(ProbePage, LimitsSamplesAndLabelValues) {
   EXPECT_TRUE(page.truncated());
 }
 
+TEST(ProbePage, LimitsBytes) {
+  ProbePage page;
+  const std::string padding(1000, 'x');
+  for (int i = 0; i < 70'000; ++i) page.Add(kCommits, {{"db", std::to_string(i) + padding}}, 1);
+  EXPECT_TRUE(page.truncated());
+  EXPECT_NEAR(static_cast<double>(page.Render().size()), ProbePage::kMaxBytes, 1100);
+}
+
+TEST(ProbePage, APartThatDoesNotFitLeavesNoTrace) {
+  constexpr ProbeMetric kAge{"db_age", ProbeType::kGauge, "Age."};
+  ProbePage page;
+  page.Add(kCommits, {{"db", "kept"}}, 1);
+  const std::string before = page.Render();
+  EXPECT_FALSE(page.AddWhole([&] {
+    page.Add(kCommits, {{"db", "kept"}}, 2);
+    EXPECT_TRUE(page.AddWhole([&] { page.Add(kAge, 3); }));
+    for (std::size_t i = 0; i < ProbePage::kMaxSamples; ++i) page.Add(kCommits, {{"db", std::to_string(i)}}, 1);
+  }));
+  EXPECT_EQ(page.Render(), before);
+  EXPECT_FALSE(page.truncated());
+  EXPECT_TRUE(page.AddWhole([&] { page.Add(kAge, 4); }));
+  EXPECT_THAT(page.Render(), testing::HasSubstr("\ndb_age 4\n"));
+}
+
+TEST(ProbePage, AFullPageStillReportsAnOmission) {
+  ProbePage page;
+  for (std::size_t i = 0; i < ProbePage::kMaxSamples; ++i) page.Add(kCommits, {{"db", std::to_string(i)}}, 1);
+  page.AddAlways({"db_complete", ProbeType::kGauge, "Complete."}, {{"db", "a"}}, 0);
+  EXPECT_THAT(page.Render(), testing::HasSubstr("\ndb_complete{db=\"a\"} 0\n"));
+}
+
 TEST(ProbePage, TablesJoinTheFamiliesOfTheirMetrics) {
   constexpr ProbeMetric kMetrics[] = {kCommits, {"db_age", ProbeType::kGauge, "Age."}};
   const auto table = std::make_shared<ProbeTable>(kMetrics);
