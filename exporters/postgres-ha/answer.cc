@@ -7,11 +7,12 @@
 #include <sstream>
 #include <utility>
 
+#include "absl/strings/cord.h"
 #include "common/text/strings.h"
 
 namespace {
 
-constexpr char kDamagePayload[] = "sentinel/postgres-damage";
+constexpr char kSqlStatePayload[] = "sentinel/postgres-sqlstate";
 
 // data_corrupted, index_corrupted, and the errors of the system below the server, such as a file that is gone.
 bool ShowsDamage(std::string_view state) { return state == "XX001" || state == "XX002" || state.starts_with("58"); }
@@ -191,12 +192,18 @@ Answer StatementFailure(std::string_view state) {
   return Answer::kBroken;
 }
 
-absl::Status WithDamageNoted(absl::Status error, std::string_view state) {
-  if (ShowsDamage(state)) error.SetPayload(kDamagePayload, {});
+absl::Status WithSqlState(absl::Status error, std::string_view state) {
+  error.SetPayload(kSqlStatePayload, absl::Cord(std::string(state)));
   return error;
 }
 
-bool IsDamage(const absl::Status& error) { return error.GetPayload(kDamagePayload).has_value(); }
+std::string SqlStateOf(const absl::Status& error) {
+  return std::string(error.GetPayload(kSqlStatePayload).value_or(absl::Cord()));
+}
+
+bool IsDamage(const absl::Status& error) { return ShowsDamage(SqlStateOf(error)); }
+
+bool HasMetLock(const absl::Status& error) { return SqlStateOf(error) == "55P03"; }  // lock_not_available
 
 std::string ErrorOf(const absl::Status& status) {
   const std::string words = ServerWords(std::string(status.message()));

@@ -89,9 +89,12 @@ bool LacksTls(const std::string& message);
 // Classifies the SQLSTATE of a statement that failed in a session.
 Answer StatementFailure(std::string_view state);
 
-// Adds to the error of a statement whether its SQLSTATE shows damaged data or a failing file system.
-absl::Status WithDamageNoted(absl::Status error, std::string_view state);
+// Adds the SQLSTATE to the error of a statement, and returns it again. An error that is not the server's has "".
+absl::Status WithSqlState(absl::Status error, std::string_view state);
+std::string SqlStateOf(const absl::Status& error);
+// Whether that state shows damaged data or a failing file system, and whether it shows a lock.
 bool IsDamage(const absl::Status& error);
+bool HasMetLock(const absl::Status& error);
 
 // The server's words in an error, which are never empty. It returns an empty text for a success.
 std::string ErrorOf(const absl::Status& status);

@@ -262,6 +262,16 @@ StatementOptions ReadStatements(Fields fields) {
           .skipped_users = BareValues(fields.Strings("skip_users"))};
 }
 
+std::map<std::string, ServerParameters> ReadQuerySessions(Fields& probe) {
+  std::map<std::string, ServerParameters> by_database;
+  for (Fields& session : probe.Maps("query_sessions")) {
+    ServerParameters& parameters = by_database[session.Required("database")];
+    Fields given = session.Map("parameters");
+    for (const std::string& name : given.Keys()) parameters[AsciiLower(name)] = given.Confidential(name);
+  }
+  return by_database;
+}
+
 // A further site has the collectors and queries of the first, unless it names its own.
 ProbeOptions ReadProbe(Fields& cluster, const ProbeOptions& first) {
   Fields fields = cluster.Map("probe");
@@ -272,7 +282,8 @@ ProbeOptions ReadProbe(Fields& cluster, const ProbeOptions& first) {
                      .statements = fields.Has("statements") ? ReadStatements(fields.Map("statements")) : first.statements,
                      .queries = first.queries,
                      .master_databases = BareValues(fields.Strings("master_databases")),
-                     .query_databases = BareValues(fields.Strings("query_databases"))};
+                     .query_databases = BareValues(fields.Strings("query_databases")),
+                     .query_parameters = fields.Has("query_sessions") ? ReadQuerySessions(fields) : first.query_parameters};
   ReadTargetLabels(fields, kLabelsOfTables, probe.labels);
   if (cluster.Has("collectors")) probe.added_collectors = ReadCollectors(cluster, "collectors", "stat_statements");
   const bool tolerates_errors = fields.Bool("tolerate_broken_queries", false);

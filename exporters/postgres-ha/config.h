@@ -12,6 +12,7 @@
 #include "exporters/postgres-ha/connection_options.h"
 #include "exporters/postgres-ha/evidence.h"
 #include "exporters/postgres-ha/query_file.h"
+#include "exporters/postgres-ha/server_parameters.h"
 
 // What the configuration says. A data set is one PostgreSQL history: the entries of `clusters` with
 // the same name, one for each site. The first is the one that leads while all is well.
@@ -99,6 +100,8 @@ struct ProbeOptions {
   QueryFile queries = {};
   // Besides `database`, all custom queries run in the first, and those without `master` in the second, which may be "*".
   std::vector<std::string> master_databases = {}, query_databases = {};
+  // For the custom queries, by database. One without an entry has those of `database`.
+  std::map<std::string, ServerParameters> query_parameters = {};
   bool operator==(const ProbeOptions&) const = default;
 };
 

@@ -16,7 +16,19 @@ constexpr std::string_view kUriSchemes[] = {"postgresql://", "postgres://"};
 constexpr std::string_view kKeyCharacters = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_.";
 constexpr std::string_view kObeyedKeys[] = {"host",   "hostaddr", "port",        "user",    "password",
                                             "dbname", "sslmode",  "sslrootcert", "sslcert", "sslkey"};
-constexpr std::string_view kFrequentKeys[] = {"application_name", "connect_timeout", "options", "search_path"};
+// The keys of postgres_exporter's driver and of newer versions of libpq that the installed one may not know.
+constexpr std::string_view kClientKeyPrefixes[] = {"binary_parameters",
+                                                   "disable_prepared_binary_result",
+                                                   "gss",
+                                                   "krb",
+                                                   "load_balance_hosts",
+                                                   "max_protocol_version",
+                                                   "oauth_",
+                                                   "scram_client_key",
+                                                   "scram_server_key",
+                                                   "ssl"};
+
+constexpr char kMalformedSource[] = "a quote, bracket or escape is malformed";
 
 bool IsSafeguard(std::string_view key) { return std::ranges::count(kSafeguards, key) > 0; }
 
@@ -85,6 +97,8 @@ std::string EscapedForUri(std::string_view text, std::string_view keep) {
 struct LibpqText {
   std::string text;
   std::vector<std::string_view> keys = {};
+  // The other parameters, each as a connection string in which `options` has its value. So libpq decodes them, too.
+  std::vector<std::pair<std::string_view, std::string>> others = {};
 };
 
 // A password may contain any character, so it ends at the last '@' that is not in the value of a parameter.
@@ -107,9 +121,12 @@ LibpqText RewriteUri(std::string_view uri) {
   for (std::string_view parameter : SplitWords(uri.substr(std::min(query + 1, uri.size())), "&")) {
     const std::string_view key = parameter.substr(0, parameter.find('='));
     rewritten.keys.push_back(key);
-    if (!IsObeyedKey(key)) continue;
     std::string value(parameter.substr(std::min(key.size() + 1, parameter.size())));
     std::ranges::replace(value, '+', ' ');
+    if (!IsObeyedKey(key)) {
+      rewritten.others.emplace_back(key, "postgresql://?options=" + EscapedForUri(value, ""));
+      continue;
+    }
     rewritten.text += std::exchange(separator, '&');
     rewritten.text.append(key).append("=").append(EscapedForUri(value, ""));
   }
@@ -137,21 +154,32 @@ absl::StatusOr<LibpqText> RewriteKeywords(std::string_view text) {
     text = SkipBlanks(text);
     const std::string_view value = is_left_empty ? "" : LeadingValue(text);
     if (IsObeyedKey(key) && !value.empty()) rewritten.text.append(" ").append(key).append("=").append(value);
+    if (!IsObeyedKey(key)) rewritten.others.emplace_back(key, "options=" + std::string(value));
     text = SkipBlanks(text.substr(value.size()));
   }
   return rewritten;
 }
 
-std::vector<std::string> OtherParameters(const std::vector<std::string_view>& keys) {
-  std::vector<std::string> others;
-  bool follows_password = false;
-  for (std::string_view key : keys) {
-    const bool is_known = IsObeyedKey(key) || std::ranges::count(kFrequentKeys, key) > 0;
-    const bool may_be_secret = (follows_password && !is_known) || key.find_first_not_of(kKeyCharacters) != key.npos;
-    if (!IsObeyedKey(key)) others.emplace_back(may_be_secret ? "" : key);
-    if (is_known) follows_password = key == "password";
+// The driver sends the server every parameter that is not its own. libpq knows application_name only to send it, too.
+bool IsForServer(const std::string& key) {
+  const auto begins_key = [&](std::string_view prefix) { return key.starts_with(prefix); };
+  const bool is_for_client = LibpqDefaults().contains(key) || std::ranges::any_of(kClientKeyPrefixes, begins_key);
+  return key == "application_name" || !is_for_client;
+}
+
+absl::Status AddOtherParameters(const LibpqText& rewritten, DataSource& source) {
+  for (const auto& [written_key, text] : rewritten.others) {
+    const auto values = TakeValues(PQconninfoParse(text.c_str(), nullptr));
+    if (values.empty()) return absl::InvalidArgumentError(kMalformedSource);
+    const std::string key = IsParameterName(written_key) ? AsciiLower(written_key) : "";
+    if (key == "options")
+      source.options = values.at("options");
+    else if (!key.empty() && IsForServer(key))
+      source.server_parameters[key] = values.at("options");
+    else
+      source.other_parameters.push_back(LibpqDefaults().contains(key) ? key : "");
   }
-  return others;
+  return absl::OkStatus();
 }
 
 absl::StatusOr<DataSource> ParseByLibpq(const LibpqText& rewritten) {
@@ -162,7 +190,7 @@ absl::StatusOr<DataSource> ParseByLibpq(const LibpqText& rewritten) {
       return absl::InvalidArgumentError("the installed libpq is too old to obey " + std::string(key));
   // libpq's own error would quote the text.
   const auto values = TakeValues(PQconninfoParse(rewritten.text.c_str(), nullptr));
-  if (values.empty()) return absl::InvalidArgumentError("a quote, bracket or escape is malformed");
+  if (values.empty()) return absl::InvalidArgumentError(kMalformedSource);
   const auto value = [&](const std::string& key) { return values.at(key); };
   DataSource source{.host = value("host").empty() ? value("hostaddr") : value("host"),
                     .user = value("user"),
@@ -171,8 +199,8 @@ absl::StatusOr<DataSource> ParseByLibpq(const LibpqText& rewritten) {
                     .sslmode = value("sslmode"),
                     .sslrootcert = value("sslrootcert"),
                     .sslcert = value("sslcert"),
-                    .sslkey = value("sslkey"),
-                    .other_parameters = OtherParameters(rewritten.keys)};
+                    .sslkey = value("sslkey")};
+  if (auto added = AddOtherParameters(rewritten, source); !added.ok()) return added;
   for (const auto& [key, given] : values)
     if (IsSafeguard(key) && !given.empty()) source.safeguards[key] = given;
   if (!value("hostaddr").empty() && value("hostaddr") != source.host) source.other_parameters.push_back("hostaddr");

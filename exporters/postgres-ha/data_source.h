@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "exporters/postgres-ha/server_parameters.h"
 
 // Reads connection strings as postgres_exporter takes them.
 //
@@ -18,7 +19,10 @@ struct DataSource {
   std::string user = {}, password = {}, database = {};
   std::string sslmode = {}, sslrootcert = {}, sslcert = {}, sslkey = {};
   std::map<std::string, std::string> safeguards = {};  // See kSafeguards.
-  // The names of all other parameters. One that may be the rest of a password is empty.
+  std::string options = {};                            // See ParseServerOptions().
+  ServerParameters server_parameters = {};             // Those that are given by name.
+  // The names of the client's other parameters. One that libpq does not know may be the rest of a password, and is
+  // empty.
   std::vector<std::string> other_parameters = {};
 };
 

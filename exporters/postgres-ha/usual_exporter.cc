@@ -24,8 +24,9 @@ using Warnings = std::vector<std::string>;
 
 constexpr int kDefaultPostgresPort = 5432;
 constexpr std::size_t kMaxSettingFileBytes = 64 << 10;
-constexpr std::string_view kSetForRole =
-    "custom queries that need this setting lose their series, unless you give it with ALTER ROLE ... SET";
+// libpq's variables for parameters of the server. The exporter chooses the date style.
+constexpr std::pair<const char*, const char*> kParameterVariables[] = {
+    {"PGAPPNAME", "application_name"}, {"PGDATESTYLE", "datestyle"}, {"PGGEQO", "geqo"}, {"PGTZ", "timezone"}};
 constexpr const char* kPartsOfDataSource[] = {"DATA_SOURCE_URI",       "DATA_SOURCE_URI_FILE", "DATA_SOURCE_USER",
                                               "DATA_SOURCE_USER_FILE", "DATA_SOURCE_PASS",     "DATA_SOURCE_PASS_FILE"};
 
@@ -105,11 +106,7 @@ absl::StatusOr<GivenSources> ReadGivenSources(Warnings& warnings) {
 
 std::string IgnoredParameterWarning(const std::string& variable, const std::string& parameter) {
   static constexpr std::pair<std::string_view, std::string_view> kEquivalents[] = {
-      {"application_name", "the exporter's sessions are called sentinel_exporter"},
-      {"connect_timeout", "a scrape waits for at most 8 s"},
-      {"options", kSetForRole},
-      {"passfile", "set PGPASSFILE"},
-      {"search_path", kSetForRole}};
+      {"connect_timeout", "a scrape waits for at most 8 s"}, {"passfile", "set PGPASSFILE"}};
   if (parameter.empty())
     return variable + ": an unknown parameter is ignored; if it is part of the password, escape or quote that";
   const std::string ignored = variable + ": the parameter " + parameter + " is ignored";
@@ -148,6 +145,25 @@ DataSource WithDefaults(DataSource source) {
   const bool lacks_cas = source.sslrootcert.empty() && source.sslmode.starts_with("verify-") && !has_own_cas;
   if (lacks_cas || source.sslrootcert == "system") source.sslrootcert = SystemCaFile();
   return source;
+}
+
+// Returns the parameters that the server would give a session of postgres_exporter.
+ServerParameters SessionParameters(const DataSource& source, Warnings& warnings) {
+  auto [parameters, has_other_words] =
+      ParseServerOptions(source.options.empty() ? VariableText("PGOPTIONS") : source.options);
+  if (has_other_words)
+    warnings.push_back((source.options.empty() ? "PGOPTIONS" : "the parameter options") +
+                       std::string(": a word is ignored, because it is not -c NAME=VALUE"));
+  for (const auto& [variable, name] : kParameterVariables)
+    if (IsSet(variable)) parameters[name] = VariableText(variable);
+  for (const auto& [name, value] : source.server_parameters) parameters[name] = value;
+  return parameters;
+}
+
+// libpq would send them with the login of every poll, also to a pooler.
+void UnsetParameterVariables() {
+  unsetenv("PGOPTIONS");
+  for (const auto& [variable, name] : kParameterVariables) unsetenv(variable);
 }
 
 // The rules take exporters that report the same pg_cluster for observers of one cluster. So a local server is named
@@ -228,7 +244,11 @@ struct UsualServer {
   DataSource login;
   std::string cluster;
   std::vector<std::string> databases;
+  std::map<std::string, ServerParameters> parameters = {};  // By database.
 
+  bool has_parameters() const {
+    return std::ranges::any_of(parameters, [](auto& of_database) { return !of_database.second.empty(); });
+  }
   std::string member() const { return ToText({login.host, login.port}); }
 };
 
@@ -247,9 +267,23 @@ absl::StatusOr<std::vector<UsualServer>> GroupByServer(const std::vector<DataSou
       warnings.push_back("DATA_SOURCE_NAME: the database " + source.database + " is read as " + server->login.user +
                          ", so its tables and custom queries have no series unless that role may read them");
     server->databases.push_back(source.database);
+    const ServerParameters parameters = SessionParameters(source, warnings);
+    if (server->parameters.emplace(source.database, parameters).first->second != parameters)
+      warnings.push_back("DATA_SOURCE_NAME: custom queries run once in the database " + source.database +
+                         ", with the parameters of its first connection string");
   }
   if (IsSet("PATRONI_SCOPE")) servers.at(0).cluster = VariableText("PATRONI_SCOPE");
   return servers;
+}
+
+std::string QuerySessionsYaml(const UsualServer& server) {
+  std::vector<std::string> sessions;
+  for (const auto& [database, parameters] : server.parameters) {
+    std::vector<std::string> entries;
+    for (const auto& [name, value] : parameters) entries.push_back(Quoted(name) + ": " + Quoted(value));
+    sessions.push_back(MapOf({"database: " + Quoted(database), MapOf("parameters", entries)}));
+  }
+  return server.has_parameters() ? ListOf("query_sessions", sessions) : "";
 }
 
 std::string ClusterYaml(const UsualServer& server, const std::string& password_file, std::vector<std::string> probe) {
@@ -265,6 +299,7 @@ std::string ClusterYaml(const UsualServer& server, const std::string& password_f
   std::vector<std::string> databases = DiscoveredDatabases();
   probe.push_back("query_databases: " + QuotedList(databases));
   probe.push_back("master_databases: " + QuotedList(server.databases));
+  probe.push_back(QuerySessionsYaml(server));
   databases.insert(databases.end(), server.databases.begin(), server.databases.end());
   // Nothing tells how far away the server is, so the polls wait as long as for another site.
   std::vector<std::string> entries = {entry("name", server.cluster),
@@ -298,6 +333,11 @@ absl::StatusOr<UsualConfiguration> ReadUsualConfiguration() {
 
   const auto servers = GroupByServer(given->sources, warnings);
   if (!servers.ok()) return servers.status();
+  UnsetParameterVariables();
+  if (QueryFilePath().empty() && std::ranges::any_of(*servers, &UsualServer::has_parameters))
+    warnings.push_back(
+        "the session's parameters, such as application_name, options and search_path, are ignored: "
+        "they apply only to custom queries");
   const std::vector<std::string> probe = ProbeEntries(warnings);
   std::vector<std::string> clusters;
   std::vector<std::string> targets;
@@ -387,8 +427,6 @@ UsualExporter PostgresExporter() {
         "postgres_exporter 0.20 has no such flag, and the series that it adds will be missing", true},
        {kIgnored, "", "web.systemd-socket", "disable the socket unit, and use --web.listen-address", true},
        {kIgnored, "", "dumpmaps", "", true},
-       {kIgnored, "PGOPTIONS", "", kSetForRole},
-       {kIgnored, "PGAPPNAME", "", "the exporter's sessions are called sentinel_exporter"},
        {kIgnored, "PGCONNECT_TIMEOUT", "", "a scrape waits for at most 8 s"},
        {kIgnored, "PG_EXPORTER_*"},
        {kIgnored, "DATA_SOURCE_*"}});

@@ -131,8 +131,7 @@ absl::Status StatementError(const Statement& statement, const PGresult* r) {
   if (StateOf(r).starts_with("22")) words = WithoutQuotedValue(std::move(words));
   std::string message = std::string(statement.name) + ": " + ServerMessage(words, kMaxServerMessageBytes);
   Answer answer = StatementFailure(StateOf(r));
-  if (answer == Answer::kBroken) return absl::InvalidArgumentError(message);
-  return WithDamageNoted(ToStatus(answer, message), StateOf(r));
+  return WithSqlState(answer == Answer::kBroken ? absl::InvalidArgumentError(message) : ToStatus(answer, message), StateOf(r));
 }
 
 }  // namespace

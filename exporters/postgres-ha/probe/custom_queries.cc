@@ -4,37 +4,14 @@
 #include <deque>
 #include <utility>
 
-#include "absl/strings/str_format.h"
 #include "common/log.h"
+#include "exporters/postgres-ha/probe/custom_transaction.h"
 
 namespace {
 
 constexpr Duration kSlowCustomQuery = std::chrono::milliseconds(500);
-constexpr Duration kTimeForCancellation = std::chrono::milliseconds(200);  // The server's error must arrive in time.
 constexpr Duration kPauseWhileLocked = std::chrono::seconds(1);
 constexpr Duration kLongestPauseAfterFailure = std::chrono::minutes(1);
-
-// Gives one transaction the role's own search_path, and its statement_timeout if that is shorter than `timeout`.
-//
-// A query keeps its locks while it waits for the next one. A migration that needs them in another order would be
-// aborted after deadlock_timeout. So the query gives up soon, and is repeated.
-std::string CustomQuerySetup(Duration timeout) {
-  return absl::StrFormat(
-      "select pg_catalog.set_config('transaction_read_only', 'on', true),"
-      " pg_catalog.set_config('search_path', null, true), pg_catalog.set_config('datestyle', 'ISO, MDY', true),"
-      " pg_catalog.set_config('lock_timeout', '200', true), pg_catalog.set_config('statement_timeout',"
-      "   least(%d, nullif(extract(epoch from pg_catalog.set_config('statement_timeout', null, true)::interval), 0)"
-      "     * 1000)::bigint::text, true),"
-      " case when pg_catalog.getdatabaseencoding() = 'SQL_ASCII'"
-      "   then pg_catalog.set_config('client_encoding', 'SQL_ASCII', true) end",
-      timeout / std::chrono::milliseconds(1));
-}
-
-absl::StatusOr<Rows> RunCustomQuery(Connection& connection, const CustomQuery& query, const Deadline& deadline) {
-  const Duration timeout = std::max<Duration>(deadline.Left() - kTimeForCancellation, std::chrono::milliseconds(1));
-  const std::string setup = CustomQuerySetup(timeout);
-  return connection.RunReadOnly({"setup", setup.c_str()}, query.text, ProbePage::kMaxSamples, deadline);
-}
 
 // The names that the samples of a metric have.
 std::vector<std::string> SampleNamesOf(const ProbeMetric& metric) {
@@ -56,7 +33,7 @@ void CustomQueries::SetDatabases(const std::vector<Database>& databases) {
     for (const CustomQuery& query : file_.queries) {
       if (query.is_master && !database.is_master) continue;
       auto kept = known.extract({database.name, &query});
-      tasks_.push_back(kept ? std::move(kept.mapped()) : Task{database.name, &query});
+      tasks_.push_back(kept ? std::move(kept.mapped()) : Task{database.name, &query, database.parameters});
     }
   }
 }
@@ -108,15 +85,14 @@ void CustomQueries::Run(const std::vector<Database>& databases, const SessionSou
     const auto session = login.ok() ? session_in(task.database) : login;
     login = session.status();
     const Instant asked = Clock::now();
-    auto result = session.ok() ? RunCustomQuery(**session, *task.query, deadline) : login;
+    auto result = session.ok() ? RunCustomQuery(**session, task.query->text, *task.parameters, deadline) : login;
     const Instant answered = Clock::now();
     const bool is_slow = answered - asked >= kSlowCustomQuery;
     if (session.ok()) {
       task.slow_time = is_slow ? answered - asked : Duration::zero();
       task.cut_off_at = !result.ok() && answered > last_begin ? answered : Instant();
     }
-    const bool has_met_lock = session.ok() && absl::IsDeadlineExceeded(result.status()) && !is_slow;
-    if (has_met_lock && answered + kPauseWhileLocked < last_begin)
+    if (HasMetLock(result.status()) && answered + kPauseWhileLocked < last_begin)
       turns.push_back({&task, answered + kPauseWhileLocked});
     else
       Record(task, std::move(result), begin);

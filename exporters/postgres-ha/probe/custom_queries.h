@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "exporters/postgres-ha/probe/custom_series.h"
+#include "exporters/postgres-ha/server_parameters.h"
 
 // Runs the custom queries of one server, and keeps their results for as long as the file says.
 //
@@ -16,6 +17,7 @@ class CustomQueries {
   struct Database {
     std::string name;
     bool is_master = false;  // The user has named it. A discovered one gets only the queries without `master`.
+    const ServerParameters* parameters = nullptr;  // They must outlive this object.
   };
   // Returns an open session in this database. It is valid until the next call.
   using SessionSource = std::function<absl::StatusOr<Connection*>(const std::string& database)>;
@@ -36,6 +38,7 @@ class CustomQueries {
   struct Task {
     std::string database;
     const CustomQuery* query = nullptr;
+    const ServerParameters* parameters = nullptr;
     std::unique_ptr<CustomSeries> series = nullptr;  // Null if it has failed.
     Instant due_at = {};
     Duration slow_time = {};  // What its last run took, if that was long.

@@ -156,6 +156,7 @@ class PostgresProber : public Prober {
   void ReadTablesOf(const TableStatistics::Reading& reading, Instant begin, const Deadline& deadline);
   absl::Status AddTables(const Results& results, const Deadline& deadline, ProbePage& out);
   absl::StatusOr<Collectors> AddResults(Results& results, const Deadline& deadline, ProbePage& out);
+  const ServerParameters& ParametersIn(const std::string& database) const;
   absl::Status AddCustomSeries(const Results& results, const Deadline& deadline, ProbePage& out);
 
   const std::shared_ptr<DataSetBoard> board_;
@@ -433,12 +434,20 @@ absl::StatusOr<PostgresProber::Collectors> PostgresProber::AddResults(Results& r
   return collectors;
 }
 
+const ServerParameters& PostgresProber::ParametersIn(const std::string& database) const {
+  static const auto* const kNone = new ServerParameters();
+  for (const std::string& name : {database, options_.database})
+    if (const auto found = probe_.query_parameters.find(name); found != probe_.query_parameters.end())
+      return found->second;
+  return *kNone;
+}
+
 absl::Status PostgresProber::AddCustomSeries(const Results& results, const Deadline& deadline, ProbePage& out) {
   if (probe_.queries.path.empty()) return absl::OkStatus();
   std::vector<CustomQueries::Database> databases;
   const auto add = [&](const std::string& name, bool is_master) {
     if (std::ranges::count(databases, name, &CustomQueries::Database::name) == 0)
-      databases.push_back({name, is_master});
+      databases.push_back({name, is_master, &ParametersIn(name)});
   };
   add(options_.database, true);
   for (const std::string& name : probe_.master_databases) add(name, true);

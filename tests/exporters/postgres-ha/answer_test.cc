@@ -207,9 +207,9 @@ TEST(BarsFromDatabase, IsNoWrongPasswordAndNoMissingDatabase) {
 
 TEST(Damage, IsNoLackOfResources) {
   for (const char* state : {"XX001", "XX002", "58P01", "58030"})
-    EXPECT_TRUE(IsDamage(WithDamageNoted(absl::UnavailableError("sizes"), state))) << state;
+    EXPECT_TRUE(IsDamage(WithSqlState(absl::UnavailableError("sizes"), state))) << state;
   for (const char* state : {"53100", "53200", "57014", "XX000"})
-    EXPECT_FALSE(IsDamage(WithDamageNoted(absl::UnavailableError("sizes"), state))) << state;
+    EXPECT_FALSE(IsDamage(WithSqlState(absl::UnavailableError("sizes"), state))) << state;
 }
 
 }  // namespace answer_test

@@ -68,10 +68,35 @@ TEST(DataSource, AnEmptyValueDoesNotSwallowThePassword) {
   EXPECT_EQ(Parsed("host=db user= password=hunter2 dbname="), "|hunter2|db|0||");
 }
 
-TEST(DataSource, OtherParametersAreNamedUnlessTheyMayBePartOfThePassword) {
-  const auto sources = ParseDataSources("password=ab cd=ef connect_timeout=5 host=db statement_timeout=9", true);
-  ASSERT_TRUE(sources.ok()) << sources.status();
-  EXPECT_THAT(sources->at(0).other_parameters, ElementsAre("", "connect_timeout", "statement_timeout"));
+TEST(DataSource, ParametersAreForTheServerUnlessTheyAreTheClients) {
+  for (const char* text :
+       {R"(host=db connect_timeout=5 search_path='a, "b\'"' TimeZone=UTC options=-cjit=off binary_parameters=yes )"
+        "sslpassword=hunter2 application_name=me",
+        "postgres://db?connect_timeout=5&search_path=a,+%22b'%22&TimeZone=UTC&options=-cjit%3Doff&binary_parameters=yes"
+        "&sslpassword=hunter2&application_name=me"}) {
+    const DataSource source = ParseDataSources(text, true).value().at(0);
+    EXPECT_EQ(source.server_parameters,
+              (ServerParameters{{"application_name", "me"}, {"search_path", "a, \"b'\""}, {"timezone", "UTC"}}));
+    EXPECT_EQ(source.options, "-cjit=off");
+    EXPECT_THAT(source.other_parameters, ElementsAre("connect_timeout", "", "sslpassword"));
+  }
+}
+
+TEST(DataSource, AParameterThatMayBePartOfThePasswordIsNotNamed) {
+  const DataSource source = ParseDataSources("postgres://db?password=ab&c!d=ef&sslgh=ij", true).value().at(0);
+  EXPECT_THAT(source.other_parameters, ElementsAre("", ""));
+  EXPECT_THAT(source.server_parameters, testing::IsEmpty());
+}
+
+TEST(ServerOptions, AreReadAsTheServerReadsThem) {
+  const ServerOptions options =
+      ParseServerOptions(R"( -c search_path=a,\ b  -cjit=on --Work-Mem=8MB -c jit=off -c app.path=c:\\x=y -c role=)");
+  EXPECT_EQ(options.parameters,
+            (ServerParameters{
+                {"app.path", "c:\\x=y"}, {"jit", "off"}, {"role", ""}, {"search_path", "a, b"}, {"work_mem", "8MB"}}));
+  EXPECT_FALSE(options.has_other_words);
+  for (const char* text : {"-e", "-c", "-c jit", "jit=off", "-c a'b=c"})
+    EXPECT_TRUE(ParseServerOptions(text).has_other_words) << text;
 }
 
 TEST(DataSource, ErrorsQuoteNothing) {

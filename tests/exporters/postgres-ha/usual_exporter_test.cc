@@ -189,7 +189,21 @@ TEST_F(PostgresDropIn, NamesTheSeriesThatWillBeMissing) {
                                "--collector.future"}),
               testing::AllOf(testing::SizeIs(4), testing::Each(HasSubstr("will be missing"))));
   Configure({{"DATA_SOURCE_NAME", "postgres://one@db/a?search_path=sales,postgres://two@db/b"}});
-  EXPECT_THAT(usual_.warnings, ElementsAre(HasSubstr("lose their series"), HasSubstr("have no series")));
+  EXPECT_THAT(usual_.warnings, ElementsAre(HasSubstr("have no series"), HasSubstr("only to custom queries")));
+}
+
+TEST_F(PostgresDropIn, EachDatabaseHasTheSessionOfItsConnectionString) {
+  const SiteOptions site =
+      Configure({{"DATA_SOURCE_NAME", "postgres://db/a?search_path=$user&jit=,postgres://db/b?options=-cwork_mem=1MB"},
+                 {"PG_EXPORTER_EXTEND_QUERY_PATH", File("queries.yml", "")},
+                 {"PGOPTIONS", "-c search_path=other -c app.url=https://me:hunter2@api/"},
+                 {"PGTZ", "UTC"}});
+  EXPECT_EQ(site.probe.query_parameters.at("a"),
+            (ServerParameters{
+                {"app.url", "https://me:hunter2@api/"}, {"jit", ""}, {"search_path", "$user"}, {"timezone", "UTC"}}));
+  EXPECT_EQ(site.probe.query_parameters.at("b"), (ServerParameters{{"timezone", "UTC"}, {"work_mem", "1MB"}}));
+  EXPECT_THAT(usual_.warnings, IsEmpty());
+  for (const char* variable : {"PGOPTIONS", "PGTZ"}) EXPECT_EQ(std::getenv(variable), nullptr) << variable;
 }
 
 TEST_F(PostgresDropIn, TheClusterCanBeNamed) {

@@ -9,5 +9,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     const auto sources = ParseDataSources({reinterpret_cast<const char*>(data), size}, needs_scheme);
     if (sources.ok() && sources->empty()) std::abort();
   }
+  for (const auto& [name, value] : ParseServerOptions({reinterpret_cast<const char*>(data), size}).parameters)
+    if (!IsParameterName(name)) std::abort();
   return 0;
 }
