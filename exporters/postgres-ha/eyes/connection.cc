@@ -680,9 +680,10 @@ absl::StatusOr<absl::StatusOr<Rows>> Connection::ReceiveBounded(int skipped_resu
     const bool is_wanted = skipped_results == 0;
     if (status == PGRES_TUPLES_OK) --skipped_results;
     if (is_wanted && rows.columns.empty()) DescribeColumns(r.get(), rows);
-    for (int i = 0; is_wanted && i < PQntuples(r.get()); ++i)
-      for (auto& field : rows.rows.emplace_back(ToRow(r.get(), i))) bytes += sizeof field + (field ? field->size() : 0);
-    if (rows.rows.size() > max_rows || bytes > kMaxResultBytes)
+    const bool is_huge = is_wanted && PQresultMemorySize(r.get()) > kMaxResultBytes;  // It is not copied.
+    for (int i = 0; is_wanted && !is_huge && i < PQntuples(r.get()); ++i)
+      bytes += BytesOfRow(rows.rows.emplace_back(ToRow(r.get(), i)));
+    if (is_huge || rows.rows.size() > max_rows || bytes > kMaxResultBytes)
       return absl::ResourceExhaustedError("the result has more than " + std::to_string(max_rows) + " rows or 64 MiB");
     if (deadline.Over()) return absl::DeadlineExceededError("the result takes too long to arrive");
   }

@@ -24,6 +24,11 @@ constexpr Duration kLongestProxiedSession = std::chrono::minutes(1);
 
 // The rows of one statement; NULL is an empty optional. Valid on its own.
 using Row = std::vector<std::optional<std::string>>;
+inline std::size_t BytesOfRow(const Row& row) {
+  std::size_t bytes = 0;
+  for (const auto& field : row) bytes += sizeof field + (field ? field->size() : 0);
+  return bytes;
+}
 struct Rows {
   std::vector<Row> rows;
   std::vector<std::string> columns = {};  // Only of RunSimple() and RunReadOnly().

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <deque>
+#include <tuple>
 #include <utility>
 
 #include "common/log.h"
@@ -12,6 +13,7 @@ namespace {
 constexpr Duration kSlowCustomQuery = std::chrono::milliseconds(500);
 constexpr Duration kPauseWhileLocked = std::chrono::seconds(1);
 constexpr Duration kLongestPauseAfterFailure = std::chrono::minutes(1);
+constexpr Duration kLongestTimeForResponse = std::chrono::seconds(1);
 
 // The names that the samples of a metric have.
 std::vector<std::string> SampleNamesOf(const ProbeMetric& metric) {
@@ -26,16 +28,17 @@ std::vector<std::string> SampleNamesOf(const ProbeMetric& metric) {
 void CustomQueries::SetDatabases(const std::vector<Database>& databases) {
   std::map<std::pair<std::string, const CustomQuery*>, Task> known;
   for (Task& task : std::exchange(tasks_, {})) {
-    auto key = std::pair(task.database, task.query);
+    auto key = std::pair(task.database.name, task.query);
     known.emplace(std::move(key), std::move(task));
   }
   for (const Database& database : databases) {
     for (const CustomQuery& query : file_.queries) {
       if (query.is_master && !database.is_master) continue;
       auto kept = known.extract({database.name, &query});
-      tasks_.push_back(kept ? std::move(kept.mapped()) : Task{database.name, &query, database.parameters});
+      tasks_.push_back(kept ? std::move(kept.mapped()) : Task{database, &query});
     }
   }
+  for (auto& [key, task] : known) DropSeries(task);
 }
 
 void CustomQueries::Expire() {
@@ -45,80 +48,139 @@ void CustomQueries::Expire() {
 void CustomQueries::LogOnce(Task& task, std::string_view message, const std::string& error) const {
   if (std::exchange(task.is_logged, true)) return;
   Log(Level::kWarn, message,
-      {{"server", server_}, {"database", task.database}, {"query", task.query->name}, {"error", error}});
+      {{"server", server_}, {"database", task.database.name}, {"query", task.query->name}, {"error", error}});
 }
 
-void CustomQueries::Record(Task& task, absl::StatusOr<Rows> result, Instant begin) {
-  const bool had_failed = task.series == nullptr;
-  if (had_failed == result.ok()) task.is_logged = false;
-  if (!result.ok()) {
-    task.series = nullptr;
-    task.due_at = begin + std::min(task.query->cache_time, kLongestPauseAfterFailure);
-    return LogOnce(task, "a custom query fails, so its series are missing", std::string(result.status().message()));
+void CustomQueries::DropSeries(Task& task) {
+  if (task.series != nullptr) held_bytes_ -= std::exchange(task.series, nullptr)->bytes();
+}
+
+// The user's cache time spares the server a costly query also while that fails. A cheap one returns at once.
+void CustomQueries::RecordFailure(Task& task, const absl::Status& error) {
+  DropSeries(task);
+  if (!std::exchange(task.has_failed, true)) task.is_logged = false;
+  const Duration pause = std::min(task.query->cache_time, kLongestPauseAfterFailure);
+  task.due_at = task.cost == Cost::kLow ? run_at_ : run_at_ + pause;
+  LogOnce(task, "a custom query fails, so its series are missing", std::string(error.message()));
+}
+
+void CustomQueries::DropOversized(Task& task) {
+  task.cost = Cost::kExcessive;
+  RecordFailure(task, DoesNotFit("its result"));
+}
+
+void CustomQueries::Record(Task& task, Attempt attempt, Duration time_for_all) {
+  const Cost measured = attempt.took >= kSlowCustomQuery ? Cost::kHigh : Cost::kLow;
+  if (attempt.is_cut_off && attempt.took < time_for_all / 2) {
+    task.cost = std::max(task.cost, measured);
+    task.waits_since = measured == Cost::kHigh ? Clock::now() : std::min(task.waits_since, run_at_);
+    return;
   }
-  task.series = std::make_unique<CustomSeries>(*task.query, *std::move(result));
-  task.due_at = begin + task.query->cache_time;
-  if (!task.series->complaint().empty()) LogOnce(task, "a custom query loses series", task.series->complaint());
+  task.waits_since = Instant::max();
+  const bool is_oversized = attempt.took > Duration::zero() && absl::IsResourceExhausted(attempt.result.status());
+  task.cost = attempt.is_cut_off || is_oversized ? Cost::kExcessive : measured;
+  if (!attempt.result.ok()) return RecordFailure(task, attempt.result.status());
+  task.series = std::make_unique<CustomSeries>(*task.query, *std::move(attempt.result));
+  task.due_at = run_at_ + task.query->cache_time;
+  held_bytes_ += task.series->bytes();
+  const auto bytes_of = [](const Task& other) { return other.series == nullptr ? 0 : other.series->bytes(); };
+  while (held_bytes_ > ProbePage::kMaxBytes) DropOversized(*std::ranges::max_element(tasks_, {}, bytes_of));
+}
+
+// Their last results have expired. Ties keep the order of the databases, so that each needs only one login.
+std::vector<CustomQueries::Task*> CustomQueries::TakeDueTasks() {
+  std::vector<Task*> due;
+  for (Task& task : tasks_) {
+    if (task.due_at > run_at_) continue;
+    DropSeries(task);
+    due.push_back(&task);
+  }
+  std::ranges::stable_sort(due, {}, [](const Task* task) {
+    const bool is_preferred = task->cost == Cost::kLow && task->database.is_master;
+    return std::tuple(!is_preferred, task->cost, task->waits_since);
+  });
+  return due;
 }
 
 void CustomQueries::Run(const std::vector<Database>& databases, const SessionSource& session_in,
                         const Deadline& deadline) {
   SetDatabases(databases);
-  const Instant begin = Clock::now();
+  run_at_ = Clock::now();
   struct Turn {
     Task* task;
     Instant not_before;
   };
   std::deque<Turn> turns;
-  for (Task& task : tasks_)
-    if (task.due_at <= begin) turns.push_back({&task, begin});
-  std::ranges::stable_sort(turns, {},
-                           [](const Turn& turn) { return std::pair(turn.task->cut_off_at, turn.task->slow_time); });
+  for (Task* task : TakeDueTasks()) turns.push_back({task, run_at_});
 
-  const Instant last_begin = deadline.at() - 2 * kTimeForCancellation;
+  const Deadline end(deadline.at() - std::min<Duration>(deadline.Left() / 10, kLongestTimeForResponse));
+  const Deadline last_begin(end.at() - 2 * kTimeForCancellation);
   std::map<std::string, absl::Status> logins;  // One that has failed is not repeated.
   for (; !turns.empty(); turns.pop_front()) {
     Task& task = *turns.front().task;
     if (turns.front().not_before > Clock::now()) Deadline(turns.front().not_before).Sleep();
-    absl::Status& login = logins[task.database];
-    if (Clock::now() > last_begin) login.Update(absl::DeadlineExceededError("the scrape has no time left for it"));
-    const auto session = login.ok() ? session_in(task.database) : login;
+    absl::Status& login = logins[task.database.name];
+    if (last_begin.Over()) login = absl::DeadlineExceededError("the scrape has no time left");
+    const auto session = login.ok() ? session_in(task.database.name, end) : login;
     login = session.status();
     const Instant asked = Clock::now();
-    auto result = session.ok() ? RunCustomQuery(**session, task.query->text, *task.parameters, deadline) : login;
+    auto result = session.ok() ? RunCustomQuery(**session, task.query->text, *task.database.parameters, end) : login;
     const Instant answered = Clock::now();
-    const bool is_slow = answered - asked >= kSlowCustomQuery;
-    if (session.ok()) {
-      task.slow_time = is_slow ? answered - asked : Duration::zero();
-      task.cut_off_at = !result.ok() && answered > last_begin ? answered : Instant();
-    }
-    if (HasMetLock(result.status()) && answered + kPauseWhileLocked < last_begin)
+    if (HasMetLock(result.status()) && answered + kPauseWhileLocked < last_begin.at()) {
       turns.push_back({&task, answered + kPauseWhileLocked});
-    else
-      Record(task, std::move(result), begin);
+      continue;
+    }
+    const bool has_timed_out = absl::IsDeadlineExceeded(result.status()) && !HasMetLock(result.status());
+    Record(task,
+           {.result = std::move(result),
+            .took = session.ok() ? answered - asked : Duration::zero(),
+            .is_cut_off = has_timed_out && last_begin.Over()},
+           end.at() - run_at_);
   }
 }
 
 absl::Status CustomQueries::AddTo(std::string_view server_label, ProbePage& out) {
   absl::Status status;
   if (!file_.errors.empty()) status = absl::InvalidArgumentError("the file of custom queries has an error");
+  struct Part {
+    Task* task;
+    StatisticsQuery query;
+    std::string complaint;
+  };
+  std::vector<Part> parts;
+  std::map<const CustomQuery*, std::size_t> samples;
   std::map<std::string, const CustomQuery*> owners;  // By the name of a sample.
   for (Task& task : tasks_) {
-    if (task.series == nullptr) {
-      status.Update(absl::UnknownError("a custom query fails: the log names it"));
-      continue;
-    }
-    StatisticsQuery query = task.series->query();
-    for (ProbeMetric& metric : query.metrics) {
+    if (task.series == nullptr) continue;
+    Part& part = parts.emplace_back(Part{&task, task.series->query(), task.series->complaint()});
+    samples[task.query] += task.series->rows().rows.size() * part.query.metrics.size();
+    for (ProbeMetric& metric : part.query.metrics) {
       for (const std::string& name : SampleNamesOf(metric)) {
         const auto [owner, is_new] = owners.emplace(name, task.query);
         if (is_new) out.Erase(name);
         if (owner->second == task.query) continue;
-        LogOnce(task, "a custom query loses series", "the query " + owner->second->name + " yields " + name + ", too");
+        part.complaint = "the query " + owner->second->name + " yields " + name + ", too";
         metric.name = "";
       }
     }
-    status.Update(AddStatistics(query, task.series->rows(), server_label, out));
+  }
+  // The largest query loses its series if the page is full.
+  std::ranges::stable_sort(parts, {}, [&](const Part& part) { return samples.at(part.task->query); });
+  for (Part& part : parts) {
+    Task& task = *part.task;
+    if (!out.AddWhole([&] { status.Update(AddStatistics(part.query, task.series->rows(), server_label, out)); })) {
+      DropOversized(task);
+      continue;
+    }
+    if (std::exchange(task.has_failed, false)) task.is_logged = false;
+    if (!part.complaint.empty()) LogOnce(task, "a custom query loses series", part.complaint);
+  }
+  for (const Task& task : tasks_) {
+    if (task.waits_since != Instant::max())
+      status.Update(absl::DeadlineExceededError("the scrape has no time left for the custom query " + task.query->name +
+                                                ": raise scrape_timeout, or give the slow ones cache_seconds"));
+    else if (task.series == nullptr)
+      status.Update(absl::UnknownError("a custom query fails: the log names it"));
   }
   return status;
 }

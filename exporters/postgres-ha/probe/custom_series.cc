@@ -66,6 +66,7 @@ CustomSeries::CustomSeries(const CustomQuery& query, Rows result)
   query_.has_server_label = std::ranges::count(query_.labels, "server") == 0;
   for (std::size_t column = 0; column < result.columns.size(); ++column)
     if (!IsPartOfHistogram(query, result.columns[column])) AddMetric(query, column, result);
+  for (const Row& row : rows_.rows) bytes_ += BytesOfRow(row);
 }
 
 // As in postgres_exporter, a label that the result lacks gets the first column.

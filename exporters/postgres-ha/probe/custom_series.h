@@ -17,6 +17,7 @@ class CustomSeries {
   // It has only the metrics for which a row has a value.
   const StatisticsQuery& query() const { return query_; }
   const Rows& rows() const { return rows_; }
+  std::size_t bytes() const { return bytes_; }  // The memory of those rows.
   // Names a column that is declared as a metric and loses series, or is empty.
   const std::string& complaint() const { return complaint_; }
 
@@ -28,5 +29,6 @@ class CustomSeries {
   std::deque<std::string> names_;  // `query_` points to them.
   StatisticsQuery query_;
   Rows rows_;
+  std::size_t bytes_ = 0;
   std::string complaint_;
 };

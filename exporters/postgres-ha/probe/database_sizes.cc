@@ -44,10 +44,13 @@ void DatabaseSizes::Record(const Query& query, const absl::StatusOr<Rows>& resul
   const bool skipped = result.ok() && result->rows.empty();
   if (skipped) return;
   Database& database = databases_.at(query.oid);
+  // A passing error must not hide the size for long, and a lasting one must not burden the server.
+  const bool is_first_failure = !result.ok() && database.status.ok();
+  const bool is_slow = absl::IsDeadlineExceeded(result.status()) && !HasMetLock(result.status());
   database.status = result.status();
   database.bytes = result.ok() && result->rows[0].size() == 1 ? ToNumber(result->rows[0][0]) : std::nullopt;
   database.measured_at = now;
-  database.due_at = now + (absl::IsDeadlineExceeded(result.status()) ? kSizeIntervalAfterTimeout : kSizeInterval);
+  database.due_at = is_first_failure ? now : now + (is_slow ? kSizeIntervalAfterTimeout : kSizeInterval);
 }
 
 absl::Status DatabaseSizes::AddTo(ProbePage& out, Instant now) const {

@@ -1,5 +1,6 @@
 // Serves /probe for the members of a data set.
 #include <algorithm>
+#include <functional>
 #include <map>
 #include <memory>
 #include <set>
@@ -155,6 +156,7 @@ class PostgresProber : public Prober {
   bool NeedsCount(const std::string& database) const;
   void ReadTablesOf(const TableStatistics::Reading& reading, Instant begin, const Deadline& deadline);
   absl::Status AddTables(const Results& results, const Deadline& deadline, ProbePage& out);
+  absl::Status AddQuery(const StatisticsQuery& query, const absl::StatusOr<Rows>& rows, ProbePage& out) const;
   absl::StatusOr<Collectors> AddResults(Results& results, const Deadline& deadline, ProbePage& out);
   const ServerParameters& ParametersIn(const std::string& database) const;
   absl::Status AddCustomSeries(const Results& results, const Deadline& deadline, ProbePage& out);
@@ -406,6 +408,14 @@ absl::Status PostgresProber::AddTables(const Results& results, const Deadline& d
   return status;
 }
 
+absl::Status PostgresProber::AddQuery(const StatisticsQuery& query, const absl::StatusOr<Rows>& rows,
+                                      ProbePage& out) const {
+  if (!rows.ok()) return rows.status();
+  absl::Status status;
+  const bool fits = out.AddWhole([&] { status = AddStatistics(query, *rows, ServerLabel(), out); });
+  return fits ? status : DoesNotFit("a result of the collector " + std::string(query.collector));
+}
+
 // Adds nothing if it fails.
 absl::StatusOr<PostgresProber::Collectors> PostgresProber::AddResults(Results& results, const Deadline& deadline,
                                                                       ProbePage& out) {
@@ -419,15 +429,15 @@ absl::StatusOr<PostgresProber::Collectors> PostgresProber::AddResults(Results& r
   if (Serves("database")) collectors["database"] = MeasureSizes(results, deadline);
   if (auto admitted = QueryDatabase(results, deadline); !admitted.ok()) return admitted;
   collectors["database"].Update(sizes_.AddTo(out, Clock::now()));
-  for (auto* query : ServedQueries(results.version)) {
-    absl::Status& status = collectors[query->collector];
-    const auto rows = results.statistics.find(query);
-    if (rows == results.statistics.end())
-      status.Update(absl::PermissionDeniedError("the WAL files are hidden: grant pg_monitor"));
-    else
-      status.Update(rows->second.ok() ? AddStatistics(*query, *rows->second, ServerLabel(), out)
-                                      : rows->second.status());
-  }
+  std::vector<const StatisticsQuery*> queries = ServedQueries(results.version);
+  for (auto* query : queries)  // Only the query of the WAL files may not have run.
+    results.statistics.try_emplace(query, absl::PermissionDeniedError("the WAL files are hidden: grant pg_monitor"));
+  // The largest query loses its series if the page is full.
+  std::ranges::stable_sort(queries, {}, [&](const StatisticsQuery* query) {
+    const absl::StatusOr<Rows>& rows = results.statistics.at(query);
+    return rows.ok() ? rows->rows.size() * (query->metrics.size() + query->always_present.size()) : 0;
+  });
+  for (auto* query : queries) collectors[query->collector].Update(AddQuery(*query, results.statistics.at(query), out));
   if (tables_.enabled() && (Serves("stat_user_tables") || Serves("statio_user_tables")))
     collectors["stat_user_tables"] = collectors["statio_user_tables"] = AddTables(results, deadline, out);
   std::erase_if(collectors, [&](auto& collector) { return !Serves(collector.first); });
@@ -455,8 +465,7 @@ absl::Status PostgresProber::AddCustomSeries(const Results& results, const Deadl
   absl::Status status = probe_.query_databases.empty() ? absl::OkStatus() : results.readable_databases.status();
   for (const Row& row : WithoutDatabases(results.readable_databases.value_or(Rows()), probe_.skipped_databases).rows)
     if (const std::string name = row.at(0).value_or(""); is_listed(name) || is_listed("*")) add(name, false);
-  custom_.Run(
-      databases, [&](const std::string& database) { return logins_.OpenDisposable(database, deadline); }, deadline);
+  custom_.Run(databases, std::bind_front(&ShortLogins::OpenDisposable, &logins_), deadline);
   logins_.EndDisposable(deadline);
   status.Update(custom_.AddTo(ServerLabel(), out));
   return status;
@@ -483,7 +492,7 @@ absl::Status PostgresProber::Probe(const Deadline& deadline, ProbePage& out) {
   absl::Status error = collectors.status();
   absl::Status denial;
   for (auto& [collector, status] : collectors.value_or(Collectors())) {
-    out.Add(kCollectorSuccess, {{"collector", collector}}, status.ok());
+    out.AddAlways(kCollectorSuccess, {{"collector", collector}}, status.ok());
     if (collector == "wal" && !may_list_wal_) continue;  // The status page reports a role without pg_monitor.
     (absl::IsPermissionDenied(status) ? denial : error).Update(status);
   }

@@ -112,9 +112,13 @@ TEST_F(ProbeSizes, OneThatTheServerSkippedComesFirst) {
   EXPECT_THAT(Due(1min), ElementsAre(2, 1));
 }
 
-TEST_F(ProbeSizes, OneThatTimesOutIsRetriedLessOftenAndDoesNotAffectOthers) {
+TEST_F(ProbeSizes, OneThatKeepsTimingOutIsRetriedLessOftenAndDoesNotAffectOthers) {
   Record(1, absl::DeadlineExceededError("statement timeout"));
   Record(2, Recorded("8192"));
+  EXPECT_THAT(Due(0s), ElementsAre(1));
+  Record(1, WithSqlState(absl::DeadlineExceededError("lock timeout"), "55P03"));
+  EXPECT_THAT(Due(1min), ElementsAre(1, 2));
+  Record(1, absl::DeadlineExceededError("statement timeout"));
   EXPECT_THAT(Due(9min), ElementsAre(2));
   EXPECT_THAT(Due(10min), ElementsAre(2, 1));
   EXPECT_THAT(Page(0s), testing::AllOf(HasSubstr("second"), Not(HasSubstr("first"))));
