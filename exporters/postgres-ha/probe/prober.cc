@@ -38,7 +38,10 @@ constexpr ProbeMetric kQueryFileError{"pg_exporter_user_queries_load_error", Pro
 constexpr Duration kSilenceUntilDown = std::chrono::seconds(2);
 constexpr Duration kLongestProbe = std::chrono::seconds(8);
 constexpr Duration kLongestProbeThroughProxy = kLongestProxiedSession * 2 / 3;  // Only the next request can end it.
-constexpr Duration kTablesBudget = std::chrono::seconds(2);  // No further database is begun after this.
+// No further database of that kind is begun after this time, nor after half of what the request had left.
+constexpr std::pair<TableStatistics::Wanted, Duration> kTablesBudgets[] = {
+    {TableStatistics::Wanted::kByName, std::chrono::seconds(4)},
+    {TableStatistics::Wanted::kByPattern, std::chrono::seconds(2)}};
 // The server keeps a few kilobytes for each table and index that a session has measured.
 constexpr std::size_t kMostTablesOfKeptSession = 1000;
 
@@ -188,7 +191,7 @@ PostgresProber::PostgresProber(std::shared_ptr<DataSetBoard> board, MemberId mem
       options_(std::move(options)),
       probe_(std::move(probe)),
       table_databases_(std::move(table_databases)),
-      tables_(table_databases_),
+      tables_(table_databases_, options_.database),
       custom_(probe_.queries, address_),
       logins_(options_, probe_.direct, [this] { return MayLogIn(); }) {}
 
@@ -378,6 +381,7 @@ void PostgresProber::ReadTablesOf(const TableStatistics::Reading& reading, Insta
   const TableStatistics::Results results =
       session.ok() ? ReadTables(**session, reading, probe_.skipped_collectors, deadline) : session.status();
   tables_.Record(reading, results, begin);
+  if (!reading.measures_sizes) return;
   const bool may_last = session.ok() && *session == connection_.get() && connection_->owns_session();
   if (!may_last && NeedsCount(reading.database)) {
     if (results.ok())
@@ -390,8 +394,8 @@ void PostgresProber::ReadTablesOf(const TableStatistics::Reading& reading, Insta
 
 absl::Status PostgresProber::AddTables(const Results& results, const Deadline& deadline, ProbePage& out) {
   absl::Status status = results.readable_databases.status();
+  const Instant begin = Clock::now();
   if (status.ok()) {
-    const Instant begin = Clock::now();
     std::vector<std::string> skipped = probe_.skipped_databases;
     for (const std::string& named : table_databases_) std::erase(skipped, named);
     status = tables_.SetDatabases(WithoutDatabases(*results.readable_databases, skipped), begin);
@@ -399,12 +403,13 @@ absl::Status PostgresProber::AddTables(const Results& results, const Deadline& d
       if (d.data().IsOnServer(start_unix_seconds_))
         tables_.Hasten([&](const std::string& name) { return d.data().NeedsCountNow(name); }, begin);
     });
-    for (auto due = tables_.Due(begin); due; due = tables_.Due(begin)) {
-      if (Clock::now() - begin > kTablesBudget || deadline.Over()) break;
-      ReadTablesOf(*due, begin, deadline);
+    for (const auto& [wanted, longest] : kTablesBudgets) {
+      const Deadline budget = Deadline::In(std::min<Duration>(longest, deadline.Left() / 2));
+      for (auto due = tables_.Due(wanted, begin); due && !budget.Over(); due = tables_.Due(wanted, begin))
+        ReadTablesOf(*due, begin, deadline);
     }
   }
-  status.Update(tables_.AddTo(out, Clock::now()));
+  status.Update(tables_.AddTo(out, begin));
   return status;
 }
 

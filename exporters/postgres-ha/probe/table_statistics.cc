@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <tuple>
 
 #include "common/system/errors.h"
 #include "exporters/postgres-ha/probe/standard_series.h"
@@ -27,8 +28,10 @@ struct TableQuery {
   std::vector<ProbeMetric> metrics;
 };
 
-// The sizes are apart, because only they need a lock on each table and a look at its files. They leave out a table that
-// a migration has locked, and the smallest ones if time runs out.
+constexpr std::size_t kTableSizesIndex = 2;
+
+// The sizes are apart and last, because only they need a lock on each table and a look at its files. They leave out a
+// table that a migration has locked, and the smallest ones if time runs out.
 const std::vector<TableQuery>& TableQueries() {
   static const auto* const kQueries = new std::vector<TableQuery>{
       {.collector = "stat_user_tables",
@@ -99,6 +102,11 @@ std::shared_ptr<const ProbeTable> ToProbeTable(const TableQuery& query, const Ta
   return table;
 }
 
+absl::Status NoTimeForTables(const std::string& database) {
+  return absl::ResourceExhaustedError("table_statistics: no time is left to read database '" + database +
+                                      "': name fewer databases, or use \"*\" and scrape more often");
+}
+
 }  // namespace
 
 TableStatistics::Results ReadTables(Connection& connection, const TableStatistics::Reading& reading,
@@ -112,6 +120,7 @@ TableStatistics::Results ReadTables(Connection& connection, const TableStatistic
                     " order by pg_stat_get_live_tuples(relid) + pg_stat_get_dead_tuples(relid) desc, relid limit " +
                     std::to_string(rows) + ") select schemaname, relname, " + query.columns.text);
   }
+  if (!reading.measures_sizes) texts.resize(kTableSizesIndex);
   const bool has_usual_text = reading.limit == TableStatistics::kMaxTables;
   StatementGroups groups;
   for (std::size_t i = 0; i < texts.size(); ++i)
@@ -131,7 +140,7 @@ absl::Status TableStatistics::SetDatabases(const Rows& list, Instant now) {
     const std::string name = row.at(0).value_or("");
     if (!is_wanted(name) && !is_wanted("*")) continue;
     listed.insert(databases_.extract(name));
-    listed.try_emplace(name, Database{.due_at = now});
+    listed.try_emplace(name, Database{.wanted = is_wanted(name) ? Wanted::kByName : Wanted::kByPattern, .due_at = now});
   }
   databases_ = std::move(listed);
   for (auto& name : wanted_)
@@ -145,35 +154,59 @@ void TableStatistics::Hasten(const std::function<bool(const std::string&)>& is_u
     if (is_urgent(name)) database.due_at = std::min(database.due_at, now);
 }
 
-std::optional<TableStatistics::Reading> TableStatistics::Due(Instant now) const {
-  const auto next = std::ranges::min_element(databases_, {}, [](auto& item) { return item.second.due_at; });
-  if (next == databases_.end() || next->second.due_at > now) return std::nullopt;
+std::optional<TableStatistics::Reading> TableStatistics::Due(Wanted wanted, Instant now) const {
+  const auto is_due = [&](const Database& database) {
+    return database.wanted == wanted && (wanted == Wanted::kByName ? database.read_at < now : database.due_at <= now);
+  };
+  const auto next = std::ranges::min_element(databases_, {}, [&](auto& item) {
+    const auto& [name, database] = item;
+    return std::tuple(!is_due(database), name != first_,
+                      wanted == Wanted::kByName ? database.read_at : database.due_at);
+  });
+  if (next == databases_.end() || !is_due(next->second)) return std::nullopt;
   // A database gets what the others leave, and at least an even share. One that took more returns it at its next turn.
   std::size_t of_others = 0;
   for (auto& [name, database] : databases_)
     if (name != next->first) of_others += database.tables;
-  return Reading{next->first, std::max(kMaxTables / databases_.size(), kMaxTables - std::min(of_others, kMaxTables))};
+  return Reading{.database = next->first,
+                 .limit = std::max(kMaxTables / databases_.size(), kMaxTables - std::min(of_others, kMaxTables)),
+                 .measures_sizes = next->second.due_at <= now};
 }
 
 void TableStatistics::Record(const Reading& reading, const Results& results, Instant now) {
   Database& database = databases_.at(reading.database);
-  database = {.due_at = now + kTablesInterval, .status = results.status()};
+  Database read{.wanted = database.wanted, .read_at = now, .due_at = database.due_at, .status = results.status()};
+  if (!reading.measures_sizes) {
+    read.sizes = database.sizes;
+    read.sizes_status = database.sizes_status;
+  } else if (results.ok() || database.wanted == Wanted::kByPattern) {
+    read.due_at = now + kTablesInterval;
+  }
   for (std::size_t i = 0; results.ok() && i < results->size(); ++i) {
     const absl::StatusOr<Rows>& rows = results->at(i);
-    database.status.Update(rows.status());
+    (i == kTableSizesIndex ? read.sizes_status : read.status).Update(rows.status());
     if (!rows.ok()) continue;
-    database.results.push_back(ToProbeTable(TableQueries().at(i), reading, *rows));
-    database.tables = std::max(database.tables, database.results.back()->size());
-    database.has_more_tables = database.has_more_tables || rows->rows.size() > reading.limit;
+    const auto table = ToProbeTable(TableQueries().at(i), reading, *rows);
+    (i == kTableSizesIndex ? read.sizes : read.counters.emplace_back()) = table;
+    read.tables = std::max(read.tables, table->size());
+    read.has_more_tables = read.has_more_tables || rows->rows.size() > reading.limit;
   }
+  database = std::move(read);
+}
+
+bool TableStatistics::Database::HasExpired(Instant now) const {
+  return wanted == Wanted::kByName ? read_at < now : now - due_at > kLongestOverdue;
 }
 
 absl::Status TableStatistics::AddTo(ProbePage& out, Instant now) const {
   absl::Status first_error;
   for (auto& [name, database] : databases_) {
-    if (!database.status.ok()) first_error.Update(Named(name, database.status));
-    if (now - database.due_at > kLongestOverdue) continue;
-    for (auto& table : database.results) out.AddTable(table);
+    if (database.wanted == Wanted::kByName && database.HasExpired(now)) first_error.Update(NoTimeForTables(name));
+    for (const absl::Status& status : {database.status, database.sizes_status})
+      if (!status.ok()) first_error.Update(Named(name, status));
+    if (database.HasExpired(now)) continue;
+    for (auto& table : database.counters) out.AddTable(table);
+    if (database.sizes != nullptr) out.AddTable(database.sizes);
   }
   return first_error;
 }
@@ -183,9 +216,7 @@ absl::Status TableStatistics::CheckLimits(Instant now) const {
     if (database.has_more_tables)
       return absl::ResourceExhaustedError("table_statistics: the server has more than " + std::to_string(kMaxTables) +
                                           " tables, so the smallest of database '" + name + "' are left out");
-    if (now - database.due_at > kLongestOverdue)
-      return absl::ResourceExhaustedError("table_statistics: no time is left to read database '" + name +
-                                          "': name fewer databases, or scrape more often");
+    if (database.wanted == Wanted::kByPattern && database.HasExpired(now)) return NoTimeForTables(name);
   }
   return absl::OkStatus();
 }

@@ -142,7 +142,7 @@ class ProbeTables : public testing::Test {
     for (auto& [name, count] : tables_by_database) list.rows.push_back({name});
     EXPECT_TRUE(tables_.SetDatabases(list, start_ + after).ok());
     std::vector<std::string> read;
-    while (const auto due = tables_.Due(start_ + after)) {
+    while (const auto due = tables_.Due(TableStatistics::Wanted::kByPattern, start_ + after)) {
       Rows sizes;
       for (std::size_t i = 0; i < std::min(tables_by_database.at(due->database), due->limit + 1); ++i)
         sizes.rows.push_back({"public", std::to_string(i), "8192", std::nullopt});
@@ -172,6 +172,32 @@ TEST_F(ProbeTables, AreCachedForAMinuteAndExpire) {
   EXPECT_TRUE(tables_.CheckLimits(start_ + 5min).ok());
   EXPECT_EQ(Series(6min), 0u);
   EXPECT_THAT(std::string(tables_.CheckLimits(start_ + 6min).message()), HasSubstr("no time is left"));
+}
+
+TEST(NamedTables, ServeOnlyTheCountersOfThisScrapeAndCacheTheirSizes) {
+  constexpr auto kByName = TableStatistics::Wanted::kByName;
+  TableStatistics tables({"*", "crm", "shop"}, "shop");
+  const Rows blocks = Recorded("public|orders|1|2|3|4|5|6|7|8");
+  const auto scrape = [&](Duration after, int databases_in_time) {
+    const Instant now = Instant(1h) + after;
+    EXPECT_TRUE(tables.SetDatabases(Recorded("crm\nshop"), now).ok());
+    for (int i = 0; i < databases_in_time; ++i) {
+      const auto due = tables.Due(kByName, now).value();
+      EXPECT_EQ(due.database, i == 0 ? "shop" : "crm");
+      EXPECT_EQ(due.measures_sizes, after == 0s || after == 1min);
+      Responses results = {Rows(), blocks};
+      if (due.measures_sizes) results.push_back(Recorded("public|orders|8192|0"));
+      tables.Record(due, results, now);
+    }
+    ProbePage page;
+    EXPECT_EQ(tables.AddTo(page, now).ok(), !tables.Due(kByName, now));
+    return page.Render();
+  };
+  const std::string complete = scrape(0s, 2);
+  EXPECT_THAT(complete, testing::AllOf(HasSubstr("blocks_hit{datname=\"crm\""), HasSubstr("bytes{datname=\"crm\"")));
+  EXPECT_EQ(scrape(15s, 2), complete);
+  EXPECT_THAT(scrape(30s, 1), testing::AllOf(HasSubstr("shop"), Not(HasSubstr("crm"))));
+  EXPECT_EQ(scrape(1min, 2), complete);
 }
 
 TEST_F(ProbeTables, ADatabaseThatFailsIsNamedAndDoesNotAffectOthers) {
