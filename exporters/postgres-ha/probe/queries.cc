@@ -354,6 +354,15 @@ std::vector<StatisticsQuery> OptionalDatabaseQueries() {
 #define STATEMENT_ID " coalesce(queryid::text, 'unknown') as id,"
 #define STATEMENT_COUNTERS \
   "select pg_catalog.pg_get_userbyid(userid), datname," STATEMENT_ID " calls, rows, total_exec_time / 1000,"
+// A password may be in a comment or a literal. The server replaces the literals of a query, except just after it has
+// discarded that query's entry, so the text ends at the first one. It keeps those of a utility statement such as ALTER
+// ROLE, so only the first word remains. A comment that is nested or cut off ends the text, too.
+#define WITHOUT_COMMENTS \
+  R"( pg_catalog.regexp_replace(beginning, $$/\*((?!\*/|/\*).)*\*/\s*|--[^\n\r]*\s*$$, '', 'g') as uncommented)"
+#define WITHOUT_LITERALS                                                                           \
+  R"(case when uncommented ~* $$^[\s(]*(select|insert|update|delete|merge|with|values|table)\M$$)" \
+  R"( then pg_catalog.regexp_replace(uncommented, $$('|\$\D|/\*).*$$, ''))"                        \
+  R"( else substring(uncommented from $$^\s*([A-Za-z]+)$$) end)"
 
 std::vector<StatisticsQuery> StatementQueries() {
   const auto counters = [](const char* text, int from_version, int before_version) -> StatisticsQuery {
@@ -379,9 +388,11 @@ std::vector<StatisticsQuery> StatementQueries() {
                170000, 0),
       {.collector = "stat_statements",
        .statement = {"probe_statement_texts",
-                     "select distinct on (id) id, beginning, 1 from (select" STATEMENT_ID
-                     " coalesce(pg_catalog.left(query, $text_length), 'unknown') as beginning, "
-                     "total_exec_time" SLOWEST_STATEMENTS("true") ") as slowest order by id, total_exec_time desc"},
+                     "select distinct on (id) id, coalesce(pg_catalog.left(" WITHOUT_LITERALS
+                     ", $text_length), 'unknown'), 1"
+                     " from (select" STATEMENT_ID " pg_catalog.left(query, $text_length + 4000) as beginning,"
+                     " total_exec_time" SLOWEST_STATEMENTS("true") ") as slowest," WITHOUT_COMMENTS
+                                                                   " order by id, total_exec_time desc"},
        .labels = {"queryid", "query"},
        .metrics = {Counter("pg_stat_statements_query_id", "The beginning of the statement's text, in the labels.")},
        .from_version = 130000,
@@ -390,6 +401,8 @@ std::vector<StatisticsQuery> StatementQueries() {
   };
 }
 
+#undef WITHOUT_LITERALS
+#undef WITHOUT_COMMENTS
 #undef STATEMENT_COUNTERS
 #undef STATEMENT_ID
 #undef SLOWEST_STATEMENTS

@@ -14,7 +14,8 @@ HBA = ("local all all trust", "host all,replication postgres all trust", "host a
 class RealPostgres(Case):
     @classmethod
     def setUpClass(cls):
-        settings = {"dynamic_library_path": "$libdir:/" + mark("monitor"), "archive_command": "upload " + mark("archive")}
+        settings = {"dynamic_library_path": "$libdir:/" + mark("monitor"), "archive_command": "upload " + mark("archive"),
+                    "shared_preload_libraries": "pg_stat_statements"}
         cls.server = Postgres(cls.network.machine("db", "postgres"), settings, hba=HBA)
         cls.addClassCleanup(cls.server.host.shut_down)
         cls.server.sql(f"create role monitor login password '{mark('monitor')}' in role pg_monitor",
@@ -46,6 +47,25 @@ class RealPostgres(Case):
               lambda: self.server.sql("select 1 from pg_stat_user_tables where relname = 'orders' and seq_tup_read > 0"), 60)
         until("the settings are compared", lambda: "dynamic_library_path" in self.exporter.get("/"), 60)
         self.assert_hidden(self.outputs())
+
+    def test_the_texts_of_statements(self):
+        secret, word = mark("text"), plain_mark("text")
+        # The server never serves the cheapest tenth. A prepared statement keeps its literals if its entry is discarded.
+        self.server.sql("create extension pg_stat_statements", "select pg_stat_statements_reset()",
+                        f"prepare kept as select '{secret}' as kept from pg_sleep(0.1)",
+                        f"prepare quoted as select 1 as quoted, $tag${secret}$tag$ from pg_sleep(0.1)", "select pg_stat_statements_reset()",
+                        "execute kept", "execute quoted", *(f"set work_mem = {64 + size}" for size in range(20)),
+                        f"alter role monitor password '{mark('monitor')}'", f"/* one */ -- two\n create role texted password '{secret}'",
+                        f"do $$ begin perform '{secret}', pg_sleep(0.1); end $$", f"set app.key = {word}",
+                        f"select '{secret}' into copied from pg_sleep(0.1)", f"explain analyze select '{secret}', 1, 2 from pg_sleep(0.1)",
+                        f"/* {secret} */ select /* {secret} */ 1 as commented -- {secret}\n from pg_sleep(0.1)",
+                        f"/* /* nested */ {word} */ select 1, 2, 3, 4 from pg_sleep(0.1)")
+        self.start("postgres-ha", flags=["--collector.stat_statements", "--collector.stat_statements.include_query"],
+                   DATA_SOURCE_URI="db/postgres?sslmode=disable", DATA_SOURCE_USER="monitor", DATA_SOURCE_PASS=mark("monitor"))
+        self.await_sample("ha_service_up", 1, service="postgres")
+        self.assert_hidden(found := self.outputs())
+        for text in ("alter", "create", "do", "explain", "select $1 as commented from pg_sleep($2)"):
+            self.assertIn(f'query="{text}"', found["/probe of db/db:5432"])
 
     def test_an_error_that_quotes_a_row(self):
         self.watch("select token::int from customers")
