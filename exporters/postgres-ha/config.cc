@@ -280,6 +280,7 @@ ProbeOptions ReadProbe(Fields& cluster, const ProbeOptions& first) {
                      .skipped_databases = BareValues(fields.Strings("skip_databases")),
                      .added_collectors = first.added_collectors,
                      .statements = fields.Has("statements") ? ReadStatements(fields.Map("statements")) : first.statements,
+                     .long_transaction = fields.Time("long_transaction", first.long_transaction, 0s, 8760h),
                      .queries = first.queries,
                      .master_databases = BareValues(fields.Strings("master_databases")),
                      .query_databases = BareValues(fields.Strings("query_databases")),

@@ -70,10 +70,11 @@ struct ApplicationOptions {
 };
 
 // The groups of series that /probe can leave out, under the names of postgres_exporter's collectors.
+// replication_slot stands for the former names of the slots' series.
 constexpr std::string_view kProbeCollectors[] = {
-    "database", "database_wraparound", "locks", "postmaster", "replication", "replication_slots", "roles", "settings",
-    "stat_activity", "stat_archiver", "stat_bgwriter", "stat_checkpointer", "stat_database", "stat_replication",
-    "stat_user_tables", "statio_user_tables", "wal"};
+    "database", "database_wraparound", "locks", "postmaster", "replication", "replication_slot", "replication_slots",
+    "roles", "settings", "stat_activity", "stat_archiver", "stat_bgwriter", "stat_checkpointer", "stat_database",
+    "stat_replication", "stat_user_tables", "statio_user_tables", "wal"};
 
 // Those that it serves only on request.
 constexpr std::string_view kOptionalCollectors[] = {
@@ -97,6 +98,7 @@ struct ProbeOptions {
   std::vector<std::string> skipped_databases = {};  // They have no size, and "*" does not stand for them.
   std::vector<std::string> added_collectors = {};
   StatementOptions statements = {};
+  Duration long_transaction = {};  // The collector long_running_transactions counts those of this age.
   QueryFile queries = {};
   // Besides `database`, all custom queries run in the first, and those without `master` in the second, which may be "*".
   std::vector<std::string> master_databases = {}, query_databases = {};

@@ -1,11 +1,13 @@
 // Serves /probe for the members of a data set.
 #include <algorithm>
+#include <deque>
 #include <functional>
 #include <map>
 #include <memory>
 #include <set>
 #include <string>
 
+#include "absl/strings/str_format.h"
 #include "absl/strings/str_replace.h"
 #include "common/endpoint/host_port.h"
 #include "common/text/strings.h"
@@ -92,11 +94,24 @@ std::string SqlNames(std::vector<std::string> names) {
   return "array[" + Join(names, ", ") + "]::name[]";
 }
 
-std::string WithStatementOptions(const char* text, const StatementOptions& options) {
-  return absl::StrReplaceAll(text, {{"$limit", std::to_string(options.limit)},
-                                    {"$text_length", std::to_string(options.text_length)},
-                                    {"$skipped_databases", SqlNames(options.skipped_databases)},
-                                    {"$skipped_users", SqlNames(options.skipped_users)}});
+std::string TextOf(const StatisticsQuery& query, const ProbeOptions& probe) {
+  const StatementOptions& options = probe.statements;
+  return absl::StrReplaceAll(
+      query.statement.text,
+      {{"$limit", std::to_string(options.limit)},
+       {"$text_length", std::to_string(options.text_length)},
+       {"$skipped_databases", SqlNames(options.skipped_databases)},
+       {"$skipped_users", SqlNames(options.skipped_users)},
+       {"$long_transaction", absl::StrFormat("interval '%.3f s'", Seconds(probe.long_transaction))}});
+}
+
+// Each query is a group of its own, so that an error affects no other one. The statements point into `texts`.
+StatementGroups GroupsOf(const std::vector<const StatisticsQuery*>& queries, const ProbeOptions& probe,
+                         std::deque<std::string>& texts) {
+  StatementGroups groups;
+  for (auto* query : queries)
+    groups.push_back({{query->statement.name, texts.emplace_back(TextOf(*query, probe)).c_str()}});
+  return groups;
 }
 
 // The name of a database is in the last column.
@@ -191,7 +206,7 @@ PostgresProber::PostgresProber(std::shared_ptr<DataSetBoard> board, MemberId mem
       options_(std::move(options)),
       probe_(std::move(probe)),
       table_databases_(std::move(table_databases)),
-      tables_(table_databases_, options_.database),
+      tables_(table_databases_, options_.database, /*has_total_size=*/probe_.direct),
       custom_(probe_.queries, address_),
       logins_(options_, probe_.direct, [this] { return MayLogIn(); }) {}
 
@@ -265,9 +280,8 @@ absl::StatusOr<PostgresProber::Results> PostgresProber::Query(int version, const
   std::erase_if(queries, [&](auto* query) { return NeedsDatabase(*query); });
   // A query that is certain to be denied would only fill the server's log.
   if (!may_list_wal_) std::erase_if(queries, [](auto* query) { return query->lists_wal_files; });
-  // Each statement is a group of its own, so that an error affects no other one.
-  StatementGroups groups;
-  for (auto* query : queries) groups.push_back({query->statement});
+  std::deque<std::string> texts;
+  StatementGroups groups = GroupsOf(queries, probe_, texts);
   groups.push_back({DatabaseSizes::kList});
   if (ListsDatabases()) groups.push_back({TableStatistics::kList});
   groups.push_back({kProbeContext});
@@ -336,10 +350,8 @@ absl::Status PostgresProber::QueryDatabase(Results& results, const Deadline& dea
   std::vector<const StatisticsQuery*> queries = ServedQueries(results.version);
   std::erase_if(queries, [&](auto* query) { return !NeedsDatabase(*query); });
   if (queries.empty() && !probe_.direct) return absl::OkStatus();
-  std::vector<std::string> texts;
-  for (auto* query : queries) texts.push_back(WithStatementOptions(query->statement.text, probe_.statements));
-  StatementGroups groups;
-  for (std::size_t i = 0; i < queries.size(); ++i) groups.push_back({{queries[i]->statement.name, texts[i].c_str()}});
+  std::deque<std::string> texts;
+  StatementGroups groups = GroupsOf(queries, probe_, texts);
   if (groups.empty()) groups.push_back({{"probe_login", "select"}});  // A pooler admits a login by itself.
 
   const auto session = logins_.SessionIn(options_.database, deadline);
@@ -415,9 +427,13 @@ absl::Status PostgresProber::AddTables(const Results& results, const Deadline& d
 
 absl::Status PostgresProber::AddQuery(const StatisticsQuery& query, const absl::StatusOr<Rows>& rows,
                                       ProbePage& out) const {
-  if (!rows.ok()) return rows.status();
+  if (!rows.ok()) return WithCure(query, rows.status());
+  const auto former = probe_.direct && Serves("replication_slot") ? WithFormerNames(query) : std::nullopt;
   absl::Status status;
-  const bool fits = out.AddWhole([&] { status = AddStatistics(query, *rows, ServerLabel(), out); });
+  const bool fits = out.AddWhole([&] {
+    status = AddStatistics(query, *rows, ServerLabel(), out);
+    if (former) status.Update(AddStatistics(*former, *rows, ServerLabel(), out));
+  });
   return fits ? status : DoesNotFit("a result of the collector " + std::string(query.collector));
 }
 

@@ -245,10 +245,12 @@ std::vector<StatisticsQuery> OptionalServerQueries() {
        .statement = {"probe_transactions",
                      "select count(xact_start), coalesce(extract(epoch from clock_timestamp() - min(xact_start)), 0)"
                      " from pg_stat_activity where backend_type <> 'autovacuum worker'"
-                     " and application_name <> 'sentinel_exporter' and pid <> pg_backend_pid()"},
-       .metrics = {Gauge("pg_long_running_transactions", "Open transactions, whatever their age."),
+                     " and application_name <> 'sentinel_exporter' and pid <> pg_backend_pid()"
+                     " and pg_catalog.clock_timestamp() - xact_start >= $long_transaction"},
+       .metrics = {Gauge("pg_long_running_transactions",
+                         "Open transactions above the threshold, by default of any age."),
                    Gauge("pg_long_running_transactions_oldest_timestamp_seconds",
-                         "Age of the oldest open transaction, or 0. Despite its name, this is a duration.")}},
+                         "Age of the oldest of those, or 0. Despite its name, this is a duration.")}},
       {.collector = "process_idle",
        .statement = {"probe_idle",
                      "select state, application_name, bounds, array(select (select count(*) from unnest(ages) as age"
@@ -342,8 +344,7 @@ std::vector<StatisticsQuery> OptionalDatabaseQueries() {
   };
 }
 
-// The statements that have taken the most time. postgres_exporter never serves the cheapest tenth. The words that begin
-// with $ stand for the fields of StatementOptions.
+// The statements that have taken the most time. postgres_exporter never serves the cheapest tenth.
 #define SLOWEST_STATEMENTS(WITH_TEXTS)                                                     \
   " from (select *, pg_catalog.percent_rank() over (order by total_exec_time) as standing" \
   "   from pg_stat_statements(" WITH_TEXTS                                                 \

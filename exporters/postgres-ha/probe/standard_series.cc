@@ -6,6 +6,7 @@
 #include <map>
 
 #include "common/metric.h"
+#include "common/system/network_fault.h"
 #include "common/text/strings.h"
 
 namespace {
@@ -82,6 +83,33 @@ void AddMissingZeros(const StatisticsQuery& query, const Rows& rows, ProbePage& 
 }
 
 }  // namespace
+
+std::optional<StatisticsQuery> WithFormerNames(const StatisticsQuery& query) {
+  static constexpr std::pair<std::string_view, std::string_view> kFormerNames[] = {
+      {"pg_replication_slots_safe_wal_size_bytes", "pg_replication_slot_safe_wal_size_bytes"},
+      {"pg_replication_slots_slot_confirmed_flush_lsn", "pg_replication_slot_slot_confirmed_flush_lsn"},
+      {"pg_replication_slots_slot_current_wal_lsn", "pg_replication_slot_slot_current_wal_lsn"},
+      {"pg_replication_slots_slot_is_active", "pg_replication_slot_slot_is_active"},
+      {"pg_replication_slots_wal_status", "pg_replication_slot_wal_status"}};
+  std::optional<StatisticsQuery> former;
+  for (std::size_t i = 0; i < query.metrics.size(); ++i) {
+    for (const auto& [name, former_name] : kFormerNames) {
+      if (query.metrics[i].name != name) continue;
+      if (!former) former = query;
+      former->metrics[i].name = former_name;
+    }
+  }
+  return former;
+}
+
+// pg_upgrade keeps the former version of an extension, which lacks the newer columns.
+absl::Status WithCure(const StatisticsQuery& query, const absl::Status& error) {
+  const bool lacks_column = SqlStateOf(error) == "42703";
+  if (query.collector != "stat_statements" || !lacks_column) return error;
+  return Reworded(error, std::string(error.message()) +
+                             ": the extension is outdated, so run ALTER EXTENSION pg_stat_statements UPDATE in the"
+                             " configured database");
+}
 
 std::string NumberAsLabel(double number) {
   std::string text;

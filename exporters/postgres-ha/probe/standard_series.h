@@ -20,7 +20,7 @@ constexpr std::string_view kHistogramSuffixes[] = {"_bucket", "_sum", "_count"};
 // metric. A NULL label is empty. A NULL value yields no series, and neither does a metric without a name.
 struct StatisticsQuery {
   std::string_view collector;  // postgres_exporter's name for this group of series.
-  Statement statement;
+  Statement statement;         // Its words that begin with $ stand for fields of ProbeOptions.
   std::vector<std::string_view> labels = {};
   std::vector<ProbeMetric> metrics = {};
   // The values of the second label that every database has a series for. Those without a row are 0. A row in which that
@@ -44,6 +44,12 @@ std::vector<const StatisticsQuery*> StatisticsQueries(int version);
 // Adds the series of a query's result. `server` is the value of the label `server`. Returns DataLoss, and adds nothing,
 // if the rows have the wrong number of columns.
 absl::Status AddStatistics(const StatisticsQuery& query, const Rows& rows, std::string_view server, ProbePage& out);
+
+// Returns the query with the names that postgres_exporter had for its series up to 0.19, if it has renamed any.
+std::optional<StatisticsQuery> WithFormerNames(const StatisticsQuery& query);
+
+// Adds the cure to the error of a query, if the operator must update an extension for it.
+absl::Status WithCure(const StatisticsQuery& query, const absl::Status& error);
 
 // Formats a number as postgres_exporter does in a label, where 1e+06 and 1000000 are different series.
 std::string NumberAsLabel(double number);

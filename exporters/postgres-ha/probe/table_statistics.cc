@@ -77,26 +77,29 @@ const std::vector<TableQuery>& TableQueries() {
                    Counter("pg_statio_user_tables_tidx_blocks_hit", "Blocks of the TOAST index that were cached.")}},
       {.collector = "stat_user_tables",
        .columns = {"table_sizes",
-                   "pg_table_size(relid), pg_indexes_size(relid) from t"
+                   "own, of_indexes, own + of_indexes from (select *, pg_table_size(relid) as own,"
+                   " pg_indexes_size(relid) as of_indexes from t"
                    " where clock_timestamp() < statement_timestamp() + interval '1 s' and relid not in"
                    " (select relation from pg_locks join pg_database as d on d.oid = database"
-                   "   where datname = current_database() and relation is not null and mode = 'AccessExclusiveLock')"},
+                   "   where datname = current_database() and relation is not null and mode = 'AccessExclusiveLock')"
+                   " offset 0) as measured"},
        .metrics = {Gauge("pg_stat_user_tables_table_size_bytes", "The size of the table."),
-                   Gauge("pg_stat_user_tables_index_size_bytes", "The size of its indexes.")}}};
+                   Gauge("pg_stat_user_tables_index_size_bytes", "The size of its indexes."),
+                   Gauge("pg_stat_user_tables_size_bytes", "The size of the table with its indexes.")}}};
   return *kQueries;
 }
 
-// Takes at most `limit` rows. Each begins with the schema and the name of its table.
-std::shared_ptr<const ProbeTable> ToProbeTable(const TableQuery& query, const TableStatistics::Reading& reading,
-                                               const Rows& rows) {
-  auto table = std::make_shared<ProbeTable>(query.metrics);
+// Takes at most `limit` rows. Each begins with the schema and the name of its table, and may end with further values.
+std::shared_ptr<const ProbeTable> ToProbeTable(std::span<const ProbeMetric> metrics,
+                                               const TableStatistics::Reading& reading, const Rows& rows) {
+  auto table = std::make_shared<ProbeTable>(metrics);
   for (const Row& row : rows.rows) {
     if (table->size() == reading.limit) break;
-    if (row.size() != 2 + query.metrics.size() || !row[0] || !row[1]) continue;
+    if (row.size() < 2 + metrics.size() || !row[0] || !row[1]) continue;
     const ProbeLabel labels[] = {{"datname", reading.database}, {"schemaname", *row[0]}, {"relname", *row[1]}};
     std::vector<double> values;
-    values.reserve(query.metrics.size());
-    for (std::size_t i = 2; i < row.size(); ++i) values.push_back(ToNumber(row[i]).value_or(NAN));
+    values.reserve(metrics.size());
+    for (std::size_t i = 2; i < 2 + metrics.size(); ++i) values.push_back(ToNumber(row[i]).value_or(NAN));
     table->AddRow(labels, std::move(values));
   }
   return table;
@@ -186,7 +189,9 @@ void TableStatistics::Record(const Reading& reading, const Results& results, Ins
     const absl::StatusOr<Rows>& rows = results->at(i);
     (i == kTableSizesIndex ? read.sizes_status : read.status).Update(rows.status());
     if (!rows.ok()) continue;
-    const auto table = ToProbeTable(TableQueries().at(i), reading, *rows);
+    std::span<const ProbeMetric> metrics = TableQueries().at(i).metrics;
+    if (i == kTableSizesIndex && !has_total_size_) metrics = metrics.first(metrics.size() - 1);
+    const auto table = ToProbeTable(metrics, reading, *rows);
     (i == kTableSizesIndex ? read.sizes : read.counters.emplace_back()) = table;
     read.tables = std::max(read.tables, table->size());
     read.has_more_tables = read.has_more_tables || rows->rows.size() > reading.limit;

@@ -33,9 +33,10 @@ class TableStatistics {
 
   enum class Wanted { kByName, kByPattern };
 
-  // `wanted` has names of databases, or "*" for all. The scrape is already logged in to the database `first`.
-  explicit TableStatistics(std::vector<std::string> wanted, std::string first = "")
-      : wanted_(std::move(wanted)), first_(std::move(first)) {}
+  // `wanted` has names of databases, or "*" for all. The scrape is already logged in to the database `first`. The total
+  // size is the series that postgres_exporter had up to 0.17.
+  explicit TableStatistics(std::vector<std::string> wanted, std::string first = "", bool has_total_size = false)
+      : wanted_(std::move(wanted)), first_(std::move(first)), has_total_size_(has_total_size) {}
   bool enabled() const { return !wanted_.empty(); }
   void Clear() { databases_.clear(); }
   std::size_t TablesOf(const std::string& database) const { return databases_.at(database).tables; }
@@ -73,6 +74,7 @@ class TableStatistics {
 
   const std::vector<std::string> wanted_;
   const std::string first_;
+  const bool has_total_size_;
   std::map<std::string, Database> databases_;
 };
 

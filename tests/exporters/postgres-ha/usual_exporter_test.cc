@@ -185,7 +185,7 @@ TEST_F(PostgresDropIn, ObeysWhatShapesTheUsualSeries) {
 }
 
 TEST_F(PostgresDropIn, NamesTheSeriesThatWillBeMissing) {
-  EXPECT_THAT(WarningsOfFlags({"--metric-prefix", "db", "--collector.xlog_location", "--collector.replication_slot",
+  EXPECT_THAT(WarningsOfFlags({"--metric-prefix", "db", "--collector.xlog_location", "--collector.aurora_instance",
                                "--collector.future"}),
               testing::AllOf(testing::SizeIs(4), testing::Each(HasSubstr("will be missing"))));
   Configure({{"DATA_SOURCE_NAME", "postgres://one@db/a?search_path=sales,postgres://two@db/b"}});
@@ -206,6 +206,23 @@ TEST_F(PostgresDropIn, EachDatabaseHasTheSessionOfItsConnectionString) {
   for (const char* variable : {"PGOPTIONS", "PGTZ"}) EXPECT_EQ(std::getenv(variable), nullptr) << variable;
 }
 
+TEST_F(PostgresDropIn, TakesTheFlagsOfTheNewestUsualExporter) {
+  const std::string password = File("password", "pw\n");
+  EXPECT_THAT(WarningsOfFlags({"--datasource.uri", "one/shop", "--datasource.user-file=" + File("user", "app\n"),
+                               "--datasource.pass-file", password, "--collector.long_running_transactions.threshold",
+                               "1m30s", "--no-wrap-large-counters", "--no-collector.aurora_instance"}),
+              IsEmpty());
+  const SiteOptions site = Configure({});
+  EXPECT_EQ(Join({site.members.at(0).host, site.connection.user, site.connection.password.file}, " "),
+            "one app " + password);
+  EXPECT_EQ(Seconds(site.probe.long_transaction), 90);
+  EXPECT_THAT(WarningsOfFlags({"--datasource.uri-file", File("uri", "two/shop\n"), "--web.max-requests", "5",
+                               "--web.disable-exporter-metrics", "--wrap-large-counters",
+                               "--auto-discover-databases.max-concurrency=3"}),
+              testing::AllOf(testing::SizeIs(4), testing::Each(HasSubstr("is ignored"))));
+  EXPECT_EQ(Configure({}).members.at(0).host, "two");
+}
+
 TEST_F(PostgresDropIn, TheClusterCanBeNamed) {
   Configure({{"DATA_SOURCE_NAME", "host=postgres"}, {"PATRONI_SCOPE", "shop"}});
   EXPECT_THAT(usual_.targets, ElementsAre("shop/postgres:5432"));
@@ -223,7 +240,7 @@ TEST_F(PostgresDropIn, PghostAloneIsNamed) {
 }
 
 TEST(ProbeCollectors, AreThoseOfTheQueries) {
-  std::set<std::string_view> served = {"stat_user_tables", "statio_user_tables"};
+  std::set<std::string_view> served = {"replication_slot", "stat_user_tables", "statio_user_tables"};
   for (const StatisticsQuery* query : StatisticsQueries(180000)) served.insert(query->collector);
   for (const char* without_flag : {"version", "stat_database_conflicts"}) served.erase(without_flag);
   for (std::string_view optional : kOptionalCollectors) EXPECT_EQ(served.erase(optional), 1u) << optional;
