@@ -8,6 +8,7 @@
 
 #include "common/config/config.h"
 #include "common/config/document.h"
+#include "common/config/json_list.h"
 #include "common/system/file.h"
 #include "common/text/known_secrets.h"
 #include "common/text/quantity.h"
@@ -190,7 +191,8 @@ Fields::Fields(std::shared_ptr<ConfigDocument> document, std::shared_ptr<ConfigN
 }
 
 Fields Fields::FromText(const std::string& file, std::string_view text, std::string_view list_key) {
-  auto document = ParseConfig(file, text, list_key);
+  const bool is_json_list = !list_key.empty() && IsJsonFile(file);
+  auto document = is_json_list ? ParseJsonList(file, text, list_key) : ParseConfig(file, text, list_key);
   return Fields(document, document->root);
 }
 

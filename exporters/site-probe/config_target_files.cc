@@ -7,6 +7,7 @@
 #include <set>
 
 #include "absl/strings/str_replace.h"
+#include "common/config/json_list.h"
 #include "common/config/server.h"
 #include "common/config/watched_files.h"
 #include "common/endpoint/url.h"
@@ -20,7 +21,7 @@ namespace {
 
 constexpr std::size_t kMaxTargetFileBytes = 1 << 20;
 
-// Prometheus replaces no variables in a target file, and JSON may be indented with tabs.
+// Prometheus replaces no variables in a target file, and takes tabs for blanks.
 std::string AsPlainYaml(const std::string& file) { return absl::StrReplaceAll(file, {{"$", "$$"}, {"\t", " "}}); }
 
 // Returns whether the target is usable.
@@ -97,7 +98,7 @@ class EntryReader {
  private:
   // Returns whether the text could be parsed.
   bool AddText(const std::string& path, const std::string& text) {
-    Fields file = Fields::FromText(path, AsPlainYaml(text), "groups");
+    Fields file = Fields::FromText(path, IsJsonFile(path) ? text : AsPlainYaml(text), "groups");
     std::vector<Fields> groups = file.Maps("groups");
     for (Fields& group : groups) AddGroup(group);
     const absl::Status read = file.Finish();

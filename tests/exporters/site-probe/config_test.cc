@@ -225,6 +225,62 @@ TEST_F(TargetFiles, ABadEntryIsSkippedAndReported) {
   }
 }
 
+TEST_F(TargetFiles, JsonIsReadAsProgramsAndEditorsWriteIt) {
+  const std::pair<std::string, std::string> cases[] = {
+      {R"([{"targets": ["http://a/b"], "labels": {"team": "\ud83d\uDE00"}}])", "\U0001F600"},
+      {R"([{"targets": ["http://a/b"], "labels": {"team": "\ud83d, \ude00, \\ud83d"}}])", "\uFFFD, \uFFFD, \\ud83d"},
+      {R"([{"targets": ["http:\/\/a\/b"], "labels": {"team": "\"${HOME}$$\t\\"}}])", "\"${HOME}$$\t\\"},
+      {"\xEF\xBB\xBF[\r\n\t{\"targets\"\r\n\t:[\"http://a/b\"],\r\"labels\":{\"team\":1.50}}\r\n]\r\n", "1.50"},
+      {R"([{"targets": null, "labels": null}, {"targets": ["http://a/b"], "labels": {"team": null}}])", ""},
+      {R"([{"Targets": ["http://a/b"], "Labels": {"team": "first", "team": "last"}}])", "last"}};
+  for (const auto& [text, team] : cases) {
+    SCOPED_TRACE(text);
+    WriteText(folder_ / "a.JSON", text);
+    const std::vector<CheckOptions> checks = Read().value().checks;
+    ASSERT_EQ(checks.size(), 1u);
+    EXPECT_EQ(checks[0].name, "http://a/b");
+    EXPECT_EQ(checks[0].labels, (TargetLabels{{"team", team}}));
+    EXPECT_EQ(warnings_, "");
+  }
+}
+
+TEST_F(TargetFiles, AnErrorInJsonNamesItsPlaceAndLosesOnlyItsPart) {
+  const std::pair<std::string, std::string> cases[] = {
+      {R"({"target": ["b"]})", "a.json:3:2: unknown key 'target' (did you mean 'targets'?)"},
+      {R"({"labels": {"a": "\"]", "b-c": 1}})", "a.json:3:32: b-c: not the name of a label"},
+      {R"({"targets": ["http://me:s3cret@b/"]})", "a.json:3:13: targets: a target must not contain a user"},
+      {R"({"targets": ["ftp://b/?sig=s3cret"]})", "a.json:3:13: targets:"},
+      {"{\"labels\": {\"city\": \"K\xF6ln\"}}", "a.json:3:23: not UTF-8"},
+      {"null", "a.json:3:1: groups: must be a list of maps"}};
+  for (const auto& [group, error] : cases) {
+    WriteText(folder_ / "a.json", "[\r\n{\"targets\": [\"a\"]},\r\n" + group + "]");
+    const SitesOptions options = Read().value();
+    EXPECT_EQ(options.checks.size(), 1u) << group;
+    EXPECT_THAT(options.target_files.first_errors.at(folder_ / "a.json"), testing::HasSubstr(error));
+    EXPECT_THAT(warnings_, testing::Not(testing::HasSubstr("s3cret")));
+  }
+}
+
+TEST_F(TargetFiles, AJsonFileThatIsHalfWrittenKeepsItsLastTargets) {
+  WriteText(folder_ / "a.json", R"([{"targets": ["a"]}])");
+  running_ = Read().value().target_files;
+  const std::pair<std::string, std::string> cases[] = {{"", "a.json:1:1: not JSON"},
+                                                       {"[\n{\"targets\": [", "a.json:2:14: not JSON"},
+                                                       {std::string("\xFF\xFE[\0]\0", 6), "a.json:1:1: not UTF-8"},
+                                                       {R"({"targets": ["b"]})", "a.json:1:1: not a list"}};
+  for (const auto& [text, error] : cases) {
+    WriteText(folder_ / "a.json", text);
+    const SitesOptions options = Read().value();
+    EXPECT_EQ(options.checks.at(0).name, "a");
+    EXPECT_THAT(options.target_files.first_errors.at(folder_ / "a.json"), testing::HasSubstr(error));
+  }
+  for (const char* text : {"[]", "null"}) {
+    WriteText(folder_ / "a.json", text);
+    EXPECT_TRUE(Read().value().checks.empty());
+    EXPECT_EQ(warnings_, "");
+  }
+}
+
 TEST_F(TargetFiles, ATargetRunsWithoutItsBadLabels) {
   WriteText(folder_ / "a.yml", "- {targets: [a.example], labels: {check: x, service.name: y, team: z}}");
   EXPECT_EQ(Read().value().checks.at(0).labels, (TargetLabels{{"team", "z"}}));
