@@ -1,12 +1,16 @@
 #include "exporters/site-probe/probe/check_index.h"
 
 #include <algorithm>
+#include <set>
 #include <vector>
 
 #include "absl/strings/str_cat.h"
 #include "common/endpoint/url.h"
+#include "common/guarded.h"
+#include "common/log.h"
 #include "common/text/json_writer.h"
 #include "common/text/strings.h"
+#include "common/utf8.h"
 
 namespace {
 
@@ -19,17 +23,34 @@ constexpr std::pair<std::string_view, std::string_view> kKindsByWord[] = {
 constexpr std::string_view kUnsupportedWords[] = {"post", "grpc"};
 constexpr std::string_view kTlsWords[] = {"tls", "ssl", "starttls"};
 
-// Whether the name of a module says that it is another kind of check. This can refuse a request, but never admits one.
-bool NamesOtherKind(const std::string& module, std::string_view kind, bool lacks_tls) {
+// What the name of a module says about its check.
+struct StatedKinds {
+  std::set<std::string_view> kinds;
+  bool tls = false;
+  bool unsupported = false;
+};
+
+StatedKinds KindsStatedBy(const std::string& module) {
   const std::string lower = AsciiLower(module);
-  std::vector<std::string_view> kinds;
+  StatedKinds stated;
   for (const std::string_view word : SplitWords(lower, "_-. 0123456789")) {
-    if (std::ranges::count(kUnsupportedWords, word) > 0) return true;
-    if (lacks_tls && std::ranges::count(kTlsWords, word) > 0) return true;
-    for (const auto& [known, its_kind] : kKindsByWord)
-      if (word == known) kinds.push_back(its_kind);
+    stated.unsupported |= std::ranges::count(kUnsupportedWords, word) > 0;
+    stated.tls |= std::ranges::count(kTlsWords, word) > 0;
+    for (const auto& [known, kind] : kKindsByWord)
+      if (word == known) stated.kinds.insert(kind);
   }
-  return !kinds.empty() && std::ranges::count(kinds, kind) == 0;
+  return stated;
+}
+
+// Whether a check without `module` may serve a module of such a name. A scheme shows that the target is a URL. Any
+// other target fits several kinds of check, so the name must state this kind and no other, which dns_tcp does not.
+bool FitsCheck(const StatedKinds& stated, bool has_scheme, std::string_view kind, bool uses_tls) {
+  if (stated.unsupported) return false;
+  if (has_scheme) return stated.kinds.empty() || stated.kinds.contains(kind);
+  if (stated.kinds.empty()) return stated.tls && uses_tls;
+  // A URL may redirect to HTTPS, and names such as http_skip_tls are common.
+  const bool lacks_tls = stated.tls && !uses_tls && kind != "url";
+  return stated.kinds == std::set{kind} && !lacks_tls;
 }
 
 // Spells out what a URL may omit. One with a login equals no check's.
@@ -61,17 +82,34 @@ std::vector<std::string> KeysOfTarget(const std::string& target) {
   return keys;
 }
 
-// Such a check would pass without the series on the certificate.
-bool IsPlainTcp(const CheckOptions& check) {
+bool IsTcpWithTls(const CheckOptions& check) {
   const auto* tcp = std::get_if<TcpCheck>(&check.what);
-  return tcp != nullptr && tcp->greeting != Greeting::kTls &&
-         std::ranges::count(tcp->dialogue, DialogueStep::Action::kStartTls, &DialogueStep::action) == 0;
+  if (tcp == nullptr) return false;
+  return tcp->greeting == Greeting::kTls ||
+         std::ranges::count(tcp->dialogue, DialogueStep::Action::kStartTls, &DialogueStep::action) > 0;
 }
 
 std::string AdviceToAdd(const std::string& module, const ProbeRequest& request) {
   return "add `{name: NAME, url: TARGET, module: " + JsonQuote(module) +
          (request.hostname.empty() ? "" : ", headers: {Host: HOSTNAME}") +
          "}` to `checks`, or the same with tcp, ping or dns in place of url";
+}
+
+// Prometheus shows only the status of a refusal. The log gets neither the target nor the names of its checks, because
+// those may hold a secret. The memory outlasts a reload, which each change of a target file causes.
+void LogRefusalOnce(const std::string& module, bool has_checks) {
+  constexpr std::size_t kMaxModules = 100, kMaxNameBytes = 100;
+  static auto* const logged = new Guarded<std::set<std::string>>();
+  const std::string name = Abbreviate(module, kMaxNameBytes);
+  const auto [is_new, is_full] = logged->With([&](std::set<std::string>& names) {
+    const bool is_added = names.size() < kMaxModules && names.insert(name).second;
+    return std::pair(is_added, names.size() == kMaxModules);
+  });
+  if (!is_new) return;
+  const char* advice = has_checks ? "set `module` in the one check that fits, or in its entry of `target_files`"
+                                  : "add a check with the job's target and this `module`";
+  Log(Level::kWarn, "refused a request to /probe", {{"module", name}, {"advice", advice}});
+  if (is_full) Log(Level::kWarn, "further refused modules are not logged");
 }
 
 }  // namespace
@@ -83,11 +121,13 @@ void CheckIndex::Add(const std::string& name, const CheckOptions& check) {
                                  .module = check.module,
                                  .host_header = http != nullptr ? http->host_header : "",
                                  .kind = key.substr(0, key.find(' ')),
-                                 .lacks_tls = IsPlainTcp(check)});
+                                 .uses_tls = IsTcpWithTls(check)});
 }
 
 absl::StatusOr<std::string> CheckIndex::Find(const ProbeRequest& request) const {
   const std::string module = request.module.empty() ? kDefaultModule : request.module;
+  const StatedKinds stated = KindsStatedBy(module);
+  const bool has_scheme = WithScheme(request.target) == request.target;
   std::vector<std::string> at_address;
   std::vector<const Entry*> of_module, of_kind;
   for (const std::string& key : KeysOfTarget(request.target))
@@ -96,12 +136,13 @@ absl::StatusOr<std::string> CheckIndex::Find(const ProbeRequest& request) const 
       at_address.push_back(JsonQuote(check.name));
       if (!request.hostname.empty() && !EqualsIgnoringCase(request.hostname, check.host_header)) continue;
       if (check.module == module) of_module.push_back(&check);
-      if (!NamesOtherKind(module, check.kind, check.lacks_tls)) of_kind.push_back(&check);
+      if (FitsCheck(stated, has_scheme, check.kind, check.uses_tls)) of_kind.push_back(&check);
     }
   if (of_module.size() == 1) return of_module.front()->name;
   // Beside another check of its kind, one without `module` would get the requests of every mistyped module.
   if (of_module.empty() && of_kind.size() == 1 && of_kind.front()->module.empty()) return of_kind.front()->name;
 
+  LogRefusalOnce(module, /*has_checks=*/!at_address.empty());
   if (at_address.empty())
     return absl::NotFoundError("no check has this target: " + AdviceToAdd(module, request) +
                                ". A login belongs in the keys user and password, and not in the target");
@@ -109,6 +150,7 @@ absl::StatusOr<std::string> CheckIndex::Find(const ProbeRequest& request) const 
   if (of_module.size() > 1)
     return absl::InvalidArgumentError(checks + ", and several have the module " + JsonQuote(module) +
                                       ": keep `module` in only one of them");
-  return absl::InvalidArgumentError(checks + ", but none is known to fit this request: set `module: " +
-                                    JsonQuote(module) + "` in the one that does, or " + AdviceToAdd(module, request));
+  return absl::InvalidArgumentError(
+      checks + ", but none is known to fit this request: set `module: " + JsonQuote(module) +
+      "` in the one that does or in its entry of `target_files`, or " + AdviceToAdd(module, request));
 }

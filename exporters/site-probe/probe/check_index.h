@@ -11,13 +11,14 @@ class CheckIndex : public ProbeIndex {
  public:
   // `name` is that of the check's target in /discovery.
   void Add(const std::string& name, const CheckOptions& check);
+  // Logs the first refusal of each module.
   absl::StatusOr<std::string> Find(const ProbeRequest& request) const override;
 
  private:
   struct Entry {
     std::string name, module, host_header;
     std::string kind;  // The key of its address: url, tcp, ping or dns.
-    bool lacks_tls;
+    bool uses_tls;     // It is a TCP check with a handshake.
   };
   std::multimap<std::string, Entry> by_address_;
 };

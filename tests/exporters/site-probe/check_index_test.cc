@@ -2,8 +2,10 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "common/config/watched_files.h"
 #include "common/scrape/probe_set.h"
 #include "exporters/site-probe/groups.h"
+#include "tests/support/files.h"
 
 namespace check_index_test {
 
@@ -55,6 +57,57 @@ TEST_F(BlackboxRequest, NeverGetsAnotherKindOfCheck) {
   EXPECT_EQ(Found("http_2xx", "c.example"), "refused");
   EXPECT_EQ(Found("icmp", "b.example"), "unlisted");
   EXPECT_EQ(Found("", "b.example"), "b.example") << "/discovery sends only the name";
+}
+
+TEST_F(BlackboxRequest, ANameWithoutAKindNeedsASchemeOrTheKeyModule) {
+  for (const auto& [check, target] : {std::pair("ping: 10.0.0.53", "10.0.0.53"),
+                                      {"url: 'http://10.0.0.53'", "10.0.0.53"},
+                                      {"tcp: '10.0.0.53:53'", "10.0.0.53:53"},
+                                      {"tcp: '10.0.0.53:53', greeting: tls", "10.0.0.53:53"},
+                                      {"dns: 10.0.0.53, query: a.example", "10.0.0.53"}}) {
+    Configure(std::string("checks: [{name: a, ") + check + "}]");
+    EXPECT_EQ(Found("example_soa", target), "refused") << check;
+    Configure(std::string("checks: [{name: a, module: example_soa, ") + check + "}]");
+    EXPECT_EQ(Found("example_soa", target), "a") << check;
+  }
+  Configure("checks: [{name: a, url: 'https://a.example/?next=http://b'}, {name: b, url: 'http://b/?next=http://b'}]");
+  for (const char* module : {"website", "ssl_expiry", "dns_over_https"})
+    EXPECT_EQ(Found(module, "https://a.example/?next=http://b"), "a") << module;
+  EXPECT_EQ(Found("icmp", "https://a.example/?next=http://b"), "refused");
+  EXPECT_EQ(Found("website", "b/?next=http://b"), "refused");
+}
+
+TEST_F(BlackboxRequest, ANameOfTwoKindsNeedsTheKeyModule) {
+  Configure("checks: [{name: port, tcp: '10.0.0.53:53'}, {name: host, ping: 10.0.0.53}]");
+  EXPECT_EQ(Found("dns_tcp", "10.0.0.53:53"), "refused");
+  EXPECT_EQ(Found("http_ping", "10.0.0.53"), "refused");
+  EXPECT_EQ(Found("icmp_ping", "10.0.0.53"), "host");
+}
+
+TEST_F(BlackboxRequest, TcpTlsAndDnsOnOneAddressStayApart) {
+  Configure("checks: [{name: names, dns: '10.0.0.53:853', query: a.example}]");
+  for (const char* module : {"tcp_connect", "tls_connect", "dns_tls", "dns_tcp", ""})
+    EXPECT_EQ(Found(module, "10.0.0.53:853"), "refused") << module;
+  Configure(R"(checks:
+  - {name: names, dns: "10.0.0.53:853", query: a.example}
+  - {name: port, tcp: "10.0.0.53:853", module: tcp_connect}
+  - {name: secure, tcp: "10.0.0.53:853", greeting: tls})");
+  EXPECT_EQ(Found("dns_udp", "10.0.0.53:853"), "names");
+  EXPECT_EQ(Found("tcp_connect", "10.0.0.53:853"), "port");
+  EXPECT_EQ(Found("tls_connect", "10.0.0.53:853"), "secure");
+  EXPECT_EQ(Found("dns_tls", "10.0.0.53:853"), "refused");
+}
+
+TEST_F(BlackboxRequest, ACheckFromATargetFileHasTheModuleOfItsEntry) {
+  const TemporaryDirectory folder;
+  WriteText(folder / "hosts.yml", "- {targets: [10.0.0.53], labels: {module: example_soa}}");
+  const std::string entry = "target_files: [{files: ['" + folder / "hosts.yml" + "'], kind: ping";
+  Configure(entry + "}]");
+  EXPECT_EQ(Found("example_soa", "10.0.0.53"), "refused");
+  EXPECT_EQ(Found("icmp", "10.0.0.53"), "10.0.0.53");
+  Configure(entry + ", module: reachable}]");
+  EXPECT_EQ(Found("reachable", "10.0.0.53"), "10.0.0.53");
+  WatchFiles({});
 }
 
 TEST_F(BlackboxRequest, APlainPortDoesNotStandForItsCertificate) {
