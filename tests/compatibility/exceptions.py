@@ -8,7 +8,7 @@ import yaml
 FILE = pathlib.Path(__file__).resolve().with_name("exceptions.yml")
 NOTES = FILE.parents[2] / "exporters/UPGRADE.md"
 CHECKS = ("interfaces", "probes", "pages", "stored_data")
-EARLIER_NOTES = "\n## 0.9.0\n"  # No step from here on can explain a break of that release.
+EARLIER_NOTES = "\n## 0.10.0\n"  # No step from here on can explain a break of that release.
 
 Exceptions = dict[str, dict[str, list[str]]]  # The patterns by upgrade step and check.
 

@@ -20,7 +20,7 @@ from rig.waiting import until
 
 WRAPPER = pathlib.Path(ROOT, "packaging/sentinel-backup-run")
 # The exporters start with this state, so that /report has more to say although no server runs.
-STATE = pathlib.Path(ROOT, "tests/compatibility/releases/0.9.0-267dabd6/state")
+STATE = pathlib.Path(ROOT, "tests/compatibility/releases/0.10.0-f03fdceb/state")
 # The allowed statuses of each path, for POST to /-/reload and GET to the others. /-/ready returns 503 until the first
 # polls have finished.
 PATHS = {"/": {200}, "/?pause": {200}, "/service": {200}, "/report?brief": {200}, "/runbooks/": {200}, "/runbooks/SiteDown": {200},

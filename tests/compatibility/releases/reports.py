@@ -1,4 +1,4 @@
-"""Checks that backup-status exports each figure of a release's reports. NAME.json is a drill's if NAME ends in -drill."""
+"""Checks that backup-status exports each figure and reason of a release's reports. NAME.json is a drill's if NAME ends in -drill."""
 import json
 import pathlib
 from typing import Any, Iterator
@@ -21,12 +21,19 @@ def figures_of_drill(report: dict[str, Any]) -> dict[str, float]:
                "backup_drill_success": report["exit_code"] == 0,
                "backup_drill_successes_in_row": report["successes_in_row"],
                "backup_drill_last_success_timestamp_seconds": report["last_success_at"]}
-    if restore := report.get("restore"):
+    if "seconds" in (restore := report.get("restore", {})):
         figures |= {"backup_drill_restore_seconds": restore["seconds"],
                     "backup_drill_lost_seconds": report["started_at"] - restore["newest_data_at"],
                     "backup_drill_tables": restore["tables"],
                     "backup_drill_rows": restore["rows"]}
     return figures
+
+
+def reasons_of(report: dict[str, Any]) -> Iterator[str]:
+    if "signal" in report:
+        yield f"signal {report['signal']}"
+    if reason := report.get("restore", {}).get("public_reason"):
+        yield reason
 
 
 def faults(folder: pathlib.Path, program: pathlib.Path, scratch: pathlib.Path) -> Iterator[str]:
@@ -40,7 +47,7 @@ def faults(folder: pathlib.Path, program: pathlib.Path, scratch: pathlib.Path) -
     exporter = Exporter(loopback(scratch), str(program), config)
     try:
         until("the reports are read", lambda: exporter.get("/-/ready") is not None, 60, pause=0.1)
-        page = exporter.scrape()
+        page, status = exporter.scrape(), exporter.get("/")
     finally:
         exporter.stop()
     for name, report in reports.items():
@@ -49,3 +56,4 @@ def faults(folder: pathlib.Path, program: pathlib.Path, scratch: pathlib.Path) -
             value = page.get(metric, **{label: name})
             if value is None or abs(value - expected) > TOLERANCE:
                 yield f"{name}.json: {metric} is {value}, and not {expected}"
+        yield from (f"{name}.json: the status page does not say '{reason}'" for reason in reasons_of(report) if reason not in status)

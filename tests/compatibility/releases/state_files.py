@@ -27,6 +27,8 @@ MOVED = {"lost_unix_seconds": "losses"}
 OBSOLETE = (".databases.histories[].nearly_all", ".median_table")
 # Version 0.5 wrote them. No rule reads the state of its login, and its sum of all databases is among their histories.
 OBSOLETE += (".login.locked_out", ".login.stopped", ".login.rejected", ".data.lasting")
+# Versions up to 0.9 wrote them. A job's output may hold a secret, and no rule asks any more which databases were ever used.
+OBSOLETE += (".failed_run.message", ".served.used")
 MASK = ".losses[].databases"  # Its bits are now a list of numbers.
 ROUNDED = ".seen_unix_seconds"  # Each save rounds it down to a whole second.
 TOLERANCE = 0.01

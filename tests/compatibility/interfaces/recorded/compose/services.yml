@@ -22,9 +22,15 @@ x-exporter: &exporter
     PIHOLE_PORT: ${PIHOLE_1:+10063}
     BACKUP_STATUS_PORT: ${BACKUP_DIRECTORY:+10064}
     SITE_PROBE_PORT: ${PUBLIC_URL:+10065}
+    # These choose the entries for one host or two. The files in sites/ set them.
+    ONE_HOST_SCOPE: ${ONE_HOST_SCOPE:-}
+    ON_PREMISE_VIEW_SCOPE: ${ON_PREMISE_VIEW_SCOPE:-}
+    CLOUD_VIEW_SCOPE: ${CLOUD_VIEW_SCOPE:-}
+    ONE_HOST_CHECK: ${ONE_HOST_CHECK:-}
+    TWO_HOSTS_CHECK: ${TWO_HOSTS_CHECK:-}
     # These are optional.
     CLOUD_PATRONI_SCOPE: ${CLOUD_PATRONI_SCOPE:-${PATRONI_SCOPE:-}}
-    HAPROXY_STATS_PORT: ${HAPROXY_STATS_PORT:-${OLDER_STATS_PORT}}
+    HAPROXY_STATS_PORT: ${HAPROXY_STATS_PORT:-}
     HAPROXY_STATS_PATH: ${HAPROXY_STATS_PATH:-/}
     HAPROXY_STATS_USER: ${HAPROXY_STATS_USER:-}
     HAPROXY_STATS_PASSWORD: ${HAPROXY_STATS_PASSWORD:-}
@@ -99,15 +105,17 @@ services:
     depends_on: {setup: {condition: service_completed_successfully}}
     network_mode: host
     env_file: .env    # so that `up` restarts it after a change
-    # A restart makes Alertmanager forget its alerts. If it still knew that it had sent one, it would take the next such outage for
-    # the old one, and send nothing. So it deletes its log of notifications, and keeps only the silences. A running peer hands its
-    # own log over, so the peer's alerts are copied, too.
+    # A restart makes Alertmanager forget its alerts. If Prometheus has forgotten them too, the log of notifications would pass the
+    # next such outage for the old one, so it is deleted. Otherwise it stays, because no end is sent without it. Your own Prometheus
+    # counts as started at the last boot. A running peer hands its log over, so the peer's alerts are copied, too.
     entrypoint:
       - sh
       - -c
       - |
-        rm -f /alertmanager/nflog
         request="timeout 3 wget -q -Y off" api=9093/api/v2/alerts copy=/alertmanager/peer-alerts.json
+        started=$$($$request -O - http://${LISTEN_ADDRESS}:10060/metrics 2>/dev/null | awk '/^process_start_time_seconds/ {printf "%.0f", $$2}')
+        [ -z "${PROMETHEUS_DIRECTORY:+own}" ] || started=$$(awk '/^btime/ {print $$2}' /proc/stat)
+        { [ "$$started" -lt $$(($$(date -r /alertmanager/nflog +%s) - 30)) ]; } 2>/dev/null || rm -f /alertmanager/nflog
         for host in ${ON_PREMISE_ADDRESS} ${CLOUD_ADDRESS:-}; do
           $$request -O $$copy http://$$host:$$api 2>/dev/null || continue
           for attempt in $$(seq 60); do

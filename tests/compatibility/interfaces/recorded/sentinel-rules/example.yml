@@ -10,6 +10,10 @@ targets:
   backup-status: 10.0.0.9
 target_labels: {cluster: eu1, namespace: shop-prod}
 
+# Also writes the jobs postgres, redis, pihole-servers and blackbox, for the series of the usual exporters, such as pg_up. Each uses
+# the first address of its exporter in `targets`, so put the one on this Prometheus' site first. The default is false.
+usual_series: true
+
 # Set this to true if Prometheus scrapes the exporters only with the jobs that the tool writes, unchanged. The rules are then
 # cheaper, but miss outages in a job that renames the exporters' labels. It needs every exporter in `targets`.
 only_generated_jobs: false
