@@ -59,7 +59,7 @@ std::string DropInHelp(const Exporter& exporter) {
     const std::string flag = setting.flag.empty() ? "" : "; or --" + std::string(setting.flag);
     text += "  " + std::string(setting.variable) + "  " + std::string(setting.text) + flag + '\n';
   }
-  return text;
+  return text + "Its own port is then only on loopback, unless you add --web.listen-address=:" + std::to_string(exporter.port) + ".\n";
 }
 
 std::string AdvisedKeysHelp(const Exporter& exporter) {
@@ -178,7 +178,7 @@ absl::StatusOr<UsualConfiguration> ReadUsualSettings(const Exporter& exporter, c
   auto guard = WebGuard::Open(Value(flags, "web.config.file"), usual_web);
   if (!guard.ok()) _exit(Complain(exporter.name, std::string(guard.status().message()), 1));
   if (!running->Load().empty()) _exit(1);
-  auto servers = StartListening(exporter, FindFlag(flags, "web.listen-address"), is_drop_in, *running, **guard);
+  auto servers = StartListening(exporter, flags, is_drop_in, *running, **guard);
   if (!servers.ok()) _exit(Complain(exporter.name, std::string(servers.status().message()), 1));
   if (auto names = UnusedProxyVariables(); !names.empty())
     Log(Level::kWarn, kProxyVariablesIgnored, {{"variables", names}});

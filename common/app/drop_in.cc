@@ -164,6 +164,14 @@ bool IsDropIn(const Exporter& exporter, const std::string& config_file, bool has
   return has_usual_flags || UsesDefaultServer(exporter) || NamesUsualServer(*exporter.replaces);
 }
 
+bool IsMeantAsDropIn(const Exporter& exporter, const std::string& config_file) {
+  const auto is_defined_server = [](const UsualSetting& setting) {
+    return setting.use == UsualSetting::kServer && std::getenv(std::string(setting.variable).c_str()) != nullptr;
+  };
+  const bool has_usual_setting = exporter.replaces && FirstSetting(*exporter.replaces, is_defined_server) != nullptr;
+  return IsDropIn(exporter, config_file, has_usual_setting);
+}
+
 void IgnoreUsualConfigFile(const Exporter& exporter, std::vector<Flag>& flags, SplitArguments& arguments) {
   std::string& file = std::ranges::find(flags, "config.file", &Flag::name)->value;
   if (file.empty() || !IsDropIn(exporter, "") || exporter.replaces->config_keys.empty()) return;

@@ -26,6 +26,9 @@ bool NamesUsualServer(const UsualExporter& usual);
 // exporter may have a default address.
 bool IsDropIn(const Exporter& exporter, const std::string& config_file, bool has_usual_flags = false);
 
+// Also true if the usual exporter's variable for the server is empty, so that it cannot be a drop-in.
+bool IsMeantAsDropIn(const Exporter& exporter, const std::string& config_file);
+
 // Takes --config.file out of `flags` if the exporter is otherwise a drop-in, and the file has no key but the usual
 // exporter's. We would refuse such a file.
 void IgnoreUsualConfigFile(const Exporter& exporter, std::vector<Flag>& flags, SplitArguments& arguments);

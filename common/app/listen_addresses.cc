@@ -17,7 +17,7 @@ std::vector<HostPort> ValidAddresses(const std::string& list) {
   return addresses;
 }
 
-// Returns the hosts of a list with another port. So a second port is reachable only from where the first one is.
+// Returns the hosts of a list with another port, or all hosts for an empty list.
 std::string WithPort(const std::string& list, const std::string& port) {
   std::set<std::string> addresses;
   for (const HostPort& address : ValidAddresses(list)) addresses.insert(Bracketed(address.host) + ":" + port);
@@ -44,15 +44,41 @@ std::string OnUsualHost(const UsualExporter& usual, const std::string& port, con
   return host.empty() ? WithPort(or_else, port) : WithBothFamilies(Bracketed(host) + ":" + port);
 }
 
-// Where the usual exporter would listen by its variables, but by default only on the hosts of `own`.
-std::string UsualAddresses(const Exporter& exporter, const std::string& own) {
-  const UsualExporter& usual = *exporter.replaces;
+// Where the usual exporter would listen by its variables. If they name no host, it gets the hosts of `or_else`.
+std::string UsualAddresses(const UsualExporter& usual, const std::string& or_else) {
   const std::string address = WithBothFamilies(UsualValue(usual, UsualSetting::kListenAddress));
   const std::string port = UsualValue(usual, UsualSetting::kListenPort);
-  if (address.empty()) return OnUsualHost(usual, port.empty() ? std::to_string(usual.port) : port, own);
+  return address.empty() ? OnUsualHost(usual, port.empty() ? std::to_string(usual.port) : port, or_else) : address;
+}
+
+// The addresses of --web.listen-address, each list separated by commas.
+struct GivenAddresses {
+  std::string all, on_own_port, others;
+};
+
+GivenAddresses ReadGivenAddresses(const Exporter& exporter, const std::string& given) {
+  if (given.empty()) return {};
+  const UsualExporter& usual = *exporter.replaces;
+  // With the variable's port, the flag is that of the usual exporter, in which it overrides the variable.
+  const bool overrides_variable = SharesAPort(given, UsualValue(usual, UsualSetting::kListenAddress));
+  const std::string all = overrides_variable ? given : WithUsualHost(usual, given);
+  const bool is_own_port_taken = HasPort(UsualAddresses(usual, ""), exporter.port);
+  std::vector<std::string> on_own_port, others;
+  for (const std::string_view address : Split(all, ',')) {
+    const bool is_own = !is_own_port_taken && HasPort(std::string(address), exporter.port);
+    (is_own ? on_own_port : others).emplace_back(address);
+  }
+  return {.all = all, .on_own_port = Join(on_own_port, ","), .others = Join(others, ",")};
+}
+
+// The usual series are at the port of the variables. `given` has other ports, and serves the exporter's own series.
+WebListener UsualListenerBeside(const UsualExporter& usual, const std::string& given) {
+  std::string addresses = UsualAddresses(usual, given);
   // In the usual exporter the flag overrides the variable, so it may be what restricts the host.
-  const bool may_be_usual_flag = !HasPort(own, exporter.port) && !HasPort(own, 0);
-  return may_be_usual_flag && address.starts_with(':') ? WithPort(WithBothFamilies(own), address.substr(1)) : address;
+  const bool may_be_usual_flag = !UsualValue(usual, UsualSetting::kListenAddress).empty() && !HasPort(given, 0);
+  if (may_be_usual_flag && addresses.starts_with(':'))
+    addresses = WithPort(WithBothFamilies(given), addresses.substr(1));
+  return {.addresses = addresses, .series = ServedSeries::kUsual, .is_required = false};
 }
 
 }  // namespace
@@ -83,22 +109,28 @@ std::string WithUsualHost(const UsualExporter& usual, const std::string& address
   return Join(restricted, ",");
 }
 
-std::vector<WebListener> DropInListeners(const Exporter& exporter, const std::optional<std::string>& given) {
+std::vector<WebListener> DropInListeners(const Exporter& exporter, const std::string& given,
+                                         const WebListener& loopback) {
   const UsualExporter& usual = exporter.replaces.value();
-  const std::string own_port = std::to_string(exporter.port);
-  const std::string by_variable = UsualValue(usual, UsualSetting::kListenAddress);
-  // A socket unit of systemd may have restricted the usual exporter to any host.
-  std::string own = OnUsualHost(usual, own_port, IsSet("LISTEN_FDS") ? "127.0.0.1:0" : "");
-  // With the variable's port, the flag is that of the usual exporter, in which it overrides the variable.
-  if (given) own = SharesAPort(*given, by_variable) ? *given : WithUsualHost(usual, *given);
-  const std::string for_usual_series = UsualAddresses(exporter, own);
-  // The flag may have been meant for either exporter, so its address gets the series of both.
-  const bool shares_the_flag = !UsualVariable(usual, UsualSetting::kListenAddress).empty();
-  const bool flag_is_ambiguous = shares_the_flag && by_variable.empty() && !HasPort(own, exporter.port);
-  if (!flag_is_ambiguous && !SharesAPort(own, for_usual_series))
-    return {{own, ServedSeries::kOwn, given.has_value()}, {for_usual_series, ServedSeries::kUsual, false}};
+  const auto [all, on_own_port, others] = ReadGivenAddresses(exporter, given);
+  const WebListener own = on_own_port.empty() ? loopback : WebListener{on_own_port};
+
+  if (others.empty()) {
+    // A socket unit of systemd may have restricted the usual exporter to any host.
+    const std::string addresses = UsualAddresses(usual, all.empty() && IsSet("LISTEN_FDS") ? "127.0.0.1:0" : all);
+    if (HasPort(addresses, exporter.port)) return {{addresses, ServedSeries::kBoth}};
+    return {own, {.addresses = addresses, .series = ServedSeries::kUsual, .is_required = false}};
+  }
+
+  const bool usual_has_the_flag = !UsualVariable(usual, UsualSetting::kListenAddress).empty();
+  const bool is_only_by_flag = usual_has_the_flag && UsualValue(usual, UsualSetting::kListenAddress).empty();
+  if (!is_only_by_flag && !SharesAPort(others, UsualAddresses(usual, "")))
+    return {{all}, UsualListenerBeside(usual, others)};
+
+  // The other addresses may have been meant for either exporter, so they get the series of both.
+  const WebListener both = {usual_has_the_flag ? WithBothFamilies(others) : others, ServedSeries::kBoth};
   // An address that was certainly given as ours replaces the default one, which another exporter may need.
-  if (!shares_the_flag || HasPort(own, exporter.port) || HasPort(own, 0)) return {{own, ServedSeries::kBoth}};
-  const std::string shared = WithBothFamilies(own);
-  return {{shared, ServedSeries::kBoth}, {WithPort(shared, own_port), ServedSeries::kOwn, false}};
+  const bool replaces_default = !usual_has_the_flag || HasPort(others, exporter.port) || HasPort(others, 0);
+  if (replaces_default && on_own_port.empty()) return {both};
+  return {both, own};
 }

@@ -1,5 +1,4 @@
 #pragma once
-#include <optional>
 #include <string>
 #include <vector>
 
@@ -27,5 +26,8 @@ absl::Status CheckUsualHost(const UsualExporter& usual);
 // Gives each address that is only a port the host that the usual exporter's variables choose.
 std::string WithUsualHost(const UsualExporter& usual, const std::string& addresses);
 
-// Returns where a drop-in listens. `given` is the value of --web.listen-address, if the flag is there.
-std::vector<WebListener> DropInListeners(const Exporter& exporter, const std::optional<std::string>& given);
+// Returns where a drop-in listens. `given` is the value of --web.listen-address, or "" without that flag. The usual
+// series are where the usual exporter had them. The own port is on `loopback` unless `given` has it, because the
+// operator's firewall knows only the usual port.
+std::vector<WebListener> DropInListeners(const Exporter& exporter, const std::string& given,
+                                         const WebListener& loopback);

@@ -1,25 +1,56 @@
 #include "common/app/listening.h"
 
+#include <netinet/in.h>
+#include <sys/socket.h>
+
+#include <algorithm>
+
 #include "common/app/drop_in.h"
 #include "common/app/listen_addresses.h"
 #include "common/app/self.h"
 #include "common/log.h"
+#include "common/system/descriptor.h"
 
 namespace {
 
-std::vector<WebListener> ListenersOf(const Exporter& exporter, const Flag& flag, bool is_drop_in) {
-  if (!exporter.replaces) return {{flag.value}};
+bool HasIpv6Loopback() {
+  const Descriptor trial(socket(AF_INET6, SOCK_STREAM | SOCK_CLOEXEC, 0));
+  sockaddr_in6 address{};
+  address.sin6_family = AF_INET6;
+  address.sin6_addr = in6addr_loopback;
+  return trial.open() && bind(trial.fd(), reinterpret_cast<const sockaddr*>(&address), sizeof address) == 0;
+}
+
+// A client may resolve `localhost` to either family.
+WebListener LoopbackListener(int port) {
+  const std::string suffix = ":" + std::to_string(port);
+  return {.addresses = "127.0.0.1" + suffix + (HasIpv6Loopback() ? ",[::1]" + suffix : ""), .is_required = false};
+}
+
+std::vector<WebListener> ListenersOf(const Exporter& exporter, const std::vector<Flag>& flags, bool is_drop_in) {
+  const Flag& flag = FindFlag(flags, "web.listen-address");
+  // An empty address fails the start, because it may have been meant to restrict the host.
+  if (!exporter.replaces || flag.value.empty()) return {{flag.value}};
   const UsualExporter& usual = *exporter.replaces;
+  const std::string given = flag.given.empty() ? "" : flag.value;
+  const WebListener loopback = LoopbackListener(exporter.port);
+  std::vector<WebListener> listeners = {{WithUsualHost(usual, flag.value)}};
   if (is_drop_in) {
-    const std::string by_variable = UsualValue(usual, UsualSetting::kListenAddress);
-    if (!flag.given.empty() && !by_variable.empty() && by_variable != flag.value)
+    listeners = DropInListeners(exporter, given, loopback);
+    const bool has_other_port = !given.empty() && !HasPort(given, exporter.port);
+    const bool has_variable = !UsualValue(usual, UsualSetting::kListenAddress).empty();
+    if (has_other_port && has_variable && listeners.back().series == ServedSeries::kUsual)
       Log(Level::kWarn, "the usual series are at the port of their variable, and not at that of --web.listen-address");
-    return DropInListeners(exporter, flag.given.empty() ? std::nullopt : std::optional(flag.value));
-  }
-  if (HasPort(flag.value, usual.port))
+  } else if (given.empty() && IsMeantAsDropIn(exporter, Value(flags, "config.file"))) {
+    listeners = {loopback};  // A mistake in a drop-in's settings must not open a port either.
+  } else if (HasPort(given, usual.port)) {
     Log(Level::kWarn, "a scrape job for " + std::string(usual.name) +
                           " gets none of its series from this port: " + "start with its variables, or use /discovery");
-  return {{WithUsualHost(usual, flag.value)}};
+  }
+  if (std::ranges::count(listeners, loopback) > 0)
+    Log(Level::kInfo, "the exporter's own port is only on loopback: to open it, add --web.listen-address=:" +
+                          std::to_string(exporter.port));
+  return listeners;
 }
 
 std::string SeriesText(const Exporter& exporter, ServedSeries series) {
@@ -69,9 +100,9 @@ absl::StatusOr<WebConfig> UsualProtection(const UsualExporter& usual) {
   return config;
 }
 
-absl::StatusOr<Running::HttpServers> StartListening(const Exporter& exporter, const Flag& flag, bool is_drop_in,
-                                                    Running& running, WebGuard& guard) {
-  const std::vector<WebListener> listeners = ListenersOf(exporter, flag, is_drop_in);
+absl::StatusOr<Running::HttpServers> StartListening(const Exporter& exporter, const std::vector<Flag>& flags,
+                                                    bool is_drop_in, Running& running, WebGuard& guard) {
+  const std::vector<WebListener> listeners = ListenersOf(exporter, flags, is_drop_in);
   Running::HttpServers servers;
   for (const WebListener& listener : listeners) {
     const auto respond = [&running, &guard, series = listener.series](const HttpRequest& request) {
@@ -79,7 +110,9 @@ absl::StatusOr<Running::HttpServers> StartListening(const Exporter& exporter, co
     };
     auto server = HttpServer::Start(listener.addresses, respond, guard.tls());
     const bool is_last_chance = servers.empty() && &listener == &listeners.back();
-    if (!server.ok() && (listener.is_required || is_last_chance)) return server.status();
+    // The usual exporter would not start either, and its service manager would try again once the address exists.
+    const bool lacks_usual_host = listener.series == ServedSeries::kUsual && absl::IsNotFound(server.status());
+    if (!server.ok() && (listener.is_required || is_last_chance || lacks_usual_host)) return server.status();
     if (!server.ok()) {
       Log(Level::kWarn, "starting without the port for " + SeriesText(exporter, listener.series),
           {{"error", std::string(server.status().message())}});

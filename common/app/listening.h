@@ -7,7 +7,7 @@
 // or its address cannot be obeyed, as with half of a pair.
 absl::StatusOr<WebConfig> UsualProtection(const UsualExporter& usual);
 
-// Opens the exporter's ports, and logs them. `flag` is --web.listen-address. A drop-in also gets the usual exporter's
-// port, and starts without a default port that is taken. `running` and `guard` must outlive the servers.
-absl::StatusOr<Running::HttpServers> StartListening(const Exporter& exporter, const Flag& flag, bool is_drop_in,
-                                                    Running& running, WebGuard& guard);
+// Opens the exporter's ports, and logs them. A drop-in also gets the usual exporter's port, and starts without a
+// default port that is taken. `running` and `guard` must outlive the servers.
+absl::StatusOr<Running::HttpServers> StartListening(const Exporter& exporter, const std::vector<Flag>& flags,
+                                                    bool is_drop_in, Running& running, WebGuard& guard);

@@ -337,7 +337,9 @@ absl::Status Bind(tcp::acceptor& acceptor, const tcp::endpoint& at, bool both_fa
   } catch (const boost::system::system_error& error) {
     ErrorCode ignored;
     acceptor.close(ignored);
-    return absl::UnavailableError(error.code().message());
+    const bool lacks_address = error.code() == boost::system::errc::address_not_available ||
+                               error.code() == boost::system::errc::address_family_not_supported;
+    return {lacks_address ? absl::StatusCode::kNotFound : absl::StatusCode::kUnavailable, error.code().message()};
   }
   setsockopt(acceptor.native_handle(), IPPROTO_TCP, TCP_DEFER_ACCEPT, &kDeferAcceptSeconds, sizeof kDeferAcceptSeconds);
   return absl::OkStatus();
@@ -349,7 +351,7 @@ absl::Status ListenOn(tcp::acceptor& acceptor, const HostPort& at) {
   if (at.host.empty())
     return Bind(acceptor, {tcp::v6(), port}, true).ok() ? absl::OkStatus() : Bind(acceptor, {tcp::v4(), port}, false);
   const auto addresses = Resolve(at.host, Deadline::In(5s));
-  if (!addresses.ok()) return addresses.status();
+  if (!addresses.ok()) return absl::NotFoundError(addresses.status().message());
   const auto ipv4 = std::ranges::find_if(*addresses, [](auto& address) { return address.find(':') == address.npos; });
   ErrorCode error;
   const auto address = asio::ip::make_address(ipv4 != addresses->end() ? *ipv4 : addresses->at(0), error);
@@ -385,7 +387,7 @@ absl::StatusOr<std::unique_ptr<HttpServer>> HttpServer::Start(const std::string&
     const auto at = ParseHostPort(address);
     if (!at.ok()) return at.status();
     if (const absl::Status status = ListenOn(impl->acceptors.emplace_back(loop.events), *at); !status.ok())
-      return absl::UnavailableError("listen on " + std::string(address) + ": " + std::string(status.message()));
+      return absl::Status(status.code(), "listen on " + std::string(address) + ": " + std::string(status.message()));
   }
   impl->port = impl->acceptors.front().local_endpoint().port();
   loop.handler = std::move(handler);

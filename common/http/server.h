@@ -37,8 +37,9 @@ class HttpServer {
  public:
   using Handler = std::function<HttpResponse(const HttpRequest&)>;
   // `addresses`, with commas: ":PORT", "HOST:PORT", "[v6]:PORT"; port 0 picks a free one.
-  // InvalidArgument when one is none of these, Unavailable when it cannot listen there. `handler` is
-  // called by many threads. With `tls` it speaks nothing else. Throws std::system_error if it has no thread.
+  // InvalidArgument when one is none of these, NotFound when its host is not this machine, and Unavailable when it
+  // cannot listen there for another reason. `handler` is called by many threads. With `tls` it speaks nothing else.
+  // Throws std::system_error if it has no thread.
   static absl::StatusOr<std::unique_ptr<HttpServer>> Start(const std::string& addresses, Handler handler,
                                                            std::shared_ptr<ServerTls> tls = nullptr);
   // Cuts all connections, and waits for the handlers that are running. Drain first.

@@ -17,14 +17,16 @@ using testing::IsEmpty;
 using testing::Not;
 using Variables = std::map<std::string, std::string>;
 
+const WebListener kLoopback = {"loopback:10000", ServedSeries::kOwn, false};
+
 // Our exporter listens on 10000, and the usual one on 9000.
 class DropIn : public testing::Test {
  protected:
   ~DropIn() override { Set({}); }
 
   void Set(const Variables& variables) {
-    for (const char* name :
-         {"X_ADDR", "X_SECRET", "X_TLS", "X_LISTEN", "X_KEYS", "X_MORE_A", "X_OWN", "X_ROUTE", "XPORT", "XHOST"})
+    for (const char* name : {"X_ADDR", "X_SECRET", "X_TLS", "X_LISTEN", "X_KEYS", "X_MORE_A", "X_OWN", "X_ROUTE",
+                             "XPORT", "XHOST", "X_ANY"})
       unsetenv(name);
     for (const auto& [name, value] : variables) setenv(name.c_str(), value.c_str(), 1);
   }
@@ -32,6 +34,8 @@ class DropIn : public testing::Test {
   std::string Error(const std::vector<std::string>& arguments) {
     return std::string(TakeUsualFlags(exporter_, arguments).status().message());
   }
+
+  std::vector<WebListener> Listeners(const std::string& given) { return DropInListeners(exporter_, given, kLoopback); }
 
   // Makes the usual exporter one with a host and a port, and without --web.listen-address.
   void UseHostAndPort() {
@@ -185,14 +189,50 @@ TEST_F(DropIn, OnlyTheUsualExportersConfigurationFileIsIgnored) {
 
 WebListener Optional(const std::string& addresses, ServedSeries series) { return {addresses, series, false}; }
 
-TEST_F(DropIn, ListensOnBothDefaultPortsWhereItCan) {
-  EXPECT_THAT(DropInListeners(exporter_, std::nullopt),
-              ElementsAre(Optional(":10000", ServedSeries::kOwn), Optional(":9000", ServedSeries::kUsual)));
-  Set({{"X_LISTEN", "127.0.0.1:9001"}});
-  EXPECT_THAT(DropInListeners(exporter_, std::nullopt), ElementsAre(Optional("127.0.0.1:10000", ServedSeries::kOwn),
-                                                                    Optional("127.0.0.1:9001", ServedSeries::kUsual)));
-  EXPECT_THAT(DropInListeners(exporter_, ":7"),
-              ElementsAre(WebListener{"127.0.0.1:7"}, Optional("127.0.0.1:9001", ServedSeries::kUsual)));
+TEST_F(DropIn, TheOwnPortIsOnLoopbackByDefault) {
+  EXPECT_THAT(Listeners(""), ElementsAre(kLoopback, Optional(":9000", ServedSeries::kUsual)));
+  Set({{"X_LISTEN", "10.0.0.1:9001"}});
+  EXPECT_THAT(Listeners(""), ElementsAre(kLoopback, Optional("10.0.0.1:9001", ServedSeries::kUsual)));
+  EXPECT_THAT(Listeners(":7"), ElementsAre(WebListener{"10.0.0.1:7"}, Optional("10.0.0.1:9001", ServedSeries::kUsual)));
+}
+
+TEST_F(DropIn, OpeningTheOwnPortChangesNoOtherListener) {
+  const auto others = [&](const std::string& given) {
+    std::vector<WebListener> listeners = Listeners(given);
+    std::erase_if(listeners, [](const WebListener& listener) { return listener.series == ServedSeries::kOwn; });
+    return listeners;
+  };
+  const auto has_own_port = testing::Contains(testing::AllOf(
+      testing::Field(&WebListener::addresses, HasSubstr(":10000")),
+      testing::Field(&WebListener::series, ServedSeries::kOwn), testing::Field(&WebListener::is_required, true)));
+  const auto check = [&](const Variables& variables) {
+    Set(variables);
+    SCOPED_TRACE(testing::PrintToString(variables));
+    EXPECT_EQ(others(":10000"), others(""));
+    EXPECT_THAT(Listeners(":10000"), has_own_port);
+    for (const std::string given : {":9000", "0.0.0.0:9000", "10.0.0.2:9000", ":9001", "[::1]:7", "a:9000,b:9000"}) {
+      for (const std::string& both : {given + ",:10000", ":10000," + given}) {
+        EXPECT_EQ(others(both), others(given)) << both;
+        EXPECT_THAT(Listeners(both), has_own_port) << both;
+      }
+    }
+  };
+  for (const char* address : {"", ":9000", "0.0.0.0:9001", "10.0.0.1:9000"}) check({{"X_LISTEN", address}});
+  UseHostAndPort();
+  for (const char* host : {"", "0.0.0.0", "10.0.0.1"}) check({{"XHOST", host}, {"XPORT", "9001"}});
+}
+
+TEST_F(DropIn, TheUsualSeriesMayBeOnTheOwnPort) {
+  Set({{"X_LISTEN", ":10000"}});
+  EXPECT_THAT(Listeners(""), ElementsAre(WebListener{":10000", ServedSeries::kBoth}));
+  EXPECT_THAT(Listeners("[::1]:10000"), ElementsAre(WebListener{"[::1]:10000", ServedSeries::kBoth}));
+}
+
+TEST_F(DropIn, AnEmptyServerStillShowsTheIntent) {
+  EXPECT_FALSE(IsMeantAsDropIn(exporter_, ""));
+  Set({{"X_ADDR", ""}});
+  EXPECT_TRUE(IsMeantAsDropIn(exporter_, ""));
+  EXPECT_FALSE(IsMeantAsDropIn(exporter_, "ours.yml"));
 }
 
 TEST_F(DropIn, AFlagWithoutAHostKeepsTheHostOfTheVariable) {
@@ -200,33 +240,30 @@ TEST_F(DropIn, AFlagWithoutAHostKeepsTheHostOfTheVariable) {
   Set({{"X_LISTEN", "[::1]:9000"}});
   EXPECT_EQ(WithUsualHost(*exporter_.replaces, ":7,10.0.0.1:8,0.0.0.0:9"), "[::1]:7,10.0.0.1:8,0.0.0.0:9");
   EXPECT_EQ(WithUsualHost(*exporter_.replaces, ":9000"), "[::1]:9000");
-  EXPECT_EQ(DropInListeners(exporter_, ":9000").at(0).addresses, ":9000");
+  EXPECT_EQ(Listeners(":9000").at(0).addresses, ":9000");
 }
 
 TEST_F(DropIn, AnAddressThatCouldBeMeantForEitherHasBothPages) {
-  EXPECT_THAT(DropInListeners(exporter_, "[::1]:9001"),
-              ElementsAre(WebListener{"[::1]:9001", ServedSeries::kBoth}, Optional("[::1]:10000", ServedSeries::kOwn)));
-  EXPECT_THAT(DropInListeners(exporter_, ":0"), ElementsAre(WebListener{":0", ServedSeries::kBoth}));
-  EXPECT_THAT(DropInListeners(exporter_, "127.0.0.1:10000"),
+  EXPECT_THAT(Listeners("[::1]:9001"), ElementsAre(WebListener{"[::1]:9001", ServedSeries::kBoth}, kLoopback));
+  EXPECT_THAT(Listeners(":0"), ElementsAre(WebListener{":0", ServedSeries::kBoth}));
+  EXPECT_THAT(Listeners("127.0.0.1:10000"),
               ElementsAre(WebListener{"127.0.0.1:10000"}, Optional("127.0.0.1:9000", ServedSeries::kUsual)));
 }
 
 TEST_F(DropIn, AFlagThatTheUsualExporterLacksKeepsItsPage) {
   UseHostAndPort();
-  EXPECT_THAT(DropInListeners(exporter_, "127.0.0.1:7"),
+  EXPECT_THAT(Listeners("127.0.0.1:7"),
               ElementsAre(WebListener{"127.0.0.1:7"}, Optional("127.0.0.1:9000", ServedSeries::kUsual)));
-  EXPECT_THAT(DropInListeners(exporter_, ":9000"), ElementsAre(WebListener{":9000", ServedSeries::kBoth}));
+  EXPECT_THAT(Listeners(":9000"), ElementsAre(WebListener{":9000", ServedSeries::kBoth}));
   Set({{"XPORT", "10000"}, {"XHOST", "0.0.0.0"}});
-  EXPECT_THAT(DropInListeners(exporter_, std::nullopt), ElementsAre(WebListener{":10000", ServedSeries::kBoth}));
+  EXPECT_THAT(Listeners(""), ElementsAre(WebListener{":10000", ServedSeries::kBoth}));
 }
 
 TEST_F(DropIn, AWildcardOfTheUsualExporterCoversBothFamilies) {
-  for (const char* wildcard : {"[::]:9000", "0.0.0.0:9000"})
-    EXPECT_EQ(DropInListeners(exporter_, wildcard).at(0).addresses, ":9000");
+  for (const char* wildcard : {"[::]:9000", "0.0.0.0:9000"}) EXPECT_EQ(Listeners(wildcard).at(0).addresses, ":9000");
   UseHostAndPort();
   Set({{"XHOST", "[::]"}});
-  EXPECT_THAT(DropInListeners(exporter_, "0.0.0.0:7"),
-              ElementsAre(WebListener{"0.0.0.0:7"}, Optional(":9000", ServedSeries::kUsual)));
+  EXPECT_THAT(Listeners("0.0.0.0:7"), ElementsAre(WebListener{"0.0.0.0:7"}, Optional(":9000", ServedSeries::kUsual)));
 }
 
 TEST(MergedPage, HasEachMetricOnce) {

@@ -417,7 +417,7 @@ TEST(HttpServer, TakesANameAndIpv6WhereItCan) {
     ASSERT_TRUE(s.ok()) << s.status();
     EXPECT_EQ(Ask(*s, "GET", "/").code, 200);
   } else {
-    EXPECT_EQ(v6.status().code(), absl::StatusCode::kUnavailable);
+    EXPECT_EQ(v6.status().code(), absl::StatusCode::kNotFound);
     EXPECT_TRUE(std::string(v6.status().message()).starts_with("listen on [::1]:0: "));
   }
 }
