@@ -13,6 +13,7 @@ namespace {
 constexpr Duration kSlowCustomQuery = std::chrono::milliseconds(500);
 constexpr Duration kPauseWhileLocked = std::chrono::seconds(1);
 constexpr Duration kLongestPauseAfterFailure = std::chrono::minutes(1);
+constexpr Duration kLongestScrapeJitter = std::chrono::seconds(5);
 constexpr Duration kLongestTimeForResponse = std::chrono::seconds(1);
 
 // The names that the samples of a metric have.
@@ -81,7 +82,10 @@ void CustomQueries::Record(Task& task, Attempt attempt, Duration time_for_all) {
   task.cost = attempt.is_cut_off || is_oversized ? Cost::kExcessive : measured;
   if (!attempt.result.ok()) return RecordFailure(task, attempt.result.status());
   task.series = std::make_unique<CustomSeries>(*task.query, *std::move(attempt.result));
-  task.due_at = run_at_ + task.query->cache_time;
+  // A result that expired exactly at a scrape would last for one more by chance. The queries that have spread over
+  // several scrapes would then meet in one again.
+  const Duration cache_time = task.query->cache_time;
+  task.due_at = run_at_ + cache_time - std::min(cache_time / 20, kLongestScrapeJitter);
   held_bytes_ += task.series->bytes();
   const auto bytes_of = [](const Task& other) { return other.series == nullptr ? 0 : other.series->bytes(); };
   while (held_bytes_ > ProbePage::kMaxBytes) DropOversized(*std::ranges::max_element(tasks_, {}, bytes_of));
