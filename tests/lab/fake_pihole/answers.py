@@ -115,8 +115,11 @@ class Answers:
         body["forwarded_queries"] += totals["forwarded"]
 
     def history(self, body):
-        """The recorded day, as if it had ended when the Pi-hole was first started."""
-        slots, now = body["history"], self.statistics.slot_of(time.time())
+        """The recorded day, as if it had ended when the Pi-hole was first started.
+
+        FTL's garbage collection adds the next slot a minute before that begins.
+        """
+        slots, now = body["history"], self.statistics.slot_of(time.time() + 60)
         shift = self.statistics.first_slot - slots[-1]["timestamp"]
         for slot in slots:
             slot["timestamp"] += shift

@@ -58,7 +58,10 @@ class Api6:
         if path == "/api/stats/top_clients" and self.switches.rate_limit[0]:
             return 200, {"clients": self.answers.clients.top()}
         if request.method == "GET" and path in TOP_LISTS:
-            return 200, top_list(path, request.query.get("blocked") == ["true"])
+            blocked = request.query.get("blocked") == ["true"]
+            body = self.switches.bodies.get(path + "?blocked=true" * blocked, top_list(path, blocked))
+            count = int(request.query.get("count", ["10"])[0])
+            return 200, {key: entries[:count] for key, entries in body.items()}
         found = self.answers.body(path) if request.method == "GET" else None
         if found is None:
             return 404, {"error": {"key": "not_found", "message": "Not found", "hint": path}}

@@ -12,7 +12,7 @@ from .request import Request
 # does not cut off a client on a busy machine.
 PATIENCE_SECONDS = 60
 REASONS = {200: "OK", 204: "No Content", 308: "Permanent Redirect", 400: "Bad Request",
-           401: "Unauthorized", 404: "Not Found", 429: "Too Many Requests",
+           401: "Unauthorized", 403: "Forbidden", 404: "Not Found", 429: "Too Many Requests",
            500: "Internal Server Error", 502: "Bad Gateway"}
 HEADERS = """Cache-Control: no-cache, no-store, must-revalidate, private, max-age=0
 Expires: 0
@@ -40,6 +40,7 @@ FAULTS = {
     "500": lambda status, body: (500, read("v6/nopw_nogravity_info_version")),
     "502": lambda status, body: (502, b"<html><body>Bad Gateway</body></html>"),
     "404": lambda status, body: (404, read("v6/not_found")),
+    "403": lambda status, body: (403, b"<html><body>Forbidden</body></html>"),
     "401": lambda status, body: (401, read("v6/summary_no_sid")),
 }
 STREAM_FAULTS = ("hang", "half", "slow", "endless", "not-http", "reset")
