@@ -5,6 +5,7 @@
 #include "common/text/strings.h"
 #include "exporters/pihole/advised_keys.h"
 #include "exporters/pihole/groups.h"
+#include "exporters/pihole/health_check.h"
 #include "exporters/pihole/usual_exporter.h"
 
 namespace {
@@ -38,5 +39,7 @@ int main(int argc, char** argv) {
                FromVariables};
   exporter.replaces = EkoExporter();
   exporter.advised_keys = PiholeAdvisedKeys();
+  if (const std::vector<std::string> arguments(argv, argv + argc); AsksForHealthCheck(arguments))
+    return CheckHealth(exporter, arguments);
   return Main(exporter, argc, argv);
 }
