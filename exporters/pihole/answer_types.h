@@ -51,6 +51,8 @@ struct TopEntry {
   double queries = 0;
 };
 using TopList = std::vector<TopEntry>;
+inline constexpr int kDefaultTopEntries = 10;  // What the API lists unless a request names a count.
+inline constexpr int kMaxTopEntries = 5000;    // So many fit into a response of 1 MiB.
 
 struct HistorySlot {  // ten minutes
   long long unix_seconds = 0;  // of its centre

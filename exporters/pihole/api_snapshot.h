@@ -35,7 +35,7 @@ struct ApiSnapshot {
   Part<VersionAnswer> version;
   Part<DatabaseAnswer> database;
   Part<SystemAnswer> system;
-  Part<TopList> top_permitted, top_blocked, top_clients;  // Only with the key top_lists.
+  Part<TopList> top_permitted, top_blocked, top_clients, top_blocked_clients;  // Only with the key top_lists.
   Part<ConfigItems> config;  // for drift
   Part<PiholeSettings> settings;
   Part<ListedAnswer> listed;  // for the probes

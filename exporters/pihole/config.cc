@@ -1,4 +1,5 @@
 #include "exporters/pihole/config.h"
+#include "exporters/pihole/answer_types.h"
 
 #include <algorithm>
 #include <set>
@@ -89,6 +90,7 @@ ApiOptions ReadApi(Fields fields) {
   api.timeout = fields.Time("timeout", 2s, 50ms, 30s);
   api.allows_for_distance = !fields.Has("timeout");
   api.top_lists = fields.Bool("top_lists", false);
+  api.top_clients = fields.Integer("top_clients", kDefaultTopEntries, 1, kMaxTopEntries);
   api.drop_in = fields.Bool("drop_in", false);
   return api;
 }

@@ -33,7 +33,8 @@ struct ApiOptions {
   Duration timeout{};                   // of one request
   bool allows_for_distance = false;     // The timeout is the default. See common/net/distance.h.
   bool top_lists = false;               // Whether to read the top domains and clients, which are personal data.
-  bool drop_in = false;                 // They are also read for the port of eko/pihole-exporter, and shown only there.
+  int top_clients = 0;                  // The length of the two lists of clients.
+  bool drop_in = false;                 // The top lists are also read for the port of eko/pihole-exporter, and shown only there.
   bool operator==(const ApiOptions&) const = default;
 };
 

@@ -19,7 +19,25 @@ namespace {
 constexpr char kGroup[] = "piholes";
 constexpr Duration kUpstreamDeadline = std::chrono::seconds(2);
 
-using BoardPointer = std::shared_ptr<PiholesBoard>;
+// Also connects the probers of each Pi-hole with its API eye. A reload may replace either, and keeps the board.
+class WiredBoard : public PiholesBoard {
+ public:
+  using PiholesBoard::PiholesBoard;
+
+  std::shared_ptr<PollRequests> RequestsFor(const std::string& pihole) {
+    return requests_.With([&](auto& by_pihole) {
+      std::shared_ptr<PollRequests> requests = by_pihole[pihole].lock();
+      if (!requests) requests = std::make_shared<PollRequests>();
+      by_pihole[pihole] = requests;
+      return requests;
+    });
+  }
+
+ private:
+  Guarded<std::map<std::string, std::weak_ptr<PollRequests>>> requests_;
+};
+
+using BoardPointer = std::shared_ptr<WiredBoard>;
 
 constexpr TargetKind kDnsTarget{"pihole_dns", "DNS"};
 constexpr TargetKind kUpstreamTarget{"pihole_upstream", "DNS"};
@@ -60,7 +78,7 @@ std::vector<Target> TargetsOf(const BoardPointer& board) {
     AddUpstreams(board, all, pihole, targets);
     if (pihole.api.mode == ApiMode::kOff) continue;
     AddTarget(targets, kApiTarget, pihole.name, ApiPoll::LookDeadline(pihole.api))
-        .Make<ApiEye>(board, pihole.name, pihole.api, ApiIntervals(all.intervals), all.drift);
+        .Make<ApiEye>(board, pihole.name, pihole.api, ApiIntervals(all.intervals), all.drift, board->RequestsFor(pihole.name));
   }
   for (auto& route : all.routes)
     AddTarget(targets, kRouteTarget, route.name, DnsLookDeadline(all.probes))
@@ -74,11 +92,12 @@ std::vector<ProbeTarget> ProbesOf(const BoardPointer& board) {
   std::vector<ProbeTarget> probes;
   for (auto& pihole : board->With([](const Piholes& p) { return p.options().piholes; })) {
     if (pihole.api.mode == ApiMode::kOff) continue;
+    const std::shared_ptr<PollRequests> requests = board->RequestsFor(pihole.name);
     probes.push_back({pihole.name, pihole.labels});
-    probes.back().Make<PiholeProber>(board, pihole.name, HostOfUrl(pihole.api.url), pihole.api.top_lists);
+    probes.back().Make<PiholeProber>(board, pihole.name, HostOfUrl(pihole.api.url), pihole.api.top_lists, requests);
     if (!pihole.api.drop_in) continue;
     probes.push_back({std::string(kUsualPortOnly) + pihole.name});
-    probes.back().Make<PiholeProber>(board, pihole.name, pihole.name, /*shows_top_lists=*/true);
+    probes.back().Make<PiholeProber>(board, pihole.name, pihole.name, /*shows_top_lists=*/true, requests);
   }
   return probes;
 }
@@ -109,7 +128,7 @@ std::vector<std::string> SummaryOf(const PiholesOptions& options) {
 
 BoardPointer MakeBoard(const PiholesOptions& options) {
   const std::string installation = InstallationId().empty() ? RandomLetters() : InstallationId();
-  return std::make_shared<PiholesBoard>(Piholes(options, installation), PiholesRenderer());
+  return std::make_shared<WiredBoard>(Piholes(options, installation), PiholesRenderer());
 }
 
 }  // namespace

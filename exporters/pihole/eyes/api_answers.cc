@@ -44,7 +44,7 @@ TopList TopListIn(JsonView entries, const char* key) {
   TopList list;
   for (JsonView entry : entries.Items()) {
     const auto queries = CountIn(entry["count"]);
-    if (queries && entry[key].String() && list.size() < kMaxKinds)
+    if (queries && entry[key].String() && std::ssize(list) < kMaxTopEntries)
       list.push_back({name_in(entry[key]), name_in(entry["name"]), *queries});
   }
   return list;

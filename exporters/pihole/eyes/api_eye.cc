@@ -24,24 +24,31 @@ std::string WithoutTokensOfLists(std::string_view json) {
 }  // namespace
 
 ApiEye::ApiEye(std::shared_ptr<PiholesBoard> board, std::string pihole, ApiOptions api,
-               const ApiIntervals& intervals, DriftOptions drift)
+               const ApiIntervals& intervals, DriftOptions drift, std::shared_ptr<PollRequests> requests)
     : board_(std::move(board)),
       pihole_(std::move(pihole)),
       api_(std::move(api)),
       intervals_(intervals),
-      drift_(std::move(drift)) {}
+      drift_(std::move(drift)),
+      requests_(std::move(requests)) {}
 
 Next ApiEye::Look(const Deadline& deadline) {
+  const bool is_for_scrape = requests_->Take();
   const Instant begin = Clock::now();
-  if (begin < not_before_) return {.status = status_, .at = std::min(due_, not_before_), .tried = false};
+  if (begin < not_before_ && !is_for_scrape)
+    return {.status = status_, .at = std::min(due_, not_before_), .fd = requests_->fd(), .events = POLLIN, .tried = false};
   if (!poll_) poll_.emplace(api_, intervals_, drift_, Means());
-  auto [status, look, texts] = poll_->Poll(deadline);
+  if (is_for_scrape) poll_->MakeTopListsDue();
+  const PollProgress progress = [&](const ApiSnapshot& so_far) { requests_->Advance(begin, so_far); };
+  auto [status, look, texts] = poll_->Poll(deadline, is_for_scrape ? progress : nullptr);
+  requests_->Finish(begin, look);
   board_->Post({{"api " + pihole_, begin, Clock::now()}, pihole_, std::move(look)});
   if (!texts.empty()) NameDrift(texts);
   status_ = status;
-  due_ = begin + intervals_.fast;
+  // With equal intervals, the next scrape is to come first. Otherwise each would cost a second poll.
+  due_ = begin + intervals_.fast + (is_for_scrape ? intervals_.fast / 10 : Duration::zero());
   not_before_ = begin + std::min(intervals_.fast, kPauseAtLeast);
-  return {.status = status_, .at = due_, .asks_again = poll_->next_login()};
+  return {.status = status_, .at = due_, .fd = requests_->fd(), .events = POLLIN, .asks_again = poll_->next_login()};
 }
 
 void ApiEye::Leave(const Deadline& deadline) {

@@ -7,10 +7,11 @@
 #include "common/scrape/scrape.h"
 #include "exporters/pihole/config.h"
 #include "exporters/pihole/eyes/api_poll.h"
+#include "exporters/pihole/eyes/poll_requests.h"
 #include "exporters/pihole/verdict/verdict.h"
 
 // The eye on one Pi-hole's API. It polls on its own clock and posts what it knows as a snapshot: a
-// scrape never asks a Pi-hole, however many Prometheus servers there are. One poll is one after the
+// scrape of its own series never asks a Pi-hole. One of the usual series brings the next poll forward. One poll is one after the
 // other over one kept connection: each 15 s replies, summary, blocking, upstreams and history; each
 // minute the database's counts, seats, messages and lists; each five minutes versions and system;
 // and as often groups, lists, clients, settings and, if there are few, rules, for the drift. A
@@ -21,7 +22,8 @@
 class ApiEye : public Collector {
  public:
   ApiEye(std::shared_ptr<PiholesBoard> board, std::string pihole, ApiOptions api,
-         const ApiIntervals& intervals, DriftOptions drift);
+         const ApiIntervals& intervals, DriftOptions drift,
+         std::shared_ptr<PollRequests> requests = std::make_shared<PollRequests>());
   Next Look(const Deadline& deadline) override;
   void Leave(const Deadline& deadline) override;
 
@@ -34,6 +36,7 @@ class ApiEye : public Collector {
   const ApiOptions api_;
   const ApiIntervals intervals_;
   const DriftOptions drift_;
+  const std::shared_ptr<PollRequests> requests_;
   std::optional<ApiPoll> poll_;
   absl::Status status_;
   Instant due_ = Instant::min(), not_before_ = Instant::min();

@@ -35,7 +35,7 @@ ApiPoll::ApiPoll(const ApiOptions& api, const ApiIntervals& intervals,
       current_(client_, session_, means.user_agent, intervals, drift),
       legacy_(client_, options_, intervals.fast),
       mode_(Given(options_.mode)) {
-  if (options_.top_lists || options_.drop_in) current_.AddTopLists(/*notes_paths=*/options_.top_lists);
+  if (options_.top_lists || options_.drop_in) current_.AddTopLists(options_.top_clients, /*notes_paths=*/options_.top_lists);
 }
 
 Duration ApiPoll::LookDeadline(const ApiOptions& options) {
@@ -104,21 +104,21 @@ void ApiPoll::NoteIdentity() {
   if (former_start && std::chrono::abs(started - *former_start) > kSameStartWithin) current_.MakeAllDue();
 }
 
-absl::Status ApiPoll::PollCurrent(const Deadline& deadline) {
+absl::Status ApiPoll::PollCurrent(const Deadline& deadline, const PollProgress& progress) {
   const Instant now = clock_();
   absl::Status status = session_.Enter(deadline.AtMost(kLoginAtMost));
   if (status.ok()) {
     PollDeadlines deadlines{deadline.AtMost(kTimeoutsAPoll * client_.timeout()), deadline};
-    status = current_.Poll(now, deadlines, snapshot_);
+    status = current_.Poll(now, deadlines, snapshot_, progress);
     NoteIdentity();
   }
   return session_.shut_out() ? AskIfAlive(status, deadline) : status;
 }
 
-ApiPoll::Result ApiPoll::Poll(const Deadline& deadline) {
+ApiPoll::Result ApiPoll::Poll(const Deadline& deadline, const PollProgress& progress) {
   auto poll = [&] {
     if (auto found = mode_ ? absl::OkStatus() : FindVersion(deadline); !found.ok()) return found;
-    if (mode_ == ApiMode::kV6) return PollCurrent(deadline);
+    if (mode_ == ApiMode::kV6) return PollCurrent(deadline, progress);
     return legacy_.Poll(deadline.AtMost(kTimeoutsAPoll * client_.timeout()), snapshot_);
   };
   FollowName(deadline);

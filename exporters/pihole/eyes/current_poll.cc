@@ -16,9 +16,10 @@ constexpr std::size_t kMaxDriftBytes = 32 << 20;  // a rule is 221 bytes, and th
 
 // Where what `path` answers goes, and how it is read.
 template <class T, class Read>
-void CurrentPoll::Add(const char* path, Duration interval, Part<T> ApiSnapshot::*part, Read read, bool notes_path) {
+void CurrentPoll::Add(const char* path, Duration interval, Part<T> ApiSnapshot::*part, Read read, bool notes_path,
+                      const std::string& more_query) {
   auto ask = [=, this](const Deadline& end, ApiSnapshot& snapshot) {
-    auto answer = Get(path, end, kMaxBytes);
+    auto answer = Get(path + more_query, end, kMaxBytes);
     if (ended_) return answer.status();
     absl::StatusOr<T> value = answer.ok() ? read(answer->view()) : answer.status();
     if (answer.ok() && !value.ok()) client_.set_state(ApiState::kBadResponse);
@@ -92,10 +93,21 @@ CurrentPoll::CurrentPoll(ApiClient& client, ApiSession& session, const std::stri
   else Add("/api/config", i.rare, &Snapshot::seats_max, ReadSeatsMax);
 }
 
-void CurrentPoll::AddTopLists(bool notes_paths) {
-  Add("/api/stats/top_domains", slow_, &ApiSnapshot::top_permitted, ReadTopDomains, notes_paths);
-  Add("/api/stats/top_domains?blocked=true", slow_, &ApiSnapshot::top_blocked, ReadTopDomains, notes_paths);
-  Add("/api/stats/top_clients", slow_, &ApiSnapshot::top_clients, ReadTopClients, notes_paths);
+void CurrentPoll::AddTopLists(int clients, bool notes_paths) {
+  const auto add = [&](const char* path, Part<TopList> ApiSnapshot::*part, auto read, const std::string& more_query) {
+    Add(path, slow_, part, read, notes_paths, more_query);
+    requests_.back().is_top_list = true;
+  };
+  const std::string count = "count=" + std::to_string(clients);
+  add("/api/stats/top_domains", &ApiSnapshot::top_permitted, ReadTopDomains, "");
+  add("/api/stats/top_domains?blocked=true", &ApiSnapshot::top_blocked, ReadTopDomains, "");
+  add("/api/stats/top_clients", &ApiSnapshot::top_clients, ReadTopClients, "?" + count);
+  add("/api/stats/top_clients?blocked=true", &ApiSnapshot::top_blocked_clients, ReadTopClients, "&" + count);
+}
+
+void CurrentPoll::MakeTopListsDue() {
+  for (Request& request : requests_)
+    if (request.is_top_list && request.result != absl::StatusCode::kDeadlineExceeded) request.due = Instant::min();
 }
 
 absl::StatusOr<Json> CurrentPoll::Get(const std::string& path, const Deadline& end,
@@ -104,10 +116,12 @@ absl::StatusOr<Json> CurrentPoll::Get(const std::string& path, const Deadline& e
   const ApiState state = client_.state();
   const bool silent = state == ApiState::kTimeout;
   const bool closed = absl::IsUnavailable(body.status());  // without an answer
+  const bool unanswered = silent || (closed && state == ApiState::kBadResponse);
+  const bool turned_away = state == ApiState::kAuthFailed || state == ApiState::kRedirect;  // As by a reverse proxy.
   const bool of_this_alone = state == ApiState::kOk || state == ApiState::kHttpError ||
                              (state == ApiState::kBadResponse && !closed) ||
-                             (silent && good_ && !silence_);
-  silence_ = silent;
+                             (good_ && (turned_away || (unanswered && (asks_top_list_ || !silence_))));
+  silence_ = unanswered && !asks_top_list_;
   ended_ = !of_this_alone || !session_.entered();
   if (!body.ok()) return body.status();
   auto json = Json::Parse(*body);
@@ -192,14 +206,19 @@ std::vector<CurrentPoll::Request*> CurrentPoll::DueAt(Instant now) {
   for (Request& request : requests_)
     if (request.interval == fast_ || now + fast_ / 2 >= request.due) due.push_back(&request);
   auto age = [&](const Request* request) {
-    return request->tried == Instant::min() ? 1e9 : Seconds(now - request->tried) / Seconds(request->interval);
+    // A top list that has timed out would delay the others, so it ages more slowly.
+    const double weight = request->is_top_list && request->result == absl::StatusCode::kDeadlineExceeded ? 0.1 : 1;
+    return request->tried == Instant::min() ? 1e9 : weight * Seconds(now - request->tried) / Seconds(request->interval);
   };
   std::stable_sort(due.begin(), due.end(), [&](const Request* a, const Request* b) { return age(a) > age(b); });
+  // If the first request fails, that counts for the whole Pi-hole. So it must not be one that may fail by itself.
+  const auto is_reliable = [](const Request* r) { return r->result == absl::StatusCode::kOk && !r->is_top_list && !r->needed; };
+  if (const auto first = std::ranges::find_if(due, is_reliable); first != due.end()) std::rotate(due.begin(), first, first + 1);
   return due;
 }
 
 absl::Status CurrentPoll::Poll(Instant now, const PollDeadlines& deadlines,
-                               ApiSnapshot& snapshot) {
+                               ApiSnapshot& snapshot, const PollProgress& progress) {
   absl::Status last;
   good_ = silence_ = ended_ = false;
   bool begun = false;
@@ -209,11 +228,14 @@ absl::Status CurrentPoll::Poll(Instant now, const PollDeadlines& deadlines,
     if (request->needed && !request->needed(snapshot)) continue;
     if (std::exchange(begun, true) && deadlines.begin.Over()) break;
     request->tried = now + (Clock::now() - begin);
+    asks_top_list_ = request->is_top_list;
     absl::Status asked = request->ask(deadlines.end, snapshot);
+    request->result = asked.code();
     if (ended_) return asked;
     request->due = now + request->interval;
     if (asked.ok()) good_ = true;
     else last = asked;
+    if (asked.ok() && progress) progress(snapshot);
   }
   if (!good_) return last;
   client_.set_state(ApiState::kOk);

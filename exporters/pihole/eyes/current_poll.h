@@ -16,6 +16,8 @@ struct PollDeadlines {
   Deadline end;    // of all of it, with a login if one is needed
 };
 
+using PollProgress = std::function<void(const ApiSnapshot&)>;
+
 // Follows up FTL's messages about rate limits. FTL writes one when a limit begins, none when it ends, and counts no
 // refused query. So the limit lasts until the query log has a newer query of that client, or FTL's own log has its end.
 class LimitedClients {
@@ -52,19 +54,22 @@ class LimitedClients {
 // of them: the rest keeps value and time, is due, and has its turn in the next polls. A request
 // that was begun has its whole timeout.
 //
-// One that is answered badly costs its own part; so does one without an answer, when others of the
-// same poll have one. What says how the whole Pi-hole is (nothing is answered, not let in, a
-// redirect) ends the poll: what it knew stays, with its time.
+// One that is answered badly costs its own part. So does one that is forbidden, redirected or without an
+// answer, when others of the same poll have succeeded. What says how the whole Pi-hole is (nothing is answered,
+// not let in, a redirect) ends the poll: what it knew stays, with its time.
 class CurrentPoll {
  public:
   // `session` must outlive it.
   CurrentPoll(ApiClient& client, ApiSession& session, const std::string& user_agent,
               const ApiIntervals& intervals, DriftOptions drift);
-  // Also reads the ten most frequent domains and clients, at the slow interval. `notes_paths`: in ApiSnapshot::paths.
-  void AddTopLists(bool notes_paths);
+  // Also reads the most frequent domains and `clients` clients, at the slow interval. `notes_paths`: in ApiSnapshot::paths.
+  void AddTopLists(int clients, bool notes_paths);
+  // The next poll requests them, except for one that has timed out and would delay it again.
+  void MakeTopListsDue();
   // Fills `snapshot`. OK if anything was answered well and nothing said that the whole Pi-hole is
   // unwell; else the last error, and client.state() says which.
-  absl::Status Poll(Instant now, const PollDeadlines& deadlines, ApiSnapshot& snapshot);
+  // `progress` is called after each request that has succeeded.
+  absl::Status Poll(Instant now, const PollDeadlines& deadlines, ApiSnapshot& snapshot, const PollProgress& progress = nullptr);
   // The next poll requests every part, whatever its interval.
   void MakeAllDue() {
     for (Request& request : requests_) request.due = Instant::min();
@@ -78,9 +83,12 @@ class CurrentPoll {
     std::function<absl::Status(const Deadline& end, ApiSnapshot& snapshot)> ask;
     Instant due = Instant::min(), tried = Instant::min();
     std::function<bool(const ApiSnapshot&)> needed = nullptr;  // Null: always.
+    bool is_top_list = false;  // Its failure says nothing about the whole Pi-hole.
+    absl::StatusCode result = absl::StatusCode::kOk;  // Of the last attempt.
   };
   template <class T, class Read>
-  void Add(const char* path, Duration interval, Part<T> ApiSnapshot::*part, Read read, bool notes_path = true);
+  void Add(const char* path, Duration interval, Part<T> ApiSnapshot::*part, Read read, bool notes_path = true,
+           const std::string& more_query = "");
   void AddLimitedClients();
   void AddSensors(Duration interval);
   std::vector<Request*> DueAt(Instant now);
@@ -101,6 +109,7 @@ class CurrentPoll {
   ItemTexts texts_;
   // Of the poll under way.
   bool good_ = false;     // something was answered well
+  bool asks_top_list_ = false;
   bool silence_ = false;  // the last request got no answer
   bool ended_ = false;    // the last answer says how the whole Pi-hole is
 };

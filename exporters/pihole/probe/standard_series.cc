@@ -78,6 +78,18 @@ void AddSummarySeries(const QuerySummary& summary, const HostGauges& out) {
   if (summary.cached) AddDestination("cache", "cache", {"", *summary.cached, {}}, out);
 }
 
+// The Pi-hole also lists the slot in progress, and may list later ones. Its last slot is never over, whatever the
+// exporter's clock says.
+void AddLastFullSlot(const std::vector<HistorySlot>& history, double polled_unix_seconds, const HostGauges& out) {
+  constexpr double kHalfSlotSeconds = 300;
+  const HistorySlot* full = nullptr;
+  for (std::size_t i = 0; i + 1 < history.size(); ++i)
+    if (static_cast<double>(history[i].unix_seconds) + kHalfSlotSeconds <= polled_unix_seconds) full = &history[i];
+  if (full == nullptr) return;
+  out.Add("pihole_queries_last_10min", "Queries in the last full slot of ten minutes.", full->total);
+  out.Add("pihole_ads_last_10min", "Blocked queries in the last full slot of ten minutes.", full->blocked);
+}
+
 void AddTopLists(const ApiSnapshot& api, Instant now, const HostGauges& out) {
   if (const TopList* permitted = api.top_permitted.Fresh(now))
     for (auto& domain : *permitted)
@@ -91,36 +103,56 @@ void AddTopLists(const ApiSnapshot& api, Instant now, const HostGauges& out) {
     for (auto& client : *clients)
       out.Add("pihole_top_sources", "Queries of the most active clients.", client.queries,
               {{"source", client.key}, {"source_name", client.name}});
+  if (const TopList* clients = api.top_blocked_clients.Fresh(now))
+    for (auto& client : *clients)
+      out.Add("pihole_top_sources_blocked", "Blocked queries of the clients that have the most.", client.queries,
+              {{"source", client.key}, {"source_name", client.name}});
 }
 
 }  // namespace
 
-void AddStandardSeries(std::string_view hostname, const ApiSnapshot& api, Instant now, ProbePage& page) {
+void AddStandardSeries(std::string_view hostname, const ApiSnapshot& api, const Now& now, ProbePage& page) {
   const HostGauges out(hostname, page);
-  if (const BlockingAnswer* status = api.blocking.Fresh(now);
+  if (const BlockingAnswer* status = api.blocking.Fresh(now.at);
       status != nullptr && status->blocking != Blocking::kUnknown)
     out.Add("pihole_status", "Whether blocking is enabled.", status->blocking == Blocking::kEnabled);
-  if (const QuerySummary* summary = api.summary.Fresh(now)) AddSummarySeries(*summary, out);
-  if (const auto* upstreams = api.upstreams.Fresh(now)) AddDestinations(*upstreams, out);
-  AddTopLists(api, now, out);
+  if (const QuerySummary* summary = api.summary.Fresh(now.at)) AddSummarySeries(*summary, out);
+  if (const auto* upstreams = api.upstreams.Fresh(now.at)) AddDestinations(*upstreams, out);
+  if (const auto* history = api.history.Fresh(now.at)) AddLastFullSlot(*history, now.Unix(api.history.at), out);
+  AddTopLists(api, now.at, out);
 }
 
 PiholeProber::PiholeProber(std::shared_ptr<PiholesBoard> board, std::string pihole, std::string hostname,
-                           bool shows_top_lists)
+                           bool shows_top_lists, std::shared_ptr<PollRequests> requests)
     : board_(std::move(board)),
       pihole_(std::move(pihole)),
       hostname_(std::move(hostname)),
-      shows_top_lists_(shows_top_lists) {}
+      shows_top_lists_(shows_top_lists),
+      requests_(std::move(requests)) {}
 
-absl::Status PiholeProber::Probe(const Deadline&, ProbePage& out) {
+std::shared_ptr<const ApiSnapshot> PiholeProber::Poll(const Deadline& deadline) {
+  // The short wait lets the first scrape after an outage show that it is over.
+  constexpr std::chrono::milliseconds kWaitIfUp(2000), kWaitIfDown(200);
+  // The usual port serves several Pi-holes in turn, so those that hang must leave time for the others.
+  constexpr int kShareOfDeadline = 4;
   const Now now = Now::Read();
   const PiholesSnapshot snapshot = board_->With([&](const Piholes& piholes) { return piholes.Snapshot(now); });
   const auto pihole = std::ranges::find(snapshot.piholes, pihole_, &PiholeSnapshot::name);
-  const bool up = pihole != snapshot.piholes.end() && pihole->api.state(now.at) == ApiState::kOk;
-  HostGauges(hostname_, out).Add("pihole_up", "Whether the last poll of the API succeeded.", up);
-  if (!up) return absl::UnavailableError(hostname_ + ": no recent poll of the API succeeded; see the status page");
-  ApiSnapshot shown = pihole->api.snapshot();
-  if (!shows_top_lists_) shown.top_permitted = shown.top_blocked = shown.top_clients = {};
-  AddStandardSeries(hostname_, shown, now.at, out);
+  if (pihole == snapshot.piholes.end()) return nullptr;
+  const std::optional<ApiState> last_state = pihole->api.state(now.at);
+  const bool was_down = last_state && last_state != ApiState::kOk;
+  const Duration wait = std::min(was_down ? kWaitIfDown : kWaitIfUp, deadline.Left() / kShareOfDeadline);
+  if (const auto look = requests_->Await(deadline.AtMost(wait)))
+    return look->state == ApiState::kOk ? look->snapshot : nullptr;
+  return last_state == ApiState::kOk ? std::make_shared<const ApiSnapshot>(pihole->api.snapshot()) : nullptr;
+}
+
+absl::Status PiholeProber::Probe(const Deadline& deadline, ProbePage& out) {
+  const std::shared_ptr<const ApiSnapshot> api = Poll(deadline);
+  HostGauges(hostname_, out).Add("pihole_up", "Whether the last poll of the API succeeded.", api != nullptr);
+  if (!api) return absl::UnavailableError(hostname_ + ": no recent poll of the API succeeded; see the status page");
+  ApiSnapshot shown = *api;
+  if (!shows_top_lists_) shown.top_permitted = shown.top_blocked = shown.top_clients = shown.top_blocked_clients = {};
+  AddStandardSeries(hostname_, shown, Now::Read(), out);
   return absl::OkStatus();
 }

@@ -29,9 +29,9 @@ ApiSnapshot RecordedApi() {
   return api;
 }
 
-Page SeriesOf(const ApiSnapshot& api, Instant now = kPolled) {
+Page SeriesOf(const ApiSnapshot& api, Instant now = kPolled, double unix_seconds = 0) {
   ProbePage page;
-  AddStandardSeries("10.0.0.2", api, now, page);
+  AddStandardSeries("10.0.0.2", api, {now, unix_seconds}, page);
   return ReadPage(page.Render());
 }
 
@@ -54,6 +54,21 @@ TEST(StandardSeries, HaveTheValuesOfTheRecordedResponses) {
 }
 
 TEST(StandardSeries, ExpireWithTheirPoll) { EXPECT_TRUE(SeriesOf(RecordedApi(), kPolled + 1min).samples.empty()); }
+
+TEST(StandardSeries, TheLastTenMinutesAreTheLastSlotThatWasOverAtThePoll) {
+  ApiSnapshot api;
+  api.history = Polled(ReadHistory(Answer(R"({"history": [{"timestamp": 300, "total": 10, "blocked": 1},
+      {"timestamp": 900, "total": 20, "blocked": 2}, {"timestamp": 1500, "total": 0, "blocked": 0}]})")));
+  const auto queries = [&](Instant now, double unix_seconds) {
+    return SeriesOf(api, now, unix_seconds).Get("pihole_queries_last_10min");
+  };
+  EXPECT_EQ(queries(kPolled, 599), std::nullopt);
+  EXPECT_EQ(queries(kPolled, 1199), 10) << "FTL adds the next slot a minute early";
+  EXPECT_EQ(queries(kPolled + 10s, 1205), 10) << "the second slot was still in progress when it was read";
+  EXPECT_EQ(queries(kPolled, 1200), 20);
+  EXPECT_EQ(queries(kPolled, 9000), 20) << "the Pi-hole's clock is behind";
+  EXPECT_EQ(SeriesOf(api, kPolled, 1200).Get("pihole_ads_last_10min"), 2);
+}
 
 TEST(StandardSeries, AddUpUpstreamsOnOneHost) {
   ApiSnapshot api;

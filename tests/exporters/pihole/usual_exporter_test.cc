@@ -68,6 +68,25 @@ TEST(PiholeDropIn, ObeysTimeoutTlsAndThePasswordFile) {
   EXPECT_EQ(Read(Values{{"SKIP_TLS_VERIFICATION", "false"}}).piholes.at(0).api.tls.verify, TlsOptions::Verify::kFull);
 }
 
+TEST(PiholeDropIn, EachPiholeMayHaveItsOwnPasswordFile) {
+  const TemporaryDirectory directory;
+  std::ofstream(directory / "a") << "first\n";
+  std::ofstream(directory / "c") << "third\n";
+  const std::string files = directory / "a" + ", " + directory / "missing" + "," + directory / "c";
+  const Read read(Values{{"PIHOLE_HOSTNAME", "a,b,c"}, {"PIHOLE_PASSWORD_FILE", files}});
+  EXPECT_THAT(read.Described(), ElementsAre("a http://a first", "b http://b ", "c http://c third"));
+  EXPECT_THAT(read.usual.warnings, ElementsAre(HasSubstr("PIHOLE_PASSWORD_FILE is ignored for b")));
+}
+
+TEST(PiholeDropIn, ObeysTheCountOfTopClients) {
+  for (const auto& [text, count, warns] :
+       {std::tuple("200", 200, false), {"0", 10, false}, {"65535", 5000, true}, {"all", 10, true}}) {
+    const Read read(Values{{"TOP_CLIENTS_COUNT", text}});
+    EXPECT_EQ(read.piholes.at(0).api.top_clients, count) << text;
+    EXPECT_EQ(!read.usual.warnings.empty(), warns) << text;
+  }
+}
+
 TEST(PiholeDropIn, StartsWithValuesThatDoNotFit) {
   for (const char* timeout : {"soon", "1h", "0s"})
     EXPECT_THAT(Read(Values{{"TIMEOUT", timeout}, {"PIHOLE_PASSWORD_FILE", "/missing"}}).usual.warnings,
@@ -147,6 +166,7 @@ TEST_P(PiholeDropInSeries, ServesTheTopListsOnlyOnTheUsualPort) {
   const std::vector<Group> groups = LoadPiholes(fields, {}).value();
   ApiSnapshot api;
   api.top_clients = {std::make_shared<const TopList>(TopList(1)), Clock::now(), 1h};
+  api.top_blocked_clients = api.top_clients;
   for (const char* name : {"a", "b"})
     std::dynamic_pointer_cast<PiholesBoard>(groups.at(0).judge)
         ->Post({{"api", Clock::now(), Clock::now()},

@@ -49,7 +49,7 @@ void Queries(JsonView answer) {
   if (auto read = ReadUpstreams(answer); read.ok())
     RequireKinds(*read, [](auto& u) { return u.upstream; });
   for (const auto& read : {ReadTopDomains(answer), ReadTopClients(answer)})
-    for (auto& entry : read.value_or(TopList())) Require(read->size() <= kMaxKinds && Sound(entry.queries));
+    for (auto& entry : read.value_or(TopList())) Require(std::ssize(*read) <= kMaxTopEntries && Sound(entry.queries));
   // Whatever it says, we ask for our own name, or below a parent of it.
   const std::string name = "ib.adnxs.com", random = "{random}.";
   if (auto read = ReadListed(answer, name); read.ok() && *read && **read != name)
