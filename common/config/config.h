@@ -35,7 +35,7 @@ class Fields {
   // The top map of `file` (or of `text`, named `file` in errors). Errors of reading or of YAML
   // itself are in Finish() too, and then alone; an empty file is an empty map.
   static Fields FromFile(const std::string& file);
-  // With `list_key`, the text may be a list, which then stands under that key.
+  // With `list_key`, the text may be a list, which then stands under that key. A file named *.json is then read as JSON.
   static Fields FromText(const std::string& file, std::string_view text, std::string_view list_key = "");
 
   // The top map of the file that `key` names, relative to this file; an empty map without that key. Finish() and

@@ -28,6 +28,7 @@
 #include "common/http/handler_threads.h"
 #include "common/http/messages.h"
 #include "common/net/net.h"
+#include "common/system/errors.h"
 #include "common/system/internal_error.h"
 #include "common/system/threads.h"
 #include "common/text/strings.h"
@@ -339,7 +340,8 @@ absl::Status Bind(tcp::acceptor& acceptor, const tcp::endpoint& at, bool both_fa
     acceptor.close(ignored);
     const bool lacks_address = error.code() == boost::system::errc::address_not_available ||
                                error.code() == boost::system::errc::address_family_not_supported;
-    return {lacks_address ? absl::StatusCode::kNotFound : absl::StatusCode::kUnavailable, error.code().message()};
+    const std::string reason = error.code().message();
+    return lacks_address ? absl::NotFoundError(reason) : absl::UnavailableError(reason);
   }
   setsockopt(acceptor.native_handle(), IPPROTO_TCP, TCP_DEFER_ACCEPT, &kDeferAcceptSeconds, sizeof kDeferAcceptSeconds);
   return absl::OkStatus();
@@ -387,7 +389,7 @@ absl::StatusOr<std::unique_ptr<HttpServer>> HttpServer::Start(const std::string&
     const auto at = ParseHostPort(address);
     if (!at.ok()) return at.status();
     if (const absl::Status status = ListenOn(impl->acceptors.emplace_back(loop.events), *at); !status.ok())
-      return absl::Status(status.code(), "listen on " + std::string(address) + ": " + std::string(status.message()));
+      return Named("listen on " + std::string(address), status);
   }
   impl->port = impl->acceptors.front().local_endpoint().port();
   loop.handler = std::move(handler);
