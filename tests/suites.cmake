@@ -159,6 +159,10 @@ checks(replacing_queries ${lab} exporters/postgres-ha tests/compatibility/drop-i
   COMMAND ${tests}/compatibility/drop-in/queries ${PROJECT_BINARY_DIR} PROPERTIES COST 100)
 checks(replacing_graphs ${lab} exporters/postgres-ha exporters/redis-sentinel tests/compatibility/drop-in
   COMMAND ${tests}/compatibility/drop-in/graphs ${PROJECT_BINARY_DIR} PROPERTIES COST 100 PROCESSORS ${lab_slots})
+checks(replacing_values ${lab} exporters/postgres-ha exporters/redis-sentinel exporters/site-probe exporters/REPLACING.md
+  tests/compatibility/drop-in
+  COMMAND ${tests}/compatibility/drop-in/values ${PROJECT_BINARY_DIR} PROPERTIES COST 100 PROCESSORS ${lab_slots})
+checks(replacing_flags programs COMMAND ${tests}/compatibility/drop-in/flags ${PROJECT_BINARY_DIR})
 checks(replacing_keys ${lab} exporters/redis-sentinel tests/compatibility/drop-in
   COMMAND ${tests}/compatibility/drop-in/keys ${PROJECT_BINARY_DIR})
 checks(released_pages always COMMAND ${tests}/compatibility/pages/pages_test)
