@@ -165,6 +165,11 @@ def _bound(container: Json) -> set[Port]:
             for binding in bindings or [] if re.fullmatch(r"[1-9][\d.]+", binding["HostIp"]) and binding["HostPort"].isdigit()}
 
 
+def joins_network(override: str) -> bool:
+    """Whether the override adds one of the project's services to the exporters' network."""
+    return any("networks" in service for service in yaml.safe_load(override)["services"].values())
+
+
 def opened_ports(env: Env, project: Json, running: list[Json], override: str) -> set[Port]:
     """The ports of the new override, and those of an earlier one, which stay open until the next `up`."""
     ports: set[Port] = set().union(*_ports_by_service(yaml.safe_load(override)["services"]).values())
