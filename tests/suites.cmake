@@ -151,7 +151,8 @@ checks(released_probes ${lab} ${drop_ins} exporters/site-probe tests/compatibili
   COMMAND ${tests}/compatibility/interfaces/probes ${PROJECT_BINARY_DIR})
 checks(replacing ${lab} ${drop_ins} alerts tests/compatibility/drop-in
   COMMAND ${tests}/compatibility/drop-in/run ${PROJECT_BINARY_DIR} PROPERTIES COST 300 PROCESSORS ${lab_slots})
-checks(replacing_exposure ${lab} ${drop_ins} packaging/healthy tests/compatibility/drop-in
+checks(replacing_exposure ${lab} ${drop_ins} packaging/healthy packaging/install-commands packaging/sentinel-exporters
+  tests/compatibility/drop-in
   COMMAND ${tests}/compatibility/drop-in/exposure ${PROJECT_BINARY_DIR})
 checks(replacing_blackbox ${lab} exporters/site-probe tests/compatibility/drop-in
   COMMAND ${tests}/compatibility/drop-in/blackbox ${PROJECT_BINARY_DIR})
