@@ -1,5 +1,10 @@
 #include "exporters/redis-sentinel/usual_values.h"
 
+#include <algorithm>
+#include <cmath>
+#include <cstdlib>
+
+#include "absl/strings/ascii.h"
 #include "common/text/strings.h"
 
 namespace {
@@ -20,6 +25,16 @@ void TakeLogin(std::string_view& rest, RedisUrl& url) {
   url.user = PercentDecoded(login.substr(0, colon));
   if (colon != login.npos) url.password = PercentDecoded(login.substr(colon + 1));
   rest.remove_prefix(at + 1);
+}
+
+// An underscore must stand between two digits, or between "0x" and a digit.
+bool HasMisplacedUnderscore(std::string_view number, bool is_hexadecimal) {
+  const auto is_digit = [&](char c) { return is_hexadecimal ? absl::ascii_isxdigit(c) : absl::ascii_isdigit(c); };
+  for (std::size_t at = number.find('_'); at != number.npos; at = number.find('_', at + 1)) {
+    const bool follows_digit = at > 0 && (is_digit(number[at - 1]) || (is_hexadecimal && at == 2));
+    if (!follows_digit || at + 1 == number.size() || !is_digit(number[at + 1])) return true;
+  }
+  return false;
 }
 
 }  // namespace
@@ -66,4 +81,22 @@ absl::StatusOr<std::vector<std::string>> ParseKeyList(std::string_view text) {
     list.push_back("db" + std::to_string(*database) + "=" + PercentDecoded(escaped));
   }
   return list;
+}
+
+std::optional<double> ParseKeyValue(std::string_view text) {
+  std::string number = AsciiLower(text);
+  if (number == "nan") return NAN;
+  const double sign = number.starts_with('-') ? -1 : 1;
+  if (number.starts_with('-') || number.starts_with('+')) number.erase(0, 1);
+  if (number == "inf" || number == "infinity") return sign * HUGE_VAL;
+  // strtod() would also accept spaces, further words, and a hexadecimal number without an exponent.
+  if (number.empty() || !(absl::ascii_isdigit(number.front()) || number.front() == '.')) return std::nullopt;
+  const bool is_hexadecimal = number.starts_with("0x");
+  if (is_hexadecimal && number.find('p') == number.npos) return std::nullopt;
+  if (HasMisplacedUnderscore(number, is_hexadecimal)) return std::nullopt;
+  std::erase(number, '_');
+  char* end = nullptr;
+  const double value = std::strtod(number.c_str(), &end);
+  if (end != number.c_str() + number.size() || std::isinf(value)) return std::nullopt;
+  return sign * value;
 }

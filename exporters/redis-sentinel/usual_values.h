@@ -23,3 +23,6 @@ absl::StatusOr<RedisUrl> ParseRedisUrl(std::string_view text);
 
 // Converts "db2=jobs,3=a%2Cb,mail" to the form of a configuration: "db2=jobs", "db3=a,b" and "db0=mail".
 absl::StatusOr<std::vector<std::string>> ParseKeyList(std::string_view text);
+
+// Reads the value of a key as Go's ParseFloat does. So "1_000", "0x1p4" and "NaN" are numbers, but " 1" is not.
+std::optional<double> ParseKeyValue(std::string_view text);
