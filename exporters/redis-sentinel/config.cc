@@ -94,6 +94,8 @@ void ReadUsualSeries(Fields& drop_in, SeriesOptions& series) {
   series.skips_latency = drop_in.Bool("exclude_latency_histogram_metrics", false);
   series.skips_consumers = drop_in.Bool("streams_exclude_consumer_metrics", false);
   series.skips_keys_on_master = drop_in.Bool("skip_checkkeys_for_role_master", false);
+  series.skips_values = drop_in.Bool("disable_exporting_key_values", false);
+  series.skips_empty_databases = !drop_in.Bool("incl_metrics_for_empty_databases", true);
 }
 
 void ReadDropIn(Fields& fields, DeploymentConfig& o) {

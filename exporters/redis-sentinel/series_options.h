@@ -6,7 +6,8 @@
 
 // A key such as a job queue, or a pattern for SCAN.
 struct WatchedKey {
-  enum Series { kSizeAndStream, kSize, kStream };  // redis_key_*, and redis_stream_* if the key is a stream.
+  // redis_key_*, and redis_stream_* if the key is a stream. Only kSize, which is --check-keys, has redis_key_value.
+  enum Series { kSizeAndStream, kSize, kStream };
 
   int database = 0;
   std::string name;
@@ -22,6 +23,6 @@ struct SeriesOptions {
   bool reads_details = false;
   // The switches of redis_exporter that turn series off.
   bool skips_slow_log = false, skips_command_log = false, skips_latency = false, skips_consumers = false;
-  bool skips_keys_on_master = false;
+  bool skips_keys_on_master = false, skips_values = false, skips_empty_databases = false;
   bool operator==(const SeriesOptions&) const = default;
 };

@@ -87,6 +87,11 @@ bool IsSwitchedOn(const char* variable) {
   return value == "true" || value == "t" || value == "1";
 }
 
+bool IsSwitchedOff(const char* variable) {
+  const std::string value = AsciiLower(VariableText(variable));
+  return value == "false" || value == "f" || value == "0";
+}
+
 std::string RedisTlsEntry() {
   return "redis_tls: " + MapOf({Given("ca_file", "REDIS_EXPORTER_TLS_CA_CERT_FILE"),
                                 Given("cert_file", "REDIS_EXPORTER_TLS_CLIENT_CERT_FILE"),
@@ -120,14 +125,16 @@ absl::StatusOr<std::string> DropInEntry(std::vector<std::string>& warnings) {
     if (keys->empty()) continue;
     entries.push_back(DropInKey(variable) + ": " + QuotedList(*keys));
     if (variable.ends_with("KEYS") && !IsSwitchedOn("REDIS_EXPORTER_DISABLE_EXPORTING_KEY_VALUES"))
-      warnings.push_back("the values of the strings in " + variable +
-                         " are never read: redis_key_value and redis_key_value_as_string will be missing");
+      warnings.push_back("of the values in " + variable +
+                         ", only numbers are served: redis_key_value_as_string will be missing");
   }
   for (const char* variable :
        {"REDIS_EXPORTER_EXCLUDE_SLOWLOG_METRICS", "REDIS_EXPORTER_EXCLUDE_COMMANDLOG_METRICS",
         "REDIS_EXPORTER_EXCLUDE_LATENCY_HISTOGRAM_METRICS", "REDIS_EXPORTER_STREAMS_EXCLUDE_CONSUMER_METRICS",
-        "REDIS_EXPORTER_SKIP_CHECKKEYS_FOR_ROLE_MASTER"})
+        "REDIS_EXPORTER_SKIP_CHECKKEYS_FOR_ROLE_MASTER", "REDIS_EXPORTER_DISABLE_EXPORTING_KEY_VALUES"})
     if (IsSwitchedOn(variable)) entries.push_back(DropInKey(variable) + ": true");
+  if (const char* variable = "REDIS_EXPORTER_INCL_METRICS_FOR_EMPTY_DATABASES"; IsSwitchedOff(variable))
+    entries.push_back(DropInKey(variable) + ": false");
   return "drop_in: " + MapOf(entries);
 }
 
@@ -179,6 +186,7 @@ std::vector<UsualSetting> RedisExporterSettings() {
       {kObeyed, "REDIS_EXPORTER_EXCLUDE_COMMANDLOG_METRICS", "exclude-commandlog-metrics", "", kSwitch},
       {kObeyed, "REDIS_EXPORTER_EXCLUDE_LATENCY_HISTOGRAM_METRICS", "exclude-latency-histogram-metrics", "", kSwitch},
       {kObeyed, "REDIS_EXPORTER_INCL_SYSTEM_METRICS", "include-system-metrics", "", kSwitch},  // Always served.
+      {kObeyed, "REDIS_EXPORTER_INCL_METRICS_FOR_EMPTY_DATABASES", "include-metrics-for-empty-databases", "", kSwitch},
       {kObeyed, "REDIS_EXPORTER_DISABLE_SCRAPE_ENDPOINT", "disable-scrape-endpoint", "", kSwitch},
       {kListenAddress, "REDIS_EXPORTER_WEB_LISTEN_ADDRESS"},
       {kMetricsPath, "REDIS_EXPORTER_WEB_TELEMETRY_PATH"},
@@ -207,12 +215,16 @@ std::vector<UsualSetting> RedisExporterSettings() {
        "redis_key_* and redis_stream_* will be missing for the keys of other nodes", kSwitch},
       {kIgnored, "REDIS_EXPORTER_CLUSTER_*", "cluster-discover-hostnames",
        "the series of all nodes but the one in REDIS_ADDR will be missing", kSwitch},
+      {kIgnored, "REDIS_EXPORTER_EXPORT_CLIENT_IDLE_THRESHOLD", "export-client-idle-threshold",
+       "the number of idle clients will be missing"},
       {kIgnored, "REDIS_EXPORTER_EXPORT_CLIENT_*", "export-client-*", "redis_connected_client_* will be missing",
        kSwitch},
       {kIgnored, "REDIS_EXPORTER_PING_ON_CONNECT", "ping-on-connect",
        "redis_exporter_last_scrape_ping_time_seconds will be missing", kSwitch},
-      {kIgnored, "REDIS_EXPORTER_INCL_METRICS_FOR_EMPTY_DATABASES", "include-metrics-for-empty-databases",
-       "db0 to db15 are always served", kSwitch},
+      {kIgnored, "REDIS_EXPORTER_INCL_CLUSTER_SLOT_STATS", "include-cluster-slot-stats",
+       "the series of each slot will be missing", kSwitch},
+      {kIgnored, "REDIS_EXPORTER_INCL_KEYSIZES_METRICS", "include-keysizes-metrics",
+       "the distribution of key sizes will be missing", kSwitch},
       {kIgnored, "REDIS_EXPORTER_INCL_CONFIG_METRICS", "include-config-metrics",
        "redis_config_key_value and redis_config_value will be missing", kSwitch},
       {kIgnored, "REDIS_EXPORTER_INCL_MODULES_METRICS", "include-modules-metrics",
@@ -232,12 +244,12 @@ std::vector<UsualSetting> RedisExporterSettings() {
       {kIgnored, "REDIS_EXPORTER_LOG_FORMAT", "log-format", "use --log.format"},
       {kIgnored, "REDIS_EXPORTER_CONFIG_COMMAND", "config-command", "the usual series need no CONFIG"},
       {kIgnored, "REDIS_EXPORTER_CHECK_KEYS_BATCH_SIZE", "check-keys-batch-size", "each SCAN covers 1000 keys"},
-      {kIgnored, "", "check-search-indexes"},
-      {kIgnored, "", "max-distinct-key-groups"},
-      {kIgnored, "", "lua-script-read-only", "", kSwitch},
-      {kIgnored, "", "set-client-name", "", kSwitch},
-      {kIgnored, "", "redis-only-metrics", "", kSwitch},
-      {kIgnored, "", "redact-config-metrics", "", kSwitch},
+      {kIgnored, "REDIS_EXPORTER_CHECK_SEARCH_INDEXES", "check-search-indexes"},
+      {kIgnored, "REDIS_EXPORTER_MAX_DISTINCT_KEY_GROUPS", "max-distinct-key-groups"},
+      {kIgnored, "REDIS_EXPORTER_LUA_SCRIPT_READ_ONLY", "lua-script-read-only", "", kSwitch},
+      {kIgnored, "REDIS_EXPORTER_SET_CLIENT_NAME", "set-client-name", "", kSwitch},
+      {kIgnored, "REDIS_EXPORTER_REDIS_ONLY_METRICS", "redis-only-metrics", "", kSwitch},
+      {kIgnored, "REDIS_EXPORTER_REDACT_CONFIG_METRICS", "redact-config-metrics", "", kSwitch},
       {kIgnored, "REDIS_EXPORTER_*"},
   };
 }

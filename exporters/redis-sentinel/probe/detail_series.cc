@@ -165,35 +165,42 @@ void AddKeySize(const KeyLabels& key, long long size, ProbePage& out) {
           {{"db", key.database}, {"key", key.name}}, static_cast<double>(size));
 }
 
+void AddKeyValue(const KeyLabels& key, double value, ProbePage& out) {
+  out.Add(GaugeSeries("redis_key_value", "The value of the key, if it is a number."),
+          {{"db", key.database}, {"key", key.name}}, value);
+}
+
+void AddKeyMemory(const KeyLabels& key, long long bytes, ProbePage& out) {
+  out.Add(GaugeSeries("redis_key_memory_usage_bytes", "The estimated memory of the key and its value."),
+          {{"db", key.database}, {"key", key.name}}, static_cast<double>(bytes));
+}
+
 void AddStreamLength(const KeyLabels& stream, long long length, ProbePage& out) {
   out.Add(GaugeSeries("redis_stream_length", "The number of entries in the stream."),
           {{"db", stream.database}, {"stream", stream.name}}, static_cast<double>(length));
 }
 
 void AddPatternComplete(const KeyLabels& pattern, bool is_complete, ProbePage& out) {
-  out.Add(GaugeSeries("redis_key_pattern_complete",
-                      "Whether the last scan finished, and all its keys were read. The log says why not."),
-          {{"db", pattern.database}, {"pattern", pattern.name}}, is_complete);
-}
-
-void AddKeyMemory(const KeyLabels& key, const Reply& reply, ProbePage& out) {
-  AddIfKnown(GaugeSeries("redis_key_memory_usage_bytes", "The estimated memory of the key and its value."),
-             {{"db", key.database}, {"key", key.name}}, IntegerIn(reply), out);
+  out.AddAlways(
+      GaugeSeries("redis_key_pattern_complete",
+                  "Whether the last scan finished, and all series of its keys are served. The log says why not."),
+      {{"db", pattern.database}, {"pattern", pattern.name}}, is_complete);
 }
 
 void AddStreamSeries(const KeyLabels& stream, const Reply& reply, ProbePage& out) {
   AddXinfoFields(kStreamFields, {{"db", stream.database}, {"stream", stream.name}}, reply, out);
 }
 
-std::vector<std::string> AddGroupSeries(const KeyLabels& stream, const Reply& reply, ProbePage& out) {
-  std::vector<std::string> names;
+std::vector<ConsumerGroup> AddGroupSeries(const KeyLabels& stream, const Reply& reply, ProbePage& out) {
+  std::vector<ConsumerGroup> with_consumers;
   for (const Reply& group : reply.items) {
     const Reply* name = ValueInMap(group, "name");
     if (name == nullptr) continue;
-    names.push_back(name->text);
+    if (const Reply* consumers = ValueInMap(group, "consumers"); consumers != nullptr && consumers->integer > 0)
+      with_consumers.push_back({name->text, static_cast<std::size_t>(consumers->integer)});
     AddXinfoFields(kGroupFields, {{"db", stream.database}, {"stream", stream.name}, {"group", name->text}}, group, out);
   }
-  return names;
+  return with_consumers;
 }
 
 void AddConsumerSeries(const KeyLabels& stream, std::string_view group, const Reply& reply, ProbePage& out) {

@@ -23,11 +23,17 @@ struct KeyLabels {
 };
 
 void AddKeySize(const KeyLabels& key, long long size, ProbePage& out);
+void AddKeyValue(const KeyLabels& key, double value, ProbePage& out);
+void AddKeyMemory(const KeyLabels& key, long long bytes, ProbePage& out);
 void AddStreamLength(const KeyLabels& stream, long long length, ProbePage& out);
+// Adds it even to a full page.
 void AddPatternComplete(const KeyLabels& pattern, bool is_complete, ProbePage& out);
-void AddKeyMemory(const KeyLabels& key, const Reply& reply, ProbePage& out);        // MEMORY USAGE
 void AddStreamSeries(const KeyLabels& stream, const Reply& reply, ProbePage& out);  // XINFO STREAM
-// XINFO GROUPS. Returns the names of the groups.
-std::vector<std::string> AddGroupSeries(const KeyLabels& stream, const Reply& reply, ProbePage& out);
+struct ConsumerGroup {
+  std::string name;
+  std::size_t consumers = 0;
+};
+// XINFO GROUPS. Returns the groups that have consumers.
+std::vector<ConsumerGroup> AddGroupSeries(const KeyLabels& stream, const Reply& reply, ProbePage& out);
 // XINFO CONSUMERS
 void AddConsumerSeries(const KeyLabels& stream, std::string_view group, const Reply& reply, ProbePage& out);

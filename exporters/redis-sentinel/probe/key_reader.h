@@ -1,16 +1,16 @@
 #pragma once
 #include <optional>
-#include <span>
 #include <string>
 #include <vector>
 
 #include "common/scrape/probe_page.h"
 #include "exporters/redis-sentinel/probe/key_scan.h"
+#include "exporters/redis-sentinel/probe/key_series.h"
 #include "exporters/redis-sentinel/probe/probe_session.h"
 #include "exporters/redis-sentinel/series_options.h"
 
-// Serves the series of the watched keys and streams of one node. It reads them at each scrape, but looks for the
-// matches of patterns only once a minute. It never reads a value, and a key that cannot be read has no series.
+// Serves the series of the watched keys and streams of one node, and reports what is missing. It reads them at each
+// scrape, but looks for the matches of patterns only once a minute.
 class KeyReader {
  public:
   static constexpr Duration kScanInterval = std::chrono::minutes(1);
@@ -19,39 +19,33 @@ class KeyReader {
 
   KeyReader(ProbeSession& session, const SeriesOptions& options);
   void Read(Instant now, const Deadline& deadline, ProbePage& out);
+  // Replaces Read() in a scrape that cannot read any key. It logs `cause`, if there is one.
+  void ReportUnread(ProbePage& out, const absl::Status& cause = absl::OkStatus());
   // The cursors and the rights of another process, or of a node with another role, no longer apply.
-  void NoteOtherServer();
+  void NoteOtherServer(bool can_scan_by_type);
 
  private:
   // The state of one name or pattern.
   struct Entry {
-    WatchedKey key;
+    KeySource source;
     std::optional<KeyScan> scan = {};
-    absl::Status scan_error = {}, read_error = {};
-    Instant paused_until = {};  // After the server has rejected one of its keys.
+    bool is_scan_due = true;
+    bool is_scan_late = false;  // This pass has outlasted the time for one scan.
+    Instant last_scan_step = {};
+    absl::Status scan_error = {};
     absl::StatusCode logged = absl::StatusCode::kOk;
-  };
-  struct Key {
-    Entry* entry;
-    std::string name;
-    std::string type = {};  // Empty while it is unknown.
+
+    const absl::Status& error() const { return source.error.ok() ? scan_error : source.error; }
   };
 
-  std::optional<int> ToSelect(int database) const;
   void Scan(const Deadline& deadline);
-  // These return an error only if no further key can be read in this scrape.
-  absl::Status ReadNames(const Deadline& deadline, ProbePage& out);
-  absl::Status ReadMatches(Entry& entry, const Deadline& deadline, ProbePage& out);
-  absl::Status ReadKeys(std::span<Key> keys, const Deadline& deadline, ProbePage& out);
-  absl::Status ReadTypes(std::span<Key> keys, const Deadline& deadline);
-  absl::Status ReadLengths(std::span<const Key> keys, const Deadline& deadline, ProbePage& out);
-  absl::Status ReadMemory(std::span<const Key> keys, const Deadline& deadline, ProbePage& out);
-  absl::Status ReadStreams(std::span<const Key> streams, const Deadline& deadline, ProbePage& out);
-  void Report(ProbePage& out);
+  absl::Status ScanOneStep(Entry& entry, const Deadline& deadline);
+  void AddCompleteness(ProbePage& out) const;
+  void LogErrors();
 
   ProbeSession& session_;
   const SeriesOptions options_;
   std::vector<Entry> entries_;  // Sorted by database.
-  Instant now_{}, next_scan_{};
-  std::vector<Key> streams_;  // Those of this scrape whose details are still to be read.
+  Instant next_scan_{};
+  bool can_scan_by_type_ = true;
 };

@@ -9,9 +9,10 @@ class KeyScan {
  public:
   KeyScan(std::string pattern, std::size_t max_names) : pattern_(std::move(pattern)), max_names_(max_names) {}
 
-  Command NextCommand() const;
-  // Takes the response to that command, and returns whether the pass is over. An error ends it, too.
-  absl::StatusOr<bool> Take(const absl::StatusOr<Reply>& reply);
+  // With `only_streams`, which needs Redis 6, other keys use up none of the names.
+  Command NextCommand(bool only_streams) const;
+  // Takes the response to that command. An error ends the pass, and says why it has missed names.
+  absl::Status Take(const Reply& reply);
   bool is_in_pass() const { return cursor_ != "0"; }
   void AbandonPass();
 
@@ -25,4 +26,5 @@ class KeyScan {
   std::size_t max_names_;
   std::string cursor_ = "0";
   std::set<std::string> names_, of_this_pass_;
+  bool has_skipped_a_name_ = false;  // In this pass.
 };

@@ -50,6 +50,11 @@ QueryTimeout ProbeTimeout(QueryTimeout of_polls) {
   return of_polls.AtLeast(ServerProber::kPollTimeoutsPerProbe * of_polls.limit);
 }
 
+// A full page takes up to a second to be compressed and sent.
+Deadline BeforeRendering(const Deadline& scrape) {
+  return Deadline(scrape.at() - std::min<Duration>(std::chrono::seconds(1), scrape.Left() / 5));
+}
+
 }  // namespace
 
 ServerProber::ServerProber(std::shared_ptr<DeploymentBoard> board, std::string server, RedisConnectionOptions options,
@@ -64,10 +69,12 @@ ServerProber::ServerProber(std::shared_ptr<DeploymentBoard> board, std::string s
 
 absl::Status ServerProber::Probe(const Deadline& deadline, ProbePage& out) {
   const Deadline end = deadline.AtMost(timeout_);
+  session_.BeginScrape(Clock::now());
   const absl::StatusOr<std::string> info = is_drop_in_ ? QueryWithoutPolls(end, out) : Query(end, out);
-  out.Add(kRedisUp, info.ok());
+  AddUpSeries(info.status(), out);
+  if (!info.ok()) keys_.ReportUnread(out);
   const bool is_node = info.ok() && FieldOfInfo(*info, "sentinel_masters").empty();
-  if (is_node) QueryNode(*info, deadline.AtMost(timeout_), out);
+  if (is_node) QueryNode(*info, BeforeRendering(deadline).AtMost(timeout_), out);
   // A connection that was open during a network failure may be dead without any sign of it.
   if (!info.ok() || is_drop_in_) session_.connection().Close();
   session_.connection().RenewIfOld(end);
@@ -79,14 +86,18 @@ void ServerProber::QueryNode(std::string_view info, const Deadline& deadline, Pr
   const std::string identity = std::string(FieldOfInfo(info, "run_id")) + role;
   if (std::exchange(run_id_and_role_, identity) != identity) {
     session_.ForgetDenials();
-    keys_.NoteOtherServer();
+    keys_.NoteOtherServer(/*can_scan_by_type=*/HasVersion(info, "redis_version", 6, 0));
   }
-  // If the session fails here, the keys get a new one, and report their own error.
-  if (series_.reads_details) QueryDetails(info, deadline, out).IgnoreError();
-  if (role == "slave" || !series_.skips_keys_on_master) keys_.Read(Clock::now(), deadline, out);
+  if (series_.reads_details) QueryDetails(info, deadline, out);
+  // A replica in a Redis Cluster redirects the commands for all keys, and would count each as an error.
+  if (role == "slave" && IsClusterNode(info))
+    keys_.ReportUnread(out, absl::FailedPreconditionError("a replica in a Redis Cluster serves no keys"));
+  else if (role == "slave" || !series_.skips_keys_on_master)
+    keys_.Read(Clock::now(), deadline, out);
+  AddFurtherErrorSeries(info, out);
 }
 
-absl::Status ServerProber::QueryDetails(std::string_view info, const Deadline& deadline, ProbePage& out) {
+void ServerProber::QueryDetails(std::string_view info, const Deadline& deadline, ProbePage& out) {
   Batch commands;
   std::vector<std::function<void(const Reply&, ProbePage&)>> readers;
   const auto add = [&](Command command, auto reader) {
@@ -106,14 +117,14 @@ absl::Status ServerProber::QueryDetails(std::string_view info, const Deadline& d
   if (!series_.skips_command_log && HasVersion(info, "valkey_version", 8, 1))
     for (const char* log : {"slow", "large-request", "large-reply"})
       add({"COMMANDLOG", "LEN", log}, std::bind_front(AddCommandLogLength, log));
-  // The keys that this session reads then do not count as used, which would keep them from being evicted.
+  // A key that counts as used is evicted later.
   if (!series_.keys.empty() && HasVersion(info, "redis_version", 7, 2))
-    add({"CLIENT", "NO-TOUCH", "ON"}, [](auto&, auto&) {});
-  const auto results = session_.SendAllowed({}, std::move(commands), ProbeSession::Retry::kAfterRestart, deadline);
-  if (!results.ok()) return results.status();
-  for (std::size_t i = 0; i < readers.size(); ++i)
-    if (results->at(i).ok()) readers[i](*results->at(i), out);
-  return absl::OkStatus();
+    add(ProbeSession::kNoTouch, [](auto&, auto&) {});
+  const auto take = [&](std::size_t position, const absl::StatusOr<Reply>& reply) {
+    if (reply.ok()) readers[position](*reply, out);
+  };
+  // If the session fails here, the keys get a new one, and report their own error.
+  session_.Send({}, commands, deadline, take).IgnoreError();
 }
 
 absl::StatusOr<std::string> ServerProber::QueryInfo(const std::vector<std::string>& masters, const Deadline& deadline,
@@ -124,7 +135,7 @@ absl::StatusOr<std::string> ServerProber::QueryInfo(const std::vector<std::strin
   absl::StatusOr<Reply>& info = results->front();
   if (!info.ok()) return Named(connection.name() + ": INFO ALL", info.status());
   if (info->type != Reply::kString) return absl::DataLossError(connection.name() + ": invalid response to INFO ALL");
-  AddInfoSeries(info->text, Now::Read().unix_seconds, out);
+  AddInfoSeries(info->text, Now::Read().unix_seconds, out, series_.skips_empty_databases);
   if (!masters.empty()) AddMasters(masters, *results, out);
   return std::move(info->text);
 }
@@ -140,11 +151,26 @@ absl::StatusOr<std::string> ServerProber::QueryWithoutPolls(const Deadline& dead
   auto info = QueryInfo({}, deadline, out);
   if (!info.ok()) return info;
   if (const std::vector<std::string> masters = MonitoredMastersIn(*info); !masters.empty())
-    if (const auto replies = session_.connection().Run(ProbeBatch(masters), deadline); replies.ok())
-      AddMasters(masters, *replies, out);
-  if (IsClusterNode(*info))
-    if (const auto replies = session_.SendAllowed({}, {{"CLUSTER", "INFO"}}, ProbeSession::Retry::kLater, deadline);
-        replies.ok() && replies->front().ok())
-      AddClusterSeries(replies->front()->text, out);
+    QueryMasters(masters, deadline, out);
+  const auto add_cluster = [&](std::size_t, const absl::StatusOr<Reply>& reply) {
+    if (reply.ok()) AddClusterSeries(reply->text, out);
+  };
+  if (IsClusterNode(*info)) session_.Send({}, {{"CLUSTER", "INFO"}}, deadline, add_cluster).IgnoreError();
   return info;
+}
+
+// Each master has its own batch, because a Sentinel never forgets a replica, so that one list may be very long.
+void ServerProber::QueryMasters(const std::vector<std::string>& names, const Deadline& deadline, ProbePage& out) {
+  RedisConnection& connection = session_.connection();
+  const auto list = connection.Run({{"SENTINEL", "MASTERS"}}, deadline);
+  if (!list.ok()) return;
+  for (const MonitoredMaster& master : ParseMasters(list->front()).value_or(std::vector<MonitoredMaster>())) {
+    if (std::ranges::count(names, master.name) == 0) continue;
+    Batch commands;
+    for (auto* command : kCommandsPerMaster) commands.push_back({"SENTINEL", command, master.name});
+    auto replies = connection.Run(commands, deadline);
+    if (absl::IsDataLoss(replies.status())) replies = Results(commands.size(), replies.status());
+    if (!replies.ok()) return;
+    AddMasterSeries(master, {replies->at(0), replies->at(1), replies->at(2)}, out);
+  }
 }

@@ -30,7 +30,8 @@ class ServerProber : public Prober {
   absl::StatusOr<std::string> QueryInfo(const std::vector<std::string>& masters, const Deadline& deadline,
                                         ProbePage& out);
   void QueryNode(std::string_view info, const Deadline& deadline, ProbePage& out);
-  absl::Status QueryDetails(std::string_view info, const Deadline& deadline, ProbePage& out);
+  void QueryMasters(const std::vector<std::string>& names, const Deadline& deadline, ProbePage& out);
+  void QueryDetails(std::string_view info, const Deadline& deadline, ProbePage& out);
 
   const std::shared_ptr<DeploymentBoard> board_;
   const bool is_drop_in_;

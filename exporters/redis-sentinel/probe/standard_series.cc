@@ -6,6 +6,7 @@
 #include <unordered_map>
 
 #include "common/text/strings.h"
+#include "exporters/redis-sentinel/answer_error.h"
 #include "exporters/redis-sentinel/answer_text.h"
 
 namespace {
@@ -260,6 +261,22 @@ void AddCommand(std::string_view command, std::string_view text, ProbePage& out)
            Subfield(text, "failed_calls"), out);
 }
 
+// A script can invent any number of codes, and an older server counts each.
+constexpr std::size_t kUsualErrorCodes = 1000;
+
+// Adds the codes from the position `first` to the one before `end`.
+void AddErrorCodes(const InfoText& info, std::size_t first, std::size_t end, ProbePage& out) {
+  std::size_t position = 0;
+  for (auto& [name, value] : info.fields()) {
+    const auto code = AfterPrefix("errorstat_", name);
+    if (!code) continue;
+    if (position >= first && position < end)
+      AddValue(CounterSeries("redis_errors_total", "Error replies by their code."), {{"err", *code}},
+               Subfield(value, "count"), out);
+    ++position;
+  }
+}
+
 // "p50=0.001,p99=1.003,p99.9=4.015". As in redis_exporter, the label `quantile` is a percentage.
 void AddLatency(std::string_view command, std::string_view text, const InfoText& info, ProbePage& out) {
   constexpr ProbeMetric kLatency{"redis_latency_percentiles_usec", ProbeType::kSummary,
@@ -299,9 +316,32 @@ double CountUp(const std::vector<Server>& servers) {
       std::ranges::count_if(servers, [](auto& server) { return !server.flags.s_down && !server.flags.o_down; }));
 }
 
+// redis_exporter puts the text of the error into a label. That text may repeat anything, so this names only its kind.
+std::string_view KindOfError(const absl::Status& error) {
+  if (error.ok()) return "";
+  switch (OutcomeOf(error)) {
+    case PollOutcome::kClosed:
+      return "connection refused";
+    case PollOutcome::kSilent:
+      return "no response";
+    case PollOutcome::kRefusingWork:
+      return "server unavailable";
+    case PollOutcome::kRejectsExporter:
+      return "exporter rejected";
+    default:
+      return "local error";
+  }
+}
+
 }  // namespace
 
-void AddInfoSeries(std::string_view text, double now_unix_seconds, ProbePage& out) {
+void AddUpSeries(const absl::Status& status, ProbePage& out) {
+  out.AddAlways(GaugeSeries("redis_up", "Whether the server responds to INFO."), {}, status.ok());
+  out.AddAlways(GaugeSeries("redis_exporter_last_scrape_error", "1 if redis_up is 0. The log has the whole error."),
+                {{"err", KindOfError(status)}}, !status.ok());
+}
+
+void AddInfoSeries(std::string_view text, double now_unix_seconds, ProbePage& out, bool skips_empty_databases) {
   const InfoText info(text);
   for (auto& [name, value] : info.fields()) {
     if (const InfoField* field = FindInfoField(name)) {
@@ -310,9 +350,6 @@ void AddInfoSeries(std::string_view text, double now_unix_seconds, ProbePage& ou
       AddCommand(*command, value, out);
     } else if (const auto timed = AfterPrefix("latency_percentiles_usec_", name)) {
       AddLatency(*timed, value, info, out);
-    } else if (const auto error = AfterPrefix("errorstat_", name)) {
-      AddValue(CounterSeries("redis_errors_total", "Error replies by their code."), {{"err", *error}},
-               Subfield(value, "count"), out);
     } else if (const auto thread = AfterPrefix("used_active_time_io_thread_", name)) {
       AddValue(
           CounterSeries("redis_active_time_io_thread_seconds_total", "Time that the I/O thread has spent working."),
@@ -325,9 +362,15 @@ void AddInfoSeries(std::string_view text, double now_unix_seconds, ProbePage& ou
       AddMonitoredMaster(value, out);
     }
   }
+  AddErrorCodes(info, 0, kUsualErrorCodes, out);
   AddServerSeries(info, now_unix_seconds, out);
   if (info["role"] == "slave") AddLinkToMaster(info, out);
-  if (info.has_keyspace()) AddEmptyDatabases(info, out);
+  if (info.has_keyspace() && !skips_empty_databases) AddEmptyDatabases(info, out);
+}
+
+void AddFurtherErrorSeries(std::string_view text, ProbePage& out) {
+  const InfoText info(text);
+  AddErrorCodes(info, kUsualErrorCodes, info.fields().size(), out);
 }
 
 std::vector<std::string> MonitoredMastersIn(std::string_view text) {

@@ -16,10 +16,13 @@ constexpr ProbeMetric CounterSeries(std::string_view name, std::string_view help
   return {name, ProbeType::kCounter, help};
 }
 
-constexpr ProbeMetric kRedisUp{"redis_up", ProbeType::kGauge, "Whether the server responds to INFO."};
+// Adds redis_up and redis_exporter_last_scrape_error, even to a full page. `status` is that of INFO ALL.
+void AddUpSeries(const absl::Status& status, ProbePage& out);
 
 // `info` is the response of a node or a Sentinel to INFO ALL.
-void AddInfoSeries(std::string_view info, double now_unix_seconds, ProbePage& out);
+void AddInfoSeries(std::string_view info, double now_unix_seconds, ProbePage& out, bool skips_empty_databases = false);
+// Adds the error codes beyond the first 1,000, which AddInfoSeries() leaves out because they could fill the page.
+void AddFurtherErrorSeries(std::string_view info, ProbePage& out);
 
 // What such a response says about the kind of server. A Sentinel's masters are limited to the first 200.
 std::vector<std::string> MonitoredMastersIn(std::string_view info);

@@ -6,7 +6,7 @@
 
 #include "common/scrape/probe_page.h"
 #include "exporters/redis-sentinel/page/page.h"
-#include "tests/exporters/redis-sentinel/fake_redis.h"
+#include "tests/exporters/redis-sentinel/responding_redis.h"
 #include "tests/support/page.h"
 
 using namespace std::chrono_literals;
@@ -55,7 +55,8 @@ TEST(ServerProber, ReportsAFailedPollWithoutContactingTheNode) {
   const Page page = ProbeAfter(absl::DeadlineExceededError("the poll timed out"), node.port(), status);
   EXPECT_EQ(status.message(), "the poll timed out");
   EXPECT_EQ(page.Get("redis_up"), 0);
-  EXPECT_EQ(page.samples.size(), 1u);
+  EXPECT_EQ(page.Get("redis_exporter_last_scrape_error", {{"err", "no response"}}), 1);
+  EXPECT_EQ(page.samples.size(), 2u);
   EXPECT_EQ(node.connections(), 0);
 }
 
@@ -124,6 +125,26 @@ TEST(ServerProber, ADropInServesTheStateOfACluster) {
   const Page page = ProbeAsDropIn(node.port());
   EXPECT_EQ(page.Get("redis_cluster_state"), 0);
   EXPECT_EQ(page.Get("redis_cluster_messages_sent_total"), 9);
+}
+
+TEST(ServerProber, AnEndlessListOfOneMasterCostsNoOtherItsSeries) {
+  const auto master = [](const std::string& name) {
+    Command fields = {"name", name, "ip", "192.0.2.1", "runid", "", "flags", "master"};
+    for (const char* field :
+         {"port", "quorum", "last-ping-sent", "last-ok-ping-reply", "info-refresh", "config-epoch",
+          "down-after-milliseconds", "num-slaves", "num-other-sentinels", "failover-timeout", "parallel-syncs"})
+      fields.insert(fields.end(), {field, "1"});
+    return FormatCommand(fields);
+  };
+  Peer sentinel = Responding([&](const Reply& command) -> std::string {
+    const std::string& subcommand = command.items.at(1).text;
+    if (subcommand == "ALL") return Bulk("#\r\nsentinel_masters:2\r\nmaster0:name=a\r\nmaster1:name=b\r\n");
+    if (subcommand == "MASTERS") return "*2\r\n" + master("a") + master("b");
+    return subcommand == "REPLICAS" && command.items.at(2).text == "a" ? "*1000000\r\n" : "*0\r\n";
+  });
+  const Page page = ProbeAsDropIn(sentinel.port());
+  EXPECT_EQ(page.All("redis_sentinel_master_setting_ckquorum").size(), 2u);
+  EXPECT_EQ(page.Get("redis_sentinel_master_ok_slaves", {{"master_name", "b"}}), 0);
 }
 
 TEST(ServerProber, DoesNotWaitForTheVerdict) {

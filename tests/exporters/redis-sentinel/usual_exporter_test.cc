@@ -4,15 +4,20 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <cmath>
 #include <fstream>
 
+#include "absl/strings/ascii.h"
+#include "common/app/configuration.h"
 #include "common/app/drop_in.h"
 #include "common/endpoint/machines.h"
 #include "common/text/key_variable.h"
+#include "common/text/strings.h"
 #include "exporters/redis-sentinel/advised_keys.h"
 #include "exporters/redis-sentinel/config.h"
 #include "exporters/redis-sentinel/eyes/node_eye.h"
 #include "exporters/redis-sentinel/groups.h"
+#include "exporters/redis-sentinel/usual_values.h"
 #include "tests/exporters/redis-sentinel/fake_redis.h"
 #include "tests/exporters/redis-sentinel/single_server.h"
 #include "tests/support/files.h"
@@ -172,7 +177,9 @@ TEST(RedisDropIn, ReadsKeysAndTheTimeout) {
                                                            {0, "db1=x", false, kSize},
                                                            {0, "celery", false, kSize},
                                                            {0, "user:*", true, kSize}}));
-  EXPECT_THAT(read.warnings, testing::Each(HasSubstr("redis_key_value")));
+  EXPECT_THAT(read.warnings, testing::Each(HasSubstr("redis_key_value_as_string")));
+  EXPECT_FALSE(read.config.series.skips_values);
+  EXPECT_TRUE(Read(Values{{"REDIS_EXPORTER_DISABLE_EXPORTING_KEY_VALUES", "1"}}).config.series.skips_values);
   EXPECT_EQ(read.config.drop_in_timeout, 90s);
   EXPECT_EQ(Read(Values{}).config.drop_in_timeout, 15s);
   EXPECT_THAT(Read(Values{}).warnings, IsEmpty());
@@ -198,6 +205,77 @@ TEST(RedisDropIn, NamesWhatChangesTheScrapeAndLeavesOurOwnFlags) {
   EXPECT_THAT(TakeUsualFlags(exporter, {"exporter", "--redis.password=x"}).value().flag_warnings,
               ElementsAre(HasSubstr("REDIS_PASSWORD")));
   unsetenv("REDIS_PASSWORD");
+}
+
+// The flags of redis_exporter 1.101, except for --version and --web.*, which are ours too. One that takes a value has
+// a '='. Its variable follows a ':', unless it is REDIS_EXPORTER_ and the flag's name.
+constexpr char kObeyedFlags[] =
+    "basic-auth-hash-password= basic-auth-password= basic-auth-username= check-keys= check-single-keys= "
+    "check-single-streams= check-streams= connection-timeout= disable-exporting-key-values disable-scrape-endpoint "
+    "exclude-commandlog-metrics exclude-latency-histogram-metrics exclude-slowlog-metrics "
+    "include-metrics-for-empty-databases:REDIS_EXPORTER_INCL_METRICS_FOR_EMPTY_DATABASES "
+    "include-system-metrics:REDIS_EXPORTER_INCL_SYSTEM_METRICS redis.addr=:REDIS_ADDR redis.password=:REDIS_PASSWORD "
+    "redis.password-file=:REDIS_PASSWORD_FILE redis.user=:REDIS_USER skip-checkkeys-for-role-master "
+    "skip-tls-verification streams-exclude-consumer-metrics tls-ca-cert-file= tls-client-cert-file= "
+    "tls-client-key-file= tls-server-ca-cert-file= tls-server-cert-file= tls-server-key-file= tls-server-min-version= "
+    "tls-server-name= ";
+constexpr char kIgnoredFlags[] =
+    "append-instance-role-label check-key-groups= check-keys-batch-size= check-search-indexes= "
+    "cluster-discover-hostnames config-command= count-keys= debug export-client-idle-threshold= export-client-list "
+    "export-client-port include-cluster-slot-stats:REDIS_EXPORTER_INCL_CLUSTER_SLOT_STATS "
+    "include-config-metrics:REDIS_EXPORTER_INCL_CONFIG_METRICS include-go-runtime-metrics "
+    "include-keysizes-metrics:REDIS_EXPORTER_INCL_KEYSIZES_METRICS "
+    "include-modules-metrics:REDIS_EXPORTER_INCL_MODULES_METRICS "
+    "include-rdb-file-size-metric:REDIS_EXPORTER_INCL_RDB_FILE_SIZE_METRIC "
+    "include-search-indexes-metrics:REDIS_EXPORTER_INCL_SEARCH_INDEXES_METRICS "
+    "include-sentinel-peer-info:REDIS_EXPORTER_INCL_SENTINEL_PEER_INFO is-cluster is-tile38 log-format= log-level= "
+    "lua-script-read-only max-distinct-key-groups= namespace= ping-on-connect redact-config-metrics "
+    "redis-only-metrics script= set-client-name ";
+
+void ExpectToTake(std::string_view flag_and_variable, bool is_ignored) {
+  SCOPED_TRACE(flag_and_variable);
+  Exporter exporter;
+  exporter.replaces = RedisExporter();
+  const std::vector<std::string_view> parts = Split(flag_and_variable, ':');
+  const bool is_switch = !parts.front().ends_with('=');
+  const std::string name(Trim(parts.front(), "="));
+  std::string variable = parts.size() > 1 ? std::string(parts.back()) : "REDIS_EXPORTER_" + absl::AsciiStrToUpper(name);
+  std::ranges::replace(variable, '-', '_');
+  const ScopedVariables restored(Values{{variable, ""}});
+  const auto warnings = [&](const std::vector<std::string>& arguments) {
+    const SplitArguments split = TakeUsualFlags(exporter, arguments).value();
+    EXPECT_THAT(split.own, IsEmpty());
+    return Join(split.flag_warnings, "\n") + Join(IgnoredVariables(exporter, "", /*has_usual_flags=*/true), "\n");
+  };
+  const auto names = [](const std::string& text, const std::string& setting) {
+    return text.find(setting + " of redis_exporter is ignored") != text.npos;
+  };
+  const std::string value = is_switch ? "true" : "7";
+  EXPECT_EQ(names(is_switch ? warnings({"--" + name}) : warnings({"--" + name, value}), "--" + name), is_ignored);
+  EXPECT_EQ(VariableText(variable), is_ignored ? "" : value);
+  setenv(variable.c_str(), value.c_str(), 1);
+  EXPECT_EQ(names(warnings({}), variable), is_ignored);
+  if (!is_switch) return;
+  setenv(variable.c_str(), "0", 1);
+  EXPECT_THAT(warnings({"-" + name + "=false"}), Not(HasSubstr("ignored")));
+}
+
+TEST(RedisDropIn, TakesEachSettingOfTheNewestVersionAndNamesTheIgnoredOnes) {
+  for (const std::string_view flag : SplitWords(kObeyedFlags, " ")) ExpectToTake(flag, /*is_ignored=*/false);
+  for (const std::string_view flag : SplitWords(kIgnoredFlags, " ")) ExpectToTake(flag, /*is_ignored=*/true);
+}
+
+// The lab of the drop-in compares further forms with redis_exporter.
+TEST(RedisDropIn, ReadsValuesAsGoDoes) {
+  const std::vector<std::pair<std::string, double>> numbers = {
+      {"8", 8},       {"+1.5E2", 150},          {"-.5", -0.5}, {"007", 7}, {"1_000", 1000},
+      {"0x_1p4", 16}, {"-Infinity", -HUGE_VAL}, {"1e-999", 0}};
+  for (auto& [text, number] : numbers) EXPECT_EQ(ParseKeyValue(text), number) << text;
+  EXPECT_TRUE(std::isnan(ParseKeyValue("NaN").value()));
+  for (const char* text :
+       {"", " 1", "1 ", "--1", ".", "1e", "0x10", "1__0", "1_", "1,5", "1e999", "-nan", "nan(1)", "in"})
+    EXPECT_EQ(ParseKeyValue(text), std::nullopt) << text;
+  EXPECT_EQ(ParseKeyValue({"1\0002", 3}), std::nullopt);
 }
 
 Replay DropInAt(const std::string& server) {

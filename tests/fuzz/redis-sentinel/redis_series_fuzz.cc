@@ -24,9 +24,8 @@ static void AddReplies(std::string_view text, ProbePage& out) {
     AddLastSlowCommand(*reply, out);
     AddLatencySpikes(*reply, out);
     AddLatencyHistograms(*reply, text, out);
-    AddKeyMemory(key, *reply, out);
     AddStreamSeries(key, *reply, out);
-    for (const std::string& group : AddGroupSeries(key, *reply, out)) AddConsumerSeries(key, group, *reply, out);
+    for (const ConsumerGroup& group : AddGroupSeries(key, *reply, out)) AddConsumerSeries(key, group.name, *reply, out);
     scan.Take(*reply).IgnoreError();
     if (scan.names().size() > kMaxNames) std::abort();
   }
@@ -37,6 +36,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   ProbePage out;
   const std::string_view text(reinterpret_cast<const char*>(data), size);
   AddInfoSeries(text, 1e9, out);
+  AddFurtherErrorSeries(text, out);
   AddClusterSeries(text, out);
   AddReplies(text, out);
   if (MonitoredMastersIn(text).size() > size) std::abort();

@@ -164,7 +164,7 @@ TEST(RedisStandaloneProbeLab, AFrozenServerIsDownAndComesBack) {
   exporter.Await(60, "a failed poll", [](const Page& page) { return page.Is("redis_sentinel_node_up", {}, 0); });
   const Page down = ProbeOf(exporter, target);
   EXPECT_TRUE(down.Is("redis_up", {}, 0));
-  EXPECT_EQ(down.samples.size(), 1u);
+  EXPECT_EQ(down.samples.size(), 2u);
   server.Signal(SIGCONT);
   AwaitProbe(exporter, target, IsUp);
 }
