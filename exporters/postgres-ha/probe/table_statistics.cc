@@ -115,11 +115,11 @@ absl::Status NoTimeForTables(const std::string& database) {
 TableStatistics::Results ReadTables(Connection& connection, const TableStatistics::Reading& reading,
                                     const std::vector<std::string>& skipped_collectors, const Deadline& deadline) {
   std::vector<std::string> texts;
-  // One row beyond the limit shows that there are more.
+  // One row beyond the limit shows that there are more. The lowest OID of a user's table spares a scan of the catalogs.
   for (auto& query : TableQueries()) {
     const std::size_t rows = std::ranges::count(skipped_collectors, query.collector) > 0 ? 0 : reading.limit + 1;
     texts.push_back(std::string("with t as (select * from pg_") + query.collector +
-                    " where schemaname !~ '^pg_temp_'"
+                    " where relid >= 16384 and schemaname !~ '^pg_temp_'"
                     " order by pg_stat_get_live_tuples(relid) + pg_stat_get_dead_tuples(relid) desc, relid limit " +
                     std::to_string(rows) + ") select schemaname, relname, " + query.columns.text);
   }
