@@ -285,6 +285,7 @@ ProbeOptions ReadProbe(Fields& cluster, const ProbeOptions& first) {
                      .master_databases = BareValues(fields.Strings("master_databases")),
                      .query_databases = BareValues(fields.Strings("query_databases")),
                      .query_parameters = fields.Has("query_sessions") ? ReadQuerySessions(fields) : first.query_parameters};
+  if (ServerParameters given = OptionsOfVariables().parameters; !given.empty()) probe.query_parameters[""] = std::move(given);
   ReadTargetLabels(fields, kLabelsOfTables, probe.labels);
   if (cluster.Has("collectors")) probe.added_collectors = ReadCollectors(cluster, "collectors", "stat_statements");
   const bool tolerates_errors = fields.Bool("tolerate_broken_queries", false);

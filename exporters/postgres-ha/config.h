@@ -102,7 +102,7 @@ struct ProbeOptions {
   QueryFile queries = {};
   // Besides `database`, all custom queries run in the first, and those without `master` in the second, which may be "*".
   std::vector<std::string> master_databases = {}, query_databases = {};
-  // For the custom queries, by database. One without an entry has those of `database`.
+  // For the custom queries, by database. One without an entry has those of `database`, or else those of "".
   std::map<std::string, ServerParameters> query_parameters = {};
   bool operator==(const ProbeOptions&) const = default;
 };

@@ -16,7 +16,8 @@ constexpr std::string_view kUriSchemes[] = {"postgresql://", "postgres://"};
 constexpr std::string_view kKeyCharacters = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_.";
 constexpr std::string_view kObeyedKeys[] = {"host",   "hostaddr", "port",        "user",    "password",
                                             "dbname", "sslmode",  "sslrootcert", "sslcert", "sslkey"};
-// The keys of postgres_exporter's driver and of newer versions of libpq that the installed one may not know.
+// The keys of postgres_exporter's driver, of Prisma, and of newer versions of libpq that the installed one may not
+// know.
 constexpr std::string_view kClientKeyPrefixes[] = {"binary_parameters",
                                                    "disable_prepared_binary_result",
                                                    "gss",
@@ -24,6 +25,7 @@ constexpr std::string_view kClientKeyPrefixes[] = {"binary_parameters",
                                                    "load_balance_hosts",
                                                    "max_protocol_version",
                                                    "oauth_",
+                                                   "pgbouncer",
                                                    "scram_client_key",
                                                    "scram_server_key",
                                                    "ssl"};
@@ -174,10 +176,10 @@ absl::Status AddOtherParameters(const LibpqText& rewritten, DataSource& source) 
     const std::string key = IsParameterName(written_key) ? AsciiLower(written_key) : "";
     if (key == "options")
       source.options = values.at("options");
-    else if (!key.empty() && IsForServer(key))
-      source.server_parameters[key] = values.at("options");
-    else
+    else if (key.empty() || !IsForServer(key))
       source.other_parameters.push_back(LibpqDefaults().contains(key) ? key : "");
+    else if (!values.at("options").empty())  // An unset variable leaves an empty value, which the driver drops.
+      source.server_parameters[key] = values.at("options");
   }
   return absl::OkStatus();
 }

@@ -1,6 +1,7 @@
 #include "common/app/app.h"
 #include "common/app/configuration.h"
 #include "exporters/postgres-ha/groups.h"
+#include "exporters/postgres-ha/server_parameters.h"
 #include "exporters/postgres-ha/usual_exporter.h"
 
 namespace {
@@ -22,6 +23,7 @@ std::string FromVariables() {
 }  // namespace
 
 int main(int argc, char** argv) {
+  TakeParameterVariables();
   return Main({.name = "postgres-ha-exporter",
                .summary = "Monitors PostgreSQL servers and clusters, and measures their outages and failovers.",
                .port = 10061,

@@ -1,6 +1,7 @@
 #include "exporters/postgres-ha/server_parameters.h"
 
 #include <algorithm>
+#include <cstdlib>
 #include <utility>
 #include <vector>
 
@@ -8,6 +9,26 @@
 #include "common/text/strings.h"
 
 namespace {
+
+constexpr std::pair<const char*, const char*> kParametersByVariable[] = {
+    {"PGAPPNAME", "application_name"}, {"PGDATESTYLE", "datestyle"}, {"PGGEQO", "geqo"}, {"PGTZ", "timezone"}};
+
+struct TakenVariables {
+  std::string options;
+  ServerParameters parameters;
+};
+
+TakenVariables& Taken() {
+  static auto* const taken = new TakenVariables();
+  return *taken;
+}
+
+std::string TakeVariable(const char* name) {
+  const char* found = std::getenv(name);
+  std::string value = found == nullptr ? "" : found;
+  unsetenv(name);
+  return value;
+}
 
 std::vector<std::string> WordsOfOptions(std::string_view text) {
   std::vector<std::string> words(1);
@@ -49,4 +70,16 @@ ServerOptions ParseServerOptions(std::string_view text) {
       options.has_other_words = true;
   }
   return options;
+}
+
+void TakeParameterVariables() {
+  Taken() = {.options = TakeVariable("PGOPTIONS"), .parameters = {}};
+  for (const auto& [variable, name] : kParametersByVariable)
+    if (std::string value = TakeVariable(variable); !value.empty()) Taken().parameters[name] = std::move(value);
+}
+
+ServerOptions OptionsOfVariables(const std::string& options) {
+  ServerOptions all = ParseServerOptions(options.empty() ? Taken().options : options);
+  for (const auto& [name, value] : Taken().parameters) all.parameters[name] = value;
+  return all;
 }

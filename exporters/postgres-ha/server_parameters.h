@@ -16,5 +16,11 @@ struct ServerOptions {
 // escapes a blank. The last value of a name counts.
 ServerOptions ParseServerOptions(std::string_view text);
 
+// Removes PGOPTIONS, PGTZ and the like from the environment, and keeps their values. libpq would send them with the
+// login of every poll, also to a pooler. Call it before any thread starts.
+void TakeParameterVariables();
+// Returns what those variables set. A connection string's `options` take the place of PGOPTIONS.
+ServerOptions OptionsOfVariables(const std::string& options = "");
+
 // Whether the text has only characters that the name of a parameter can have.
 bool IsParameterName(std::string_view text);

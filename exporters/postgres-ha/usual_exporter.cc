@@ -24,9 +24,6 @@ using Warnings = std::vector<std::string>;
 
 constexpr int kDefaultPostgresPort = 5432;
 constexpr std::size_t kMaxSettingFileBytes = 64 << 10;
-// libpq's variables for parameters of the server. The exporter chooses the date style.
-constexpr std::pair<const char*, const char*> kParameterVariables[] = {
-    {"PGAPPNAME", "application_name"}, {"PGDATESTYLE", "datestyle"}, {"PGGEQO", "geqo"}, {"PGTZ", "timezone"}};
 constexpr const char* kPartsOfDataSource[] = {"DATA_SOURCE_URI",       "DATA_SOURCE_URI_FILE", "DATA_SOURCE_USER",
                                               "DATA_SOURCE_USER_FILE", "DATA_SOURCE_PASS",     "DATA_SOURCE_PASS_FILE"};
 
@@ -149,21 +146,12 @@ DataSource WithDefaults(DataSource source) {
 
 // Returns the parameters that the server would give a session of postgres_exporter.
 ServerParameters SessionParameters(const DataSource& source, Warnings& warnings) {
-  auto [parameters, has_other_words] =
-      ParseServerOptions(source.options.empty() ? VariableText("PGOPTIONS") : source.options);
+  auto [parameters, has_other_words] = OptionsOfVariables(source.options);
   if (has_other_words)
     warnings.push_back((source.options.empty() ? "PGOPTIONS" : "the parameter options") +
                        std::string(": a word is ignored, because it is not -c NAME=VALUE"));
-  for (const auto& [variable, name] : kParameterVariables)
-    if (IsSet(variable)) parameters[name] = VariableText(variable);
   for (const auto& [name, value] : source.server_parameters) parameters[name] = value;
   return parameters;
-}
-
-// libpq would send them with the login of every poll, also to a pooler.
-void UnsetParameterVariables() {
-  unsetenv("PGOPTIONS");
-  for (const auto& [variable, name] : kParameterVariables) unsetenv(variable);
 }
 
 // The rules take exporters that report the same pg_cluster for observers of one cluster. So a local server is named
@@ -334,7 +322,6 @@ absl::StatusOr<UsualConfiguration> ReadUsualConfiguration() {
 
   const auto servers = GroupByServer(given->sources, warnings);
   if (!servers.ok()) return servers.status();
-  UnsetParameterVariables();
   if (QueryFilePath().empty() && std::ranges::any_of(*servers, &UsualServer::has_parameters))
     warnings.push_back(
         "the session's parameters, such as application_name, options and search_path, are ignored: "

@@ -67,9 +67,6 @@ absl::Status CheckServerCertificate(const ConnectionOptions& options, const Dead
 // A standby refuses every query of a serializable transaction, which may be the role's default.
 constexpr Statement kReadCommitted = {"isolation", "set transaction_isolation = 'read committed'"};
 
-// A script may end the transaction in which it began.
-constexpr Statement kReadOnlySession = {"read_only_session", "set default_transaction_read_only = on", false};
-
 constexpr Statement kBackendAge = {"backend_age",
                                    "select extract(epoch from pg_catalog.clock_timestamp() - backend_start)"
                                    " from pg_catalog.pg_stat_get_activity(pg_catalog.pg_backend_pid())"};
@@ -142,7 +139,7 @@ struct Connection::Libpq {
   PostgresPollingStatusType poll = PGRES_POLLING_WRITING;
   int syncs_due = 0;                // groups of an earlier call that are not answered yet
   bool owned = false, proxied = false;
-  bool is_read_only = false;        // kReadOnlySession has run
+  bool is_set_up = false;
   bool has_response = false;        // to the login
   Instant begun_at = Clock::now(), ready_at;
   std::set<std::string> prepared;   // also those whose response is still due
@@ -288,6 +285,8 @@ void Connection::DialNext() {
 int Connection::fd() const { return pq_ ? PQsocket(pq_->conn) : -1; }
 bool Connection::open() const { return pq_ && pq_->ready; }
 bool Connection::owns_session() const { return pq_ && pq_->owned; }
+bool Connection::is_set_up() const { return pq_ && pq_->is_set_up; }
+void Connection::NoteSetUp() { pq_->is_set_up = true; }
 
 std::string Connection::Where() const {
   if (options_.host.empty()) return "postgres";
@@ -705,10 +704,6 @@ absl::StatusOr<absl::StatusOr<Rows>> Connection::RunInPipeline(const Statement& 
 
 absl::StatusOr<absl::StatusOr<Rows>> Connection::RunScript(const Statement& setup, const std::string& text,
                                                            std::size_t max_rows, const Deadline& deadline) {
-  if (!std::exchange(pq_->is_read_only, true)) {
-    const auto set = Run({{kReadOnlySession}}, deadline);
-    if (!set.ok() || !set->at(0).ok()) return set.ok() ? set->at(0).status() : set.status();
-  }
   const std::string script = setup.text + (";\n" + text);
   if (!PQexitPipelineMode(pq_->conn) || !PQsendQuery(pq_->conn, script.c_str())) return Lost("cannot send the query");
   if (auto sent = Flush(deadline); !sent.ok()) return sent;
@@ -720,8 +715,6 @@ absl::StatusOr<absl::StatusOr<Rows>> Connection::RunScript(const Statement& setu
 
 absl::StatusOr<Rows> Connection::RunReadOnly(const Statement& setup, const std::string& text, std::size_t max_rows,
                                              const Deadline& deadline) {
-  // This finds out whose session it is, and awaits the responses that are overdue.
-  if (auto ready = Run({}, deadline); !ready.ok()) return ready.status();
   auto answer = pq_->owned ? RunScript(setup, text, max_rows, deadline) : RunInPipeline(setup, text, max_rows, deadline);
   if (!answer.ok()) return Fail(answer.status());
   return *std::move(answer);

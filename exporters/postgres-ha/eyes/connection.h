@@ -85,8 +85,13 @@ class Connection {
   // Runs a user's query in the transaction that `setup` has made read-only. `setup` must be a SELECT. Unless the session
   // is shared, the text may have several statements, and the first that returns columns counts. A result that is larger
   // than `max_rows` or 64 MiB is an error. The session may keep the text's settings, so it must not serve the polls.
+  // Run() must just have succeeded.
   absl::StatusOr<Rows> RunReadOnly(const Statement& setup, const std::string& text, std::size_t max_rows,
                                    const Deadline& deadline);
+
+  // Remembers that the caller has given the open session its settings. The next session has none.
+  void NoteSetUp();
+  bool is_set_up() const;
 
   // Makes every wait end early, as at its deadline, once `wanted` returns false. It is called every 100 ms.
   void WaitOnlyWhile(std::function<bool()> wanted) { wanted_ = std::move(wanted); }

@@ -1,7 +1,6 @@
 #include "exporters/postgres-ha/probe/custom_queries.h"
 
 #include <algorithm>
-#include <deque>
 #include <tuple>
 #include <utility>
 
@@ -13,6 +12,7 @@ namespace {
 constexpr Duration kSlowCustomQuery = std::chrono::milliseconds(500);
 constexpr Duration kPauseWhileLocked = std::chrono::seconds(1);
 constexpr Duration kLongestPauseAfterFailure = std::chrono::minutes(1);
+constexpr int kMostMissedScrapes = 3;
 constexpr Duration kLongestScrapeJitter = std::chrono::seconds(5);
 constexpr Duration kLongestTimeForResponse = std::chrono::seconds(1);
 
@@ -74,10 +74,10 @@ void CustomQueries::Record(Task& task, Attempt attempt, Duration time_for_all) {
   const Cost measured = attempt.took >= kSlowCustomQuery ? Cost::kHigh : Cost::kLow;
   if (attempt.is_cut_off && attempt.took < time_for_all / 2) {
     task.cost = std::max(task.cost, measured);
-    task.waits_since = measured == Cost::kHigh ? Clock::now() : std::min(task.waits_since, run_at_);
+    task.missed_scrapes = measured == Cost::kHigh ? 1 : task.missed_scrapes + 1;  // A long attempt was its turn.
     return;
   }
-  task.waits_since = Instant::max();
+  task.missed_scrapes = 0;
   const bool is_oversized = attempt.took > Duration::zero() && absl::IsResourceExhausted(attempt.result.status());
   task.cost = attempt.is_cut_off || is_oversized ? Cost::kExcessive : measured;
   if (!attempt.result.ok()) return RecordFailure(task, attempt.result.status());
@@ -91,47 +91,47 @@ void CustomQueries::Record(Task& task, Attempt attempt, Duration time_for_all) {
   while (held_bytes_ > ProbePage::kMaxBytes) DropOversized(*std::ranges::max_element(tasks_, {}, bytes_of));
 }
 
-// Their last results have expired. Ties keep the order of the databases, so that each needs only one login.
-std::vector<CustomQueries::Task*> CustomQueries::TakeDueTasks() {
-  std::vector<Task*> due;
+// Their last results have expired. Ties keep the order of the databases, which saves logins.
+std::deque<CustomQueries::Turn> CustomQueries::TakeDueTasks(Instant end) {
+  std::deque<Turn> turns;
   for (Task& task : tasks_) {
     if (task.due_at > run_at_) continue;
     DropSeries(task);
-    due.push_back(&task);
+    turns.push_back({&task, run_at_, Deadline(end)});
   }
-  std::ranges::stable_sort(due, {}, [](const Task* task) {
-    const bool is_preferred = task->cost == Cost::kLow && task->database.is_master;
-    return std::tuple(!is_preferred, task->cost, task->waits_since);
+  std::ranges::stable_sort(turns, {}, [](const Turn& turn) {
+    const bool is_preferred = turn.task->cost == Cost::kLow && turn.task->database.is_master;
+    return std::tuple(!is_preferred, turn.task->cost, -turn.task->missed_scrapes);
   });
-  return due;
+  const auto starved = std::ranges::max_element(turns, {}, [](const Turn& turn) { return turn.task->missed_scrapes; });
+  if (starved != turns.begin() && starved->task->missed_scrapes >= kMostMissedScrapes) {
+    starved->end = Deadline(run_at_ + (end - run_at_) / 2);
+    std::rotate(turns.begin(), starved, starved + 1);
+  }
+  return turns;
 }
 
 void CustomQueries::Run(const std::vector<Database>& databases, const SessionSource& session_in,
                         const Deadline& deadline) {
   SetDatabases(databases);
   run_at_ = Clock::now();
-  struct Turn {
-    Task* task;
-    Instant not_before;
-  };
-  std::deque<Turn> turns;
-  for (Task* task : TakeDueTasks()) turns.push_back({task, run_at_});
-
-  const Deadline end(deadline.at() - std::min<Duration>(deadline.Left() / 10, kLongestTimeForResponse));
-  const Deadline last_begin(end.at() - 2 * kTimeForCancellation);
+  const Instant end = deadline.at() - std::min<Duration>(deadline.Left() / 10, kLongestTimeForResponse);
   std::map<std::string, absl::Status> logins;  // One that has failed is not repeated.
-  for (; !turns.empty(); turns.pop_front()) {
-    Task& task = *turns.front().task;
-    if (turns.front().not_before > Clock::now()) Deadline(turns.front().not_before).Sleep();
+  for (std::deque<Turn> turns = TakeDueTasks(end); !turns.empty(); turns.pop_front()) {
+    const Turn turn = turns.front();
+    Task& task = *turn.task;
+    if (turn.not_before > Clock::now()) Deadline(turn.not_before).Sleep();
+    const Deadline last_begin(turn.end.at() - 2 * kTimeForCancellation);
     absl::Status& login = logins[task.database.name];
-    if (last_begin.Over()) login = absl::DeadlineExceededError("the scrape has no time left");
-    const auto session = login.ok() ? session_in(task.database.name, end) : login;
-    login = session.status();
+    const absl::Status ready = last_begin.Over() ? absl::DeadlineExceededError("the scrape has no time left") : login;
+    const auto session = ready.ok() ? session_in(task.database.name, Deadline(end)) : ready;
+    if (ready.ok()) login = session.status();
     const Instant asked = Clock::now();
-    auto result = session.ok() ? RunCustomQuery(**session, task.query->text, *task.database.parameters, end) : login;
+    auto result = session.ok() ? RunCustomQuery(**session, task.query->text, *task.database.parameters, turn.end)
+                               : session.status();
     const Instant answered = Clock::now();
     if (HasMetLock(result.status()) && answered + kPauseWhileLocked < last_begin.at()) {
-      turns.push_back({&task, answered + kPauseWhileLocked});
+      turns.push_back({&task, answered + kPauseWhileLocked, Deadline(end)});
       continue;
     }
     const bool has_timed_out = absl::IsDeadlineExceeded(result.status()) && !HasMetLock(result.status());
@@ -139,7 +139,7 @@ void CustomQueries::Run(const std::vector<Database>& databases, const SessionSou
            {.result = std::move(result),
             .took = session.ok() ? answered - asked : Duration::zero(),
             .is_cut_off = has_timed_out && last_begin.Over()},
-           end.at() - run_at_);
+           end - run_at_);
   }
 }
 
@@ -180,7 +180,7 @@ absl::Status CustomQueries::AddTo(std::string_view server_label, ProbePage& out)
     if (!part.complaint.empty()) LogOnce(task, "a custom query loses series", part.complaint);
   }
   for (const Task& task : tasks_) {
-    if (task.waits_since != Instant::max())
+    if (task.missed_scrapes > 0)
       status.Update(absl::DeadlineExceededError("the scrape has no time left for the custom query " + task.query->name +
                                                 ": raise scrape_timeout, or give the slow ones cache_seconds"));
     else if (task.series == nullptr)

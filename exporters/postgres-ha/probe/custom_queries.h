@@ -1,4 +1,5 @@
 #pragma once
+#include <deque>
 #include <functional>
 #include <map>
 #include <memory>
@@ -11,7 +12,8 @@
 // Runs the custom queries of one server, and keeps their results for as long as the file says.
 //
 // They run one at a time, and each may take all the time that the scrape has left. The costly ones come last, so that a
-// query which runs out of time or room loses only its own series. Among equals, those that got no time come first.
+// query which runs out of time or room loses only its own series. Among equals, those that got no time come first. One
+// that has missed several scrapes comes before all others, but with half of the time, because its cost may be outdated.
 class CustomQueries {
  public:
   struct Database {
@@ -45,9 +47,14 @@ class CustomQueries {
     std::unique_ptr<CustomSeries> series = nullptr;  // Null if it has failed or waits.
     Instant due_at = {};
     Cost cost = Cost::kLow;
-    Instant waits_since = Instant::max();  // When a scrape had no time for it, unless it has run since.
+    int missed_scrapes = 0;  // The last ones, which had no time for it.
     bool has_failed = false;
     bool is_logged = false;  // Its present problem is.
+  };
+  struct Turn {
+    Task* task;
+    Instant not_before;
+    Deadline end;
   };
   // One attempt to run a task.
   struct Attempt {
@@ -57,7 +64,7 @@ class CustomQueries {
   };
 
   void SetDatabases(const std::vector<Database>& databases);
-  std::vector<Task*> TakeDueTasks();
+  std::deque<Turn> TakeDueTasks(Instant end);
   void Record(Task& task, Attempt attempt, Duration time_for_all);
   void RecordFailure(Task& task, const absl::Status& error);
   void DropOversized(Task& task);

@@ -59,10 +59,13 @@ constexpr Statement kProbeContext = {"probe_context",
 constexpr Statement kTransactionTimeouts = {
     "probe_timeouts", "select set_config('statement_timeout', '2s', true), set_config('lock_timeout', '200ms', true)"};
 
-// Extensions are wherever the role's own search_path leads. The server may be behind a pooler, so nothing lasts.
+// Extensions are wherever the search_path led before the exporter replaced it. The server may be behind a pooler, so
+// nothing lasts.
 constexpr Statement kDatabaseSetup = {
     "database_setup",
-    "select pg_catalog.set_config('search_path', null, true), pg_catalog.set_config('statement_timeout', '2s', true),"
+    "select case when pg_catalog.current_setting('search_path') = 'pg_catalog'"
+    " then pg_catalog.set_config('search_path', null, true) end, pg_catalog.set_config('statement_timeout', '2s', "
+    "true),"
     " pg_catalog.set_config('lock_timeout', '200ms', true), case when pg_catalog.getdatabaseencoding() = 'SQL_ASCII'"
     " then pg_catalog.set_config('client_encoding', 'SQL_ASCII', true) end"};
 
@@ -467,7 +470,7 @@ absl::StatusOr<PostgresProber::Collectors> PostgresProber::AddResults(Results& r
 
 const ServerParameters& PostgresProber::ParametersIn(const std::string& database) const {
   static const auto* const kNone = new ServerParameters();
-  for (const std::string& name : {database, options_.database})
+  for (const std::string& name : {database, options_.database, std::string()})
     if (const auto found = probe_.query_parameters.find(name); found != probe_.query_parameters.end())
       return found->second;
   return *kNone;

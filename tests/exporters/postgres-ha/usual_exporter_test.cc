@@ -25,6 +25,7 @@ class PostgresDropIn : public testing::Test {
   PostgresDropIn() : saved_(TakeVariables()) {}
   ~PostgresDropIn() override {
     TakeVariables();
+    TakeParameterVariables();
     Set(saved_);
   }
 
@@ -52,6 +53,7 @@ class PostgresDropIn : public testing::Test {
   // Returns the first server. The page of the usual port must exist before any poll.
   SiteOptions Configure(const Variables& variables) {
     Set(variables);
+    TakeParameterVariables();
     usual_ = PostgresExporter().configuration().value();
     Fields for_groups = Fields::FromText("(environment)", usual_.yaml);
     EXPECT_THAT(usual_.targets, ElementsAre(LoadGroups(for_groups, {}).value().at(0).probes().at(0).name));
@@ -199,8 +201,7 @@ TEST_F(PostgresDropIn, EachDatabaseHasTheSessionOfItsConnectionString) {
                  {"PGOPTIONS", "-c search_path=other -c app.url=https://me:hunter2@api/"},
                  {"PGTZ", "UTC"}});
   EXPECT_EQ(site.probe.query_parameters.at("a"),
-            (ServerParameters{
-                {"app.url", "https://me:hunter2@api/"}, {"jit", ""}, {"search_path", "$user"}, {"timezone", "UTC"}}));
+            (ServerParameters{{"app.url", "https://me:hunter2@api/"}, {"search_path", "$user"}, {"timezone", "UTC"}}));
   EXPECT_EQ(site.probe.query_parameters.at("b"), (ServerParameters{{"timezone", "UTC"}, {"work_mem", "1MB"}}));
   EXPECT_THAT(usual_.warnings, IsEmpty());
   for (const char* variable : {"PGOPTIONS", "PGTZ"}) EXPECT_EQ(std::getenv(variable), nullptr) << variable;
