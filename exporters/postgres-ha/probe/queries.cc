@@ -44,9 +44,12 @@ std::vector<StatisticsQuery> DatabaseQueries() {
                          "How many sessions the database accepts. -1 means no limit.")}},
       {.collector = "database_wraparound",
        .statement = {"probe_wraparound",
-                     "select datname, age(datfrozenxid), mxid_age(datminmxid) from pg_database where datallowconn"},
+                     "select datname, xids, multixacts, xids, multixacts from pg_database, age(datfrozenxid) as xids,"
+                     " mxid_age(datminmxid) as multixacts where datallowconn"},
        .labels = {"datname"},
-       .metrics = {Gauge("pg_database_wraparound_age_datfrozenxid_seconds",
+       .metrics = {Gauge("pg_database_wraparound_age_datfrozenxid", "Transactions since the oldest unfrozen one."),
+                   Gauge("pg_database_wraparound_age_datminmxid", "Multixacts since the oldest one in use."),
+                   Gauge("pg_database_wraparound_age_datfrozenxid_seconds",
                          "Transactions since the oldest unfrozen one. Despite its name, this is a count."),
                    Gauge("pg_database_wraparound_age_datminmxid_seconds",
                          "Multixacts since the oldest one in use. Despite its name, this is a count.")}},
@@ -356,14 +359,14 @@ std::vector<StatisticsQuery> OptionalDatabaseQueries() {
 #define STATEMENT_COUNTERS \
   "select pg_catalog.pg_get_userbyid(userid), datname," STATEMENT_ID " calls, rows, total_exec_time / 1000,"
 // A password may be in a comment or a literal. The server replaces the literals of a query, except just after it has
-// discarded that query's entry, so the text ends at the first one. It keeps those of a utility statement such as ALTER
-// ROLE, so only the first word remains. A comment that is nested or cut off ends the text, too.
-#define WITHOUT_COMMENTS \
-  R"( pg_catalog.regexp_replace(beginning, $$/\*((?!\*/|/\*).)*\*/\s*|--[^\n\r]*\s*$$, '', 'g') as uncommented)"
-#define WITHOUT_LITERALS                                                                           \
-  R"(case when uncommented ~* $$^[\s(]*(select|insert|update|delete|merge|with|values|table)\M$$)" \
-  R"( then pg_catalog.regexp_replace(uncommented, $$('|\$\D|/\*).*$$, ''))"                        \
-  R"( else substring(uncommented from $$^\s*([A-Za-z]+)$$) end)"
+// discarded that query's entry, so the text ends at the first quote. It keeps those of a utility statement such as
+// ALTER ROLE or SELECT INTO, so only the first word remains. A comment that is nested or cut off ends the text, too.
+#define COMMENT_PATTERN R"(/\*((?!\*/|/\*).)*\*/|--[^\n\r]*(?![^\n\r]))"
+#define STATEMENT_BODY " pg_catalog.regexp_replace(beginning, $$^(\\s|" COMMENT_PATTERN ")*$$, '') as body"
+#define WITHOUT_LITERALS                                                                                          \
+  R"(case when body ~* $$^[\s(]*(select\M(?!.*\minto\M)|(insert|update|delete|merge|with|values|table)\M)$$)"     \
+  R"( then pg_catalog.split_part(pg_catalog.regexp_replace(pg_catalog.regexp_replace(body, $$('|\$\D).*$$, ''),)" \
+  R"( $$\s*()" COMMENT_PATTERN R"()\s*$$, ' ', 'g'), '/*', 1) else substring(body from '^[A-Za-z]+') end)"
 
 std::vector<StatisticsQuery> StatementQueries() {
   const auto counters = [](const char* text, int from_version, int before_version) -> StatisticsQuery {
@@ -392,7 +395,7 @@ std::vector<StatisticsQuery> StatementQueries() {
                      "select distinct on (id) id, coalesce(pg_catalog.left(" WITHOUT_LITERALS
                      ", $text_length), 'unknown'), 1"
                      " from (select" STATEMENT_ID " pg_catalog.left(query, $text_length + 4000) as beginning,"
-                     " total_exec_time" SLOWEST_STATEMENTS("true") ") as slowest," WITHOUT_COMMENTS
+                     " total_exec_time" SLOWEST_STATEMENTS("true") ") as slowest," STATEMENT_BODY
                                                                    " order by id, total_exec_time desc"},
        .labels = {"queryid", "query"},
        .metrics = {Counter("pg_stat_statements_query_id", "The beginning of the statement's text, in the labels.")},
@@ -403,7 +406,8 @@ std::vector<StatisticsQuery> StatementQueries() {
 }
 
 #undef WITHOUT_LITERALS
-#undef WITHOUT_COMMENTS
+#undef STATEMENT_BODY
+#undef COMMENT_PATTERN
 #undef STATEMENT_COUNTERS
 #undef STATEMENT_ID
 #undef SLOWEST_STATEMENTS

@@ -91,24 +91,26 @@ std::optional<StatisticsQuery> WithFormerNames(const StatisticsQuery& query) {
       {"pg_replication_slots_slot_current_wal_lsn", "pg_replication_slot_slot_current_wal_lsn"},
       {"pg_replication_slots_slot_is_active", "pg_replication_slot_slot_is_active"},
       {"pg_replication_slots_wal_status", "pg_replication_slot_wal_status"}};
-  std::optional<StatisticsQuery> former;
-  for (std::size_t i = 0; i < query.metrics.size(); ++i) {
-    for (const auto& [name, former_name] : kFormerNames) {
-      if (query.metrics[i].name != name) continue;
-      if (!former) former = query;
-      former->metrics[i].name = former_name;
-    }
-  }
+  const auto former_name = [](const ProbeMetric& metric) {
+    const auto* found = std::ranges::find(kFormerNames, metric.name, [](auto& names) { return names.first; });
+    return found == std::end(kFormerNames) ? std::string_view() : found->second;
+  };
+  if (std::ranges::all_of(query.metrics, &std::string_view::empty, former_name)) return std::nullopt;
+  StatisticsQuery former = query;
+  for (ProbeMetric& metric : former.metrics) metric.name = former_name(metric);
   return former;
 }
 
 // pg_upgrade keeps the former version of an extension, which lacks the newer columns.
 absl::Status WithCure(const StatisticsQuery& query, const absl::Status& error) {
-  const bool lacks_column = SqlStateOf(error) == "42703";
-  if (query.collector != "stat_statements" || !lacks_column) return error;
-  return Reworded(error, std::string(error.message()) +
-                             ": the extension is outdated, so run ALTER EXTENSION pg_stat_statements UPDATE in the"
-                             " configured database");
+  static constexpr std::pair<std::string_view, std::string_view> kCuresByState[] = {
+      {"42703",
+       "the extension is outdated, so run ALTER EXTENSION pg_stat_statements UPDATE in the configured database"},
+      {"42883", "run CREATE EXTENSION pg_stat_statements in the configured database, in the role's search_path"}};
+  for (const auto& [state, cure] : kCuresByState)
+    if (query.collector == "stat_statements" && SqlStateOf(error) == state)
+      return Reworded(error, std::string(error.message()) + ": " + std::string(cure));
+  return error;
 }
 
 std::string NumberAsLabel(double number) {

@@ -48,7 +48,7 @@ absl::Status AddStatistics(const StatisticsQuery& query, const Rows& rows, std::
 // Returns the query with the names that postgres_exporter had for its series up to 0.19, if it has renamed any.
 std::optional<StatisticsQuery> WithFormerNames(const StatisticsQuery& query);
 
-// Adds the cure to the error of a query, if the operator must update an extension for it.
+// Adds the cure to the error of a query, if the operator must create or update an extension for it.
 absl::Status WithCure(const StatisticsQuery& query, const absl::Status& error);
 
 // Formats a number as postgres_exporter does in a label, where 1e+06 and 1000000 are different series.

@@ -80,7 +80,8 @@ const std::vector<TableQuery>& TableQueries() {
                    "own, of_indexes, own + of_indexes from (select *, pg_table_size(relid) as own,"
                    " pg_indexes_size(relid) as of_indexes from t"
                    " where clock_timestamp() < statement_timestamp() + interval '1 s' and relid not in"
-                   " (select relation from pg_locks join pg_database as d on d.oid = database"
+                   " (select coalesce(indrelid, relation) from pg_locks join pg_database as d on d.oid = database"
+                   "   left join pg_index on indexrelid = relation"
                    "   where datname = current_database() and relation is not null and mode = 'AccessExclusiveLock')"
                    " offset 0) as measured"},
        .metrics = {Gauge("pg_stat_user_tables_table_size_bytes", "The size of the table."),
@@ -159,7 +160,7 @@ void TableStatistics::Hasten(const std::function<bool(const std::string&)>& is_u
 
 std::optional<TableStatistics::Reading> TableStatistics::Due(Wanted wanted, Instant now) const {
   const auto is_due = [&](const Database& database) {
-    return database.wanted == wanted && (wanted == Wanted::kByName ? database.read_at < now : database.due_at <= now);
+    return database.wanted == wanted && database.read_at < now && (wanted == Wanted::kByName || database.due_at <= now);
   };
   const auto next = std::ranges::min_element(databases_, {}, [&](auto& item) {
     const auto& [name, database] = item;
@@ -182,8 +183,6 @@ void TableStatistics::Record(const Reading& reading, const Results& results, Ins
   if (!reading.measures_sizes) {
     read.sizes = database.sizes;
     read.sizes_status = database.sizes_status;
-  } else if (results.ok() || database.wanted == Wanted::kByPattern) {
-    read.due_at = now + kTablesInterval;
   }
   for (std::size_t i = 0; results.ok() && i < results->size(); ++i) {
     const absl::StatusOr<Rows>& rows = results->at(i);
@@ -196,6 +195,10 @@ void TableStatistics::Record(const Reading& reading, const Results& results, Ins
     read.tables = std::max(read.tables, table->size());
     read.has_more_tables = read.has_more_tables || rows->rows.size() > reading.limit;
   }
+  // A passing error must not hide the series for a minute, and a lasting one must not burden the server.
+  const bool is_first_failure = read.has_failed() && !database.has_failed();
+  const bool awaits_login = !results.ok() && database.wanted == Wanted::kByName;
+  if (reading.measures_sizes && !is_first_failure && !awaits_login) read.due_at = now + kTablesInterval;
   database = std::move(read);
 }
 

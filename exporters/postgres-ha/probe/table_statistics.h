@@ -69,6 +69,7 @@ class TableStatistics {
     absl::Status status = {};
     absl::Status sizes_status = {};
 
+    bool has_failed() const { return !status.ok() || !sizes_status.ok(); }
     bool HasExpired(Instant now) const;
   };
 

@@ -57,15 +57,18 @@ class RealPostgres(Case):
                         "execute kept", "execute quoted", *(f"set work_mem = {64 + size}" for size in range(20)),
                         f"alter role monitor password '{mark('monitor')}'", f"/* one */ -- two\n create role texted password '{secret}'",
                         f"do $$ begin perform '{secret}', pg_sleep(0.1); end $$", f"set app.key = {word}",
-                        f"select '{secret}' into copied from pg_sleep(0.1)", f"explain analyze select '{secret}', 1, 2 from pg_sleep(0.1)",
+                        f"select '{secret}' as a into copied from pg_sleep(0.1)", f"explain analyze select '{secret}', 1, 2 from pg_sleep(0.1)",
                         f"/* {secret} */ select /* {secret} */ 1 as commented -- {secret}\n from pg_sleep(0.1)",
-                        f"/* /* nested */ {word} */ select 1, 2, 3, 4 from pg_sleep(0.1)")
+                        f"/* /* nested */ {word} */ select 1, 2, 3, 4 from pg_sleep(0.1)",
+                        "select 1 as one, 987654321 as pin into numbered from pg_sleep(0.1)", "-- it's\nupdate/* glued */copied set a = null where pg_sleep(0.1) is null")
         self.start("postgres-ha", flags=["--collector.stat_statements", "--collector.stat_statements.include_query"],
                    DATA_SOURCE_URI="db/postgres?sslmode=disable", DATA_SOURCE_USER="monitor", DATA_SOURCE_PASS=mark("monitor"))
         self.await_sample("ha_service_up", 1, service="postgres")
         self.assert_hidden(found := self.outputs())
-        for text in ("alter", "create", "do", "explain", "select $1 as commented from pg_sleep($2)"):
+        for text in ("alter", "create", "do", "explain", "select $1 as commented from pg_sleep($2)",
+                     "update copied set a = $1 where pg_sleep($2) is null"):
             self.assertIn(f'query="{text}"', found["/probe of db/db:5432"])
+        self.assertNotIn("987654321", found["/probe of db/db:5432"])
 
     def test_an_error_that_quotes_a_row(self):
         self.watch("select token::int from customers")

@@ -204,6 +204,8 @@ TEST_F(ProbeTables, ADatabaseThatFailsIsNamedAndDoesNotAffectOthers) {
   Read(0s, {{"broken", 2}, {"shop", 1}});
   EXPECT_EQ(Series(0s), 1u);
   EXPECT_EQ(status_.message(), "broken: no entry in pg_hba.conf");
+  EXPECT_THAT(Read(15s, {{"broken", 2}, {"shop", 1}}), ElementsAre("broken"));
+  EXPECT_THAT(Read(30s, {{"broken", 2}, {"shop", 1}}), IsEmpty());
   EXPECT_TRUE(absl::IsNotFound(TableStatistics({"absent"}).SetDatabases(Recorded("shop"), start_)));
 }
 
