@@ -71,16 +71,6 @@ GivenAddresses ReadGivenAddresses(const Exporter& exporter, const std::string& g
   return {.all = all, .on_own_port = Join(on_own_port, ","), .others = Join(others, ",")};
 }
 
-// The usual series are at the port of the variables. `given` has other ports, and serves the exporter's own series.
-WebListener UsualListenerBeside(const UsualExporter& usual, const std::string& given) {
-  std::string addresses = UsualAddresses(usual, given);
-  // In the usual exporter the flag overrides the variable, so it may be what restricts the host.
-  const bool may_be_usual_flag = !UsualValue(usual, UsualSetting::kListenAddress).empty() && !HasPort(given, 0);
-  if (may_be_usual_flag && addresses.starts_with(':'))
-    addresses = WithPort(WithBothFamilies(given), addresses.substr(1));
-  return {.addresses = addresses, .series = ServedSeries::kUsual, .is_required = false};
-}
-
 }  // namespace
 
 bool HasPort(const std::string& addresses, int port) {
@@ -123,9 +113,11 @@ std::vector<WebListener> DropInListeners(const Exporter& exporter, const std::st
   }
 
   const bool usual_has_the_flag = !UsualVariable(usual, UsualSetting::kListenAddress).empty();
-  const bool is_only_by_flag = usual_has_the_flag && UsualValue(usual, UsualSetting::kListenAddress).empty();
-  if (!is_only_by_flag && !SharesAPort(others, UsualAddresses(usual, "")))
-    return {{all}, UsualListenerBeside(usual, others)};
+  // In the usual exporter the flag overrides the variable, whose port then stays closed. No job can scrape port 0.
+  const bool has_variable = !UsualValue(usual, UsualSetting::kListenAddress).empty();
+  const bool is_usual_flag = usual_has_the_flag && !(has_variable && HasPort(others, 0));
+  if (!is_usual_flag && !SharesAPort(others, UsualAddresses(usual, "")))
+    return {{all}, {.addresses = UsualAddresses(usual, others), .series = ServedSeries::kUsual, .is_required = false}};
 
   // The other addresses may have been meant for either exporter, so they get the series of both.
   const WebListener both = {usual_has_the_flag ? WithBothFamilies(others) : others, ServedSeries::kBoth};

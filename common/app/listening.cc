@@ -37,10 +37,6 @@ std::vector<WebListener> ListenersOf(const Exporter& exporter, const std::vector
   std::vector<WebListener> listeners = {{WithUsualHost(usual, flag.value)}};
   if (is_drop_in) {
     listeners = DropInListeners(exporter, given, loopback);
-    const bool has_other_port = !given.empty() && !HasPort(given, exporter.port);
-    const bool has_variable = !UsualValue(usual, UsualSetting::kListenAddress).empty();
-    if (has_other_port && has_variable && listeners.back().series == ServedSeries::kUsual)
-      Log(Level::kWarn, "the usual series are at the port of their variable, and not at that of --web.listen-address");
   } else if (given.empty() && IsMeantAsDropIn(exporter, Value(flags, "config.file"))) {
     listeners = {loopback};  // A mistake in a drop-in's settings must not open a port either.
   } else if (HasPort(given, usual.port)) {

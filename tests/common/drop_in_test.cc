@@ -193,7 +193,12 @@ TEST_F(DropIn, TheOwnPortIsOnLoopbackByDefault) {
   EXPECT_THAT(Listeners(""), ElementsAre(kLoopback, Optional(":9000", ServedSeries::kUsual)));
   Set({{"X_LISTEN", "10.0.0.1:9001"}});
   EXPECT_THAT(Listeners(""), ElementsAre(kLoopback, Optional("10.0.0.1:9001", ServedSeries::kUsual)));
-  EXPECT_THAT(Listeners(":7"), ElementsAre(WebListener{"10.0.0.1:7"}, Optional("10.0.0.1:9001", ServedSeries::kUsual)));
+}
+
+TEST_F(DropIn, TheFlagOverridesThePortOfTheVariable) {
+  Set({{"X_LISTEN", "10.0.0.1:9001"}});
+  EXPECT_THAT(Listeners(":7"), ElementsAre(WebListener{"10.0.0.1:7", ServedSeries::kBoth}, kLoopback));
+  EXPECT_THAT(Listeners(":0"), ElementsAre(WebListener{"10.0.0.1:0"}, Optional("10.0.0.1:9001", ServedSeries::kUsual)));
 }
 
 TEST_F(DropIn, OpeningTheOwnPortChangesNoOtherListener) {
