@@ -44,7 +44,8 @@ HttpResponse ProbeResponse(ProbeSet& probes, const HttpRequest& request, bool di
   if (target.starts_with(kUsualPortOnly)) return ErrorResponse(404, "unknown target: /discovery lists the targets");
   const auto name = probes.NameOf({.target = target,
                                    .module = QueryParameter(request.query, "module"),
-                                   .hostname = QueryParameter(request.query, "hostname")});
+                                   .hostname = QueryParameter(request.query, "hostname"),
+                                   .is_by_name = QueryParameter(request.query, "by") == "name"});
   const auto page = name.ok() ? probes.Probe(*name, deadline) : name.status();
   if (page.ok()) return PageResponse(*page);
   const std::string reason(page.status().message());

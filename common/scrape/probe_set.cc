@@ -15,13 +15,14 @@ class ProbeSet::Runner {
 
   absl::StatusOr<SharedPage> Run(const Deadline& deadline) {
     const auto [was_running, finished_before] = progress_.With([](Progress& p) {
-      if (p.waiting == 0) p.last_page = nullptr;  // Two large pages must not add up.
       p.waiting += p.running ? 1 : 0;
       return std::pair(std::exchange(p.running, true), p.finished);
     });
     if (was_running) return AwaitPageAfter(finished_before, deadline);
     const SharedPage page = ProbeOnce(deadline);
-    progress_.Change([&](Progress& p) { p = {.finished = p.finished + 1, .waiting = p.waiting, .last_page = page}; });
+    progress_.Change([&](Progress& p) {
+      p = {.finished = p.finished + 1, .waiting = p.waiting, .last_page = p.waiting > 0 ? page : nullptr};
+    });
     return page;
   }
 
@@ -29,16 +30,16 @@ class ProbeSet::Runner {
   struct Progress {
     bool running = false;
     std::uint64_t finished = 0;
-    int waiting = 0;  // Requests that will share the page of the running probe.
-    SharedPage last_page = nullptr;
+    int waiting = 0;                 // Requests that will share the page of the running probe.
+    SharedPage last_page = nullptr;  // Only while some do, because the pages of many targets would add up.
   };
   static constexpr double kLogIntervalSeconds = 60;
 
   absl::StatusOr<SharedPage> AwaitPageAfter(std::uint64_t finished_before, const Deadline& deadline) {
     const auto has_page = [&](const Progress& p) { return p.finished > finished_before; };
     return progress_.Await(deadline.at(), has_page, [&](Progress& p) -> absl::StatusOr<SharedPage> {
-      --p.waiting;
-      if (has_page(p)) return p.last_page;
+      const SharedPage page = --p.waiting > 0 ? p.last_page : std::exchange(p.last_page, nullptr);
+      if (has_page(p)) return page;
       return absl::DeadlineExceededError("an earlier probe of this target is still running");
     });
   }
@@ -102,7 +103,7 @@ absl::StatusOr<std::string> ProbeSet::NameOf(const ProbeRequest& request) const 
   const auto index = index_.With([](auto& current) { return current; });
   const bool is_name = request.module.empty() && request.hostname.empty() &&
                        entries_.With([&](Entries& entries) { return entries.contains(request.target); });
-  if (is_name || !index) return request.target;
+  if (!index || request.is_by_name || (is_name && !index->IsAmbiguous(request.target))) return request.target;
   return index->Find(request);
 }
 
@@ -117,10 +118,12 @@ absl::StatusOr<ProbeSet::SharedPage> ProbeSet::Probe(const std::string& name, co
 }
 
 std::optional<std::string> ProbeSet::DiscoveryJson(const std::string& address, bool tls) const {
+  const auto index = index_.With([](auto& current) { return current; });
   JsonArray groups;
   for (auto& [name, entry] : entries_.With([](Entries& entries) { return entries; })) {
     if (name.starts_with(kUsualPortOnly)) continue;
     JsonObject labels = {{"__metrics_path__", "/probe"}, {"__param_target", name}, {"instance", name}};
+    if (index && index->IsAmbiguous(name)) labels.emplace_back("__param_by", "name");
     if (tls) labels.emplace_back("__scheme__", "https");
     for (auto& [label, value] : entry.labels)
       if (!value.empty()) labels.emplace_back(label, value);

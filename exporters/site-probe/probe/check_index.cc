@@ -46,7 +46,7 @@ StatedKinds KindsStatedBy(const std::string& module) {
 // other target fits several kinds of check, so the name must state this kind and no other, which dns_tcp does not.
 bool FitsCheck(const StatedKinds& stated, bool has_scheme, std::string_view kind, bool uses_tls) {
   if (stated.unsupported) return false;
-  if (has_scheme) return stated.kinds.empty() || stated.kinds.contains(kind);
+  if (has_scheme) return stated.kinds.empty() || stated.kinds == std::set{kind};
   if (stated.kinds.empty()) return stated.tls && uses_tls;
   // A URL may redirect to HTTPS, and names such as http_skip_tls are common.
   const bool lacks_tls = stated.tls && !uses_tls && kind != "url";
@@ -122,6 +122,14 @@ void CheckIndex::Add(const std::string& name, const CheckOptions& check) {
                                  .host_header = http != nullptr ? http->host_header : "",
                                  .kind = key.substr(0, key.find(' ')),
                                  .uses_tls = IsTcpWithTls(check)});
+}
+
+// A job without `module` means HTTP, and a check from a target file is named after its address.
+bool CheckIndex::IsAmbiguous(const std::string& name) const {
+  for (const std::string& key : KeysOfTarget(name))
+    for (auto [at, end] = by_address_.equal_range(key); at != end; ++at)
+      if (at->second.name == name && at->second.kind != "url") return true;
+  return false;
 }
 
 absl::StatusOr<std::string> CheckIndex::Find(const ProbeRequest& request) const {

@@ -13,6 +13,7 @@ class CheckIndex : public ProbeIndex {
   void Add(const std::string& name, const CheckOptions& check);
   // Logs the first refusal of each module.
   absl::StatusOr<std::string> Find(const ProbeRequest& request) const override;
+  bool IsAmbiguous(const std::string& name) const override;
 
  private:
   struct Entry {
