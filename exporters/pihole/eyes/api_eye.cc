@@ -1,6 +1,7 @@
 #include "exporters/pihole/eyes/api_eye.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "common/app/self.h"
 #include "common/log.h"
@@ -32,22 +33,45 @@ ApiEye::ApiEye(std::shared_ptr<PiholesBoard> board, std::string pihole, ApiOptio
       drift_(std::move(drift)),
       requests_(std::move(requests)) {}
 
+// A poll moves by up to this much to meet a scrape.
+Duration ApiEye::Slack() const { return std::min<Duration>(1s, intervals_.fast / 10); }
+
+// If the scrapes' interval is a multiple of the polls', one early poll puts them in step. They then share their
+// requests, and a scrape finds no slow one under way.
+bool ApiEye::JoinsWholePoll(Instant scrape) const {
+  if (scrape + Slack() >= last_whole_poll_ + intervals_.fast) return true;
+  const Duration gap = scrape - last_scrape_.value_or(scrape) + Slack();
+  return gap >= intervals_.fast && gap % intervals_.fast <= 2 * Slack();
+}
+
 Next ApiEye::Look(const Deadline& deadline) {
-  const bool is_for_scrape = requests_->Take();
+  bool is_for_scrape = requests_->Take();
   const Instant begin = Clock::now();
   if (begin < not_before_ && !is_for_scrape)
     return {.status = status_, .at = std::min(due_, not_before_), .fd = requests_->fd(), .events = POLLIN, .tried = false};
   if (!poll_) poll_.emplace(api_, intervals_, drift_, Means());
-  if (is_for_scrape) poll_->MakeTopListsDue();
-  const PollProgress progress = [&](const ApiSnapshot& so_far) { requests_->Advance(begin, so_far); };
-  auto [status, look, texts] = poll_->Poll(deadline, is_for_scrape ? progress : nullptr);
-  requests_->Finish(begin, look);
+  PollScrape scrape{.is_alone = is_for_scrape && !JoinsWholePoll(begin)};
+  bool is_taken = is_for_scrape;
+  Instant scrape_begin = begin;
+  scrape.take = [&] {
+    if (std::exchange(is_taken, false)) return true;
+    if (!requests_->Take()) return false;
+    is_for_scrape = true;
+    scrape_begin = Clock::now();
+    return true;
+  };
+  scrape.report = [&](const ApiSnapshot& so_far, bool is_complete) { requests_->Advance(scrape_begin, so_far, is_complete); };
+  auto [status, look, texts] = poll_->Poll(deadline, scrape);
+  requests_->Finish(scrape_begin, look);
   board_->Post({{"api " + pihole_, begin, Clock::now()}, pihole_, std::move(look)});
   if (!texts.empty()) NameDrift(texts);
   status_ = status;
-  // With equal intervals, the next scrape is to come first. Otherwise each would cost a second poll.
-  due_ = begin + intervals_.fast + (is_for_scrape ? intervals_.fast / 10 : Duration::zero());
-  not_before_ = begin + std::min(intervals_.fast, kPauseAtLeast);
+  if (is_for_scrape) last_scrape_ = scrape_begin;
+  if (!scrape.is_alone) {
+    last_whole_poll_ = begin;
+    not_before_ = begin + std::min(intervals_.fast, kPauseAtLeast);
+  }
+  due_ = last_whole_poll_ + intervals_.fast + (is_for_scrape ? Slack() : Duration::zero());
   return {.status = status_, .at = due_, .fd = requests_->fd(), .events = POLLIN, .asks_again = poll_->next_login()};
 }
 

@@ -11,7 +11,7 @@
 #include "exporters/pihole/verdict/verdict.h"
 
 // The eye on one Pi-hole's API. It polls on its own clock and posts what it knows as a snapshot: a
-// scrape of its own series never asks a Pi-hole. One of the usual series brings the next poll forward. One poll is one after the
+// scrape of its own series never asks a Pi-hole. One of the usual series reads what they need. One poll is one after the
 // other over one kept connection: each 15 s replies, summary, blocking, upstreams and history; each
 // minute the database's counts, seats, messages and lists; each five minutes versions and system;
 // and as often groups, lists, clients, settings and, if there are few, rules, for the drift. A
@@ -30,6 +30,8 @@ class ApiEye : public Collector {
  private:
   void NameDrift(const ItemTexts& texts) const;
   SessionMeans Means();
+  bool JoinsWholePoll(Instant scrape) const;
+  Duration Slack() const;
 
   const std::shared_ptr<PiholesBoard> board_;
   const std::string pihole_;
@@ -39,6 +41,8 @@ class ApiEye : public Collector {
   const std::shared_ptr<PollRequests> requests_;
   std::optional<ApiPoll> poll_;
   absl::Status status_;
+  Instant last_whole_poll_ = Instant::min();
+  std::optional<Instant> last_scrape_;
   Instant due_ = Instant::min(), not_before_ = Instant::min();
 };
 

@@ -104,21 +104,21 @@ void ApiPoll::NoteIdentity() {
   if (former_start && std::chrono::abs(started - *former_start) > kSameStartWithin) current_.MakeAllDue();
 }
 
-absl::Status ApiPoll::PollCurrent(const Deadline& deadline, const PollProgress& progress) {
+absl::Status ApiPoll::PollCurrent(const Deadline& deadline, const PollScrape& scrape) {
   const Instant now = clock_();
   absl::Status status = session_.Enter(deadline.AtMost(kLoginAtMost));
   if (status.ok()) {
     PollDeadlines deadlines{deadline.AtMost(kTimeoutsAPoll * client_.timeout()), deadline};
-    status = current_.Poll(now, deadlines, snapshot_, progress);
+    status = current_.Poll(now, deadlines, snapshot_, scrape);
     NoteIdentity();
   }
   return session_.shut_out() ? AskIfAlive(status, deadline) : status;
 }
 
-ApiPoll::Result ApiPoll::Poll(const Deadline& deadline, const PollProgress& progress) {
+ApiPoll::Result ApiPoll::Poll(const Deadline& deadline, const PollScrape& scrape) {
   auto poll = [&] {
     if (auto found = mode_ ? absl::OkStatus() : FindVersion(deadline); !found.ok()) return found;
-    if (mode_ == ApiMode::kV6) return PollCurrent(deadline, progress);
+    if (mode_ == ApiMode::kV6) return PollCurrent(deadline, scrape);
     return legacy_.Poll(deadline.AtMost(kTimeoutsAPoll * client_.timeout()), snapshot_);
   };
   FollowName(deadline);

@@ -23,8 +23,7 @@ class ApiPoll {
     ApiLook look;
     ItemTexts texts;  // see CurrentPoll::TakeTexts()
   };
-  Result Poll(const Deadline& deadline, const PollProgress& progress = nullptr);
-  void MakeTopListsDue() { current_.MakeTopListsDue(); }
+  Result Poll(const Deadline& deadline, const PollScrape& scrape = {});
   void Leave(const Deadline& deadline);
   Instant next_login() const { return session_.next_login(); }  // if it is shut out
 
@@ -33,7 +32,7 @@ class ApiPoll {
   // After a change of the server, these two make the parts due that would otherwise describe the former one for minutes.
   void FollowName(const Deadline& deadline);
   void NoteIdentity();
-  absl::Status PollCurrent(const Deadline& deadline, const PollProgress& progress);
+  absl::Status PollCurrent(const Deadline& deadline, const PollScrape& scrape);
   absl::Status AskIfAlive(const absl::Status& denied, const Deadline& deadline);
 
   const ApiOptions options_;

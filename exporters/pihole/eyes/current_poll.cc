@@ -70,10 +70,14 @@ CurrentPoll::CurrentPoll(ApiClient& client, ApiSession& session, const std::stri
       slow_(i.slow) {
   using Snapshot = ApiSnapshot;
   Add("/api/info/metrics", i.fast, &Snapshot::replies, ReadReplyCounters);
-  Add("/api/stats/summary", i.fast, &Snapshot::summary, ReadQuerySummary);
-  Add("/api/dns/blocking", i.fast, &Snapshot::blocking, ReadBlocking);
-  Add("/api/stats/upstreams", i.fast, &Snapshot::upstreams, ReadUpstreams);
-  Add("/api/history", i.fast, &Snapshot::history, ReadHistory);
+  const auto add_usual = [&](const char* path, auto part, auto read) {
+    Add(path, i.fast, part, read);
+    requests_.back().is_usual = true;
+  };
+  add_usual("/api/stats/summary", &Snapshot::summary, ReadQuerySummary);
+  add_usual("/api/dns/blocking", &Snapshot::blocking, ReadBlocking);
+  add_usual("/api/stats/upstreams", &Snapshot::upstreams, ReadUpstreams);
+  add_usual("/api/history", &Snapshot::history, ReadHistory);
   Add("/api/info/ftl", i.slow, &Snapshot::ftl, ReadFtl);
   Add("/api/auth/sessions", i.slow, &Snapshot::seats,
       [user_agent](JsonView answer) { return ReadSeats(answer, user_agent); });
@@ -96,18 +100,13 @@ CurrentPoll::CurrentPoll(ApiClient& client, ApiSession& session, const std::stri
 void CurrentPoll::AddTopLists(int clients, bool notes_paths) {
   const auto add = [&](const char* path, Part<TopList> ApiSnapshot::*part, auto read, const std::string& more_query) {
     Add(path, slow_, part, read, notes_paths, more_query);
-    requests_.back().is_top_list = true;
+    requests_.back().is_usual = requests_.back().is_top_list = true;
   };
   const std::string count = "count=" + std::to_string(clients);
   add("/api/stats/top_domains", &ApiSnapshot::top_permitted, ReadTopDomains, "");
   add("/api/stats/top_domains?blocked=true", &ApiSnapshot::top_blocked, ReadTopDomains, "");
   add("/api/stats/top_clients", &ApiSnapshot::top_clients, ReadTopClients, "?" + count);
   add("/api/stats/top_clients?blocked=true", &ApiSnapshot::top_blocked_clients, ReadTopClients, "&" + count);
-}
-
-void CurrentPoll::MakeTopListsDue() {
-  for (Request& request : requests_)
-    if (request.is_top_list && request.result != absl::StatusCode::kDeadlineExceeded) request.due = Instant::min();
 }
 
 absl::StatusOr<Json> CurrentPoll::Get(const std::string& path, const Deadline& end,
@@ -217,27 +216,65 @@ std::vector<CurrentPoll::Request*> CurrentPoll::DueAt(Instant now) {
   return due;
 }
 
+// Those that may fail by themselves come last. A top list that has timed out waits for its own interval.
+std::vector<CurrentPoll::Request*> CurrentPoll::NeededByScrape() {
+  std::vector<Request*> needed;
+  for (Request& request : requests_) {
+    const bool hangs = request.is_top_list && request.result == absl::StatusCode::kDeadlineExceeded;
+    if (request.is_usual && !hangs) needed.push_back(&request);
+  }
+  const auto rank = [](const Request* r) { return std::pair(r->is_top_list, r->result != absl::StatusCode::kOk); };
+  std::ranges::stable_sort(needed, {}, rank);
+  return needed;
+}
+
 absl::Status CurrentPoll::Poll(Instant now, const PollDeadlines& deadlines,
-                               ApiSnapshot& snapshot, const PollProgress& progress) {
+                               ApiSnapshot& snapshot, const PollScrape& scrape) {
   absl::Status last;
   good_ = silence_ = ended_ = false;
   bool begun = false;
   const Instant begin = Clock::now();
   client_.set_state(ApiState::kOk);
-  for (Request* request : DueAt(now)) {
-    if (request->needed && !request->needed(snapshot)) continue;
-    if (std::exchange(begun, true) && deadlines.begin.Over()) break;
+  std::vector<Request*> due = scrape.is_alone ? std::vector<Request*>() : DueAt(now);
+  const auto ask = [&](Request* request) {
+    std::erase(due, request);
+    begun = true;
     request->tried = now + (Clock::now() - begin);
     asks_top_list_ = request->is_top_list;
-    absl::Status asked = request->ask(deadlines.end, snapshot);
+    const absl::Status asked = request->ask(deadlines.end, snapshot);
     request->result = asked.code();
-    if (ended_) return asked;
+    if (ended_ || !asked.ok()) last = asked;
+    if (ended_) return;
     request->due = now + request->interval;
-    if (asked.ok()) good_ = true;
-    else last = asked;
-    if (asked.ok() && progress) progress(snapshot);
+    good_ = good_ || asked.ok();
+  };
+  // The scrapes share a time of their own, so that they take none from what is due.
+  Duration time_for_scrapes = deadlines.begin.Left();
+  Deadline last_begin = deadlines.begin;
+  const auto serve_scrape = [&] {
+    const Duration time_for_due = last_begin.Left();
+    const Deadline enough = deadlines.end.AtMost(time_for_scrapes);
+    for (Request* request : NeededByScrape()) {
+      if (begun && enough.Over()) break;
+      ask(request);
+      if (ended_) return;
+      if (good_) scrape.report(snapshot, /*is_complete=*/false);
+    }
+    if (good_) scrape.report(snapshot, /*is_complete=*/true);
+    time_for_scrapes = enough.Left();
+    last_begin = deadlines.end.AtMost(time_for_due);
+  };
+  if (scrape.is_alone) serve_scrape();
+  while (!ended_ && !due.empty() && !(begun && last_begin.Over())) {
+    if (time_for_scrapes > Duration::zero() && scrape.take()) {
+      serve_scrape();
+    } else if (due.front()->needed && !due.front()->needed(snapshot)) {
+      due.erase(due.begin());
+    } else {
+      ask(due.front());
+    }
   }
-  if (!good_) return last;
+  if (ended_ || !good_) return last;
   client_.set_state(ApiState::kOk);
   return absl::OkStatus();
 }

@@ -16,7 +16,12 @@ struct PollDeadlines {
   Deadline end;    // of all of it, with a login if one is needed
 };
 
-using PollProgress = std::function<void(const ApiSnapshot&)>;
+// How a poll serves scrapes of the usual series. Each waits for the request under way, and goes before the others.
+struct PollScrape {
+  bool is_alone = false;  // The poll is not due, so it serves one scrape, and reads nothing else.
+  std::function<bool()> take = [] { return false; };  // Whether a further scrape waits.
+  std::function<void(const ApiSnapshot& so_far, bool is_complete)> report = [](const ApiSnapshot&, bool) {};
+};
 
 // Follows up FTL's messages about rate limits. FTL writes one when a limit begins, none when it ends, and counts no
 // refused query. So the limit lasts until the query log has a newer query of that client, or FTL's own log has its end.
@@ -64,12 +69,9 @@ class CurrentPoll {
               const ApiIntervals& intervals, DriftOptions drift);
   // Also reads the most frequent domains and `clients` clients, at the slow interval. `notes_paths`: in ApiSnapshot::paths.
   void AddTopLists(int clients, bool notes_paths);
-  // The next poll requests them, except for one that has timed out and would delay it again.
-  void MakeTopListsDue();
   // Fills `snapshot`. OK if anything was answered well and nothing said that the whole Pi-hole is
   // unwell; else the last error, and client.state() says which.
-  // `progress` is called after each request that has succeeded.
-  absl::Status Poll(Instant now, const PollDeadlines& deadlines, ApiSnapshot& snapshot, const PollProgress& progress = nullptr);
+  absl::Status Poll(Instant now, const PollDeadlines& deadlines, ApiSnapshot& snapshot, const PollScrape& scrape = {});
   // The next poll requests every part, whatever its interval.
   void MakeAllDue() {
     for (Request& request : requests_) request.due = Instant::min();
@@ -83,6 +85,7 @@ class CurrentPoll {
     std::function<absl::Status(const Deadline& end, ApiSnapshot& snapshot)> ask;
     Instant due = Instant::min(), tried = Instant::min();
     std::function<bool(const ApiSnapshot&)> needed = nullptr;  // Null: always.
+    bool is_usual = false;     // The usual series need it.
     bool is_top_list = false;  // Its failure says nothing about the whole Pi-hole.
     absl::StatusCode result = absl::StatusCode::kOk;  // Of the last attempt.
   };
@@ -92,6 +95,7 @@ class CurrentPoll {
   void AddLimitedClients();
   void AddSensors(Duration interval);
   std::vector<Request*> DueAt(Instant now);
+  std::vector<Request*> NeededByScrape();
   absl::StatusOr<Json> Get(const std::string& path, const Deadline& end, std::size_t max_bytes);
   absl::Status AskListed(const Deadline& end, ApiSnapshot& snapshot);
   absl::Status AskDrift(const Deadline& end, ApiSnapshot& snapshot);

@@ -23,14 +23,18 @@ std::optional<ApiLook> PollRequests::Await(const Deadline& deadline) {
   });
 }
 
+std::shared_ptr<const ApiSnapshot> PollRequests::Latest() {
+  return progress_.With([](const Progress& progress) { return progress.look.snapshot; });
+}
+
 bool PollRequests::Take() {
   eventfd_t requests = 0;
   return eventfd_read(wake_.fd(), &requests) == 0;
 }
 
-void PollRequests::Advance(Instant begin, const ApiSnapshot& so_far) {
+void PollRequests::Advance(Instant begin, const ApiSnapshot& so_far, bool is_complete) {
   const ApiLook look{ApiState::kOk, {}, std::make_shared<const ApiSnapshot>(so_far)};
-  progress_.With([&](Progress& progress) { progress = {progress.requested, begin, look, /*is_finished=*/false}; });
+  progress_.Change([&](Progress& progress) { progress = {progress.requested, begin, look, is_complete}; });
 }
 
 void PollRequests::Finish(Instant begin, const ApiLook& look) {

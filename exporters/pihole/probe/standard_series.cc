@@ -144,7 +144,9 @@ std::shared_ptr<const ApiSnapshot> PiholeProber::Poll(const Deadline& deadline) 
   const Duration wait = std::min(was_down ? kWaitIfDown : kWaitIfUp, deadline.Left() / kShareOfDeadline);
   if (const auto look = requests_->Await(deadline.AtMost(wait)))
     return look->state == ApiState::kOk ? look->snapshot : nullptr;
-  return last_state == ApiState::kOk ? std::make_shared<const ApiSnapshot>(pihole->api.snapshot()) : nullptr;
+  if (last_state != ApiState::kOk) return nullptr;
+  const std::shared_ptr<const ApiSnapshot> latest = requests_->Latest();
+  return latest ? latest : std::make_shared<const ApiSnapshot>(pihole->api.snapshot());
 }
 
 absl::Status PiholeProber::Probe(const Deadline& deadline, ProbePage& out) {

@@ -41,10 +41,10 @@ TEST(PartialApiFailure, TopListsThatHangFailNoPollAndAreNotRepeatedForEachScrape
   FakePihole fake(R"({"faults": {"/api/stats/top_domains": "hang"}})");
   PollsWithTopLists polls(fake);
   const auto requests = [&] { return fake.Count({"requests", "GET /api/stats/top_domains"}); };
+  EXPECT_EQ(polls.Poll().state, ApiState::kOk);
   for (int i = 0; i < 5; ++i) {
-    const ApiLook look = polls.Poll();
+    const ApiLook look = polls.poll->Poll(Deadline::In(60s), {.is_alone = true}).look;
     EXPECT_EQ(look.state, ApiState::kOk) << look.error;
-    polls.poll->MakeTopListsDue();
   }
   EXPECT_EQ(requests(), 2);
   EXPECT_TRUE(polls.Poll().snapshot->top_blocked_clients.value);
