@@ -289,7 +289,8 @@ long long DeniedCommands(const Info& info) { return ErrorCount(info, "NOAUTH") +
 RejectedCalls ReadRejectedCalls(std::string_view commandstats) {
   constexpr std::string_view kPrefix = "cmdstat_";
   constexpr std::string_view kHousekeeping[] = {"ping", "info", "role", "client", "command", "config", "acl",
-                                                "cluster", "slowlog", "latency", "memory", "replconf", "psync", "sync"};
+                                                "cluster", "slowlog", "latency", "memory", "replconf", "psync", "sync",
+                                                "type"};  // A denied match of a watched pattern fails at TYPE.
   constexpr std::string_view kWrites[] = {"set", "setex", "psetex", "setnx", "mset", "incr", "incrby", "del", "unlink",
                                           "expire", "pexpire", "hset", "hmset", "hincrby", "lpush", "rpush", "sadd",
                                           "zadd", "xadd"};

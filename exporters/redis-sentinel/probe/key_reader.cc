@@ -69,8 +69,7 @@ void KeyReader::Scan(const Deadline& deadline) {
   const Deadline last_step = Deadline::In(std::min<Duration>(kLongestScan, deadline.Left() / 3));
   std::deque<Entry*> waiting;
   for (Entry& entry : entries_) {
-    // New matches might be denied, too, and the polls would take recurring denials for failing clients.
-    if (!entry.scan || !entry.is_scan_due || entry.source.denials) continue;
+    if (!entry.scan || !entry.is_scan_due) continue;
     entry.is_scan_late = entry.is_scan_late && entry.scan->is_in_pass();
     waiting.push_back(&entry);
   }

@@ -74,13 +74,12 @@ bool WantsSize(const SelectedKey& key) { return key.source->key.series != Watche
 bool WantsMemory(const SelectedKey& key) { return WantsSize(key) && !key.type.empty() && key.type != "none"; }
 bool WantsStream(const SelectedKey& key) { return key.type == "stream" && key.source->key.series != WatchedKey::kSize; }
 
-// A denied key is not requested again for a while. Nor is the rest of a pattern of which a whole batch was denied.
+// A denied key is not requested again for a while. It says nothing about the other keys of its pattern.
 bool IsPaused(const KeyRequest& request) {
   const auto& denials = request.key->source->denials;
   if (!denials) return false;
   const auto keys = denials->keys_by_command.find(request.command);
-  return keys != denials->keys_by_command.end() &&
-         (keys->second.size() >= kKeysPerBatch || keys->second.contains(request.key->name));
+  return keys != denials->keys_by_command.end() && keys->second.contains(request.key->name);
 }
 
 // The work of one scrape. Every request goes through Send(), and every series through Add(). Both note what is missing.

@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "exporters/redis-sentinel/answer_text.h"
+#include "exporters/redis-sentinel/info.h"
 #include "exporters/redis-sentinel/probe/standard_series.h"
 #include "tests/exporters/redis-sentinel/responding_redis.h"
 #include "tests/support/files.h"
@@ -108,7 +109,7 @@ TEST_F(RedisKeys, RejectedKeysCostOnlyTheirSeriesAndAreTriedAgainLater) {
     EXPECT_EQ(page.All("redis_key_size").size(), 2u);
     EXPECT_EQ(page.Get("redis_key_size", {{"key", "queue:empty"}}), 0);
     EXPECT_EQ(page.Get("redis_key_pattern_complete"), 0);
-    EXPECT_EQ(Count("errorstat_NOPERM", "count"), "251");  // The name, and one batch of the pattern.
+    EXPECT_EQ(Count("errorstat_NOPERM", "count"), "1001");  // One for each denied key.
     EXPECT_EQ(Count("errorstat_ERR", "count"), "1");
   }
   Run({"ACL", "SETUSER", "exporter", "allkeys"});
@@ -146,9 +147,22 @@ TEST_F(RedisKeys, ADeniedMatchCostsOnlyItsOwnSeriesAndOneError) {
     const Page page = ReadAt(reader, time);
     EXPECT_EQ(page.Get("redis_key_size"), 2);
     EXPECT_EQ(page.Get(kComplete), 0);
-    Run({"RPUSH", "queue:" + std::to_string(time.count()), "a"});
   }
   EXPECT_EQ(Count("errorstat_NOPERM", "count"), "1");
+}
+
+TEST_F(RedisKeys, DeniedMatchesHideNeitherALaterNorANewOne) {
+  Run({"DEBUG", "POPULATE", "300", "queue:admin"});
+  Run({"ACL", "SETUSER", "exporter", "resetkeys", "~queue:m*"});
+  KeyReader reader = Watching({{0, "queue:*", true}});
+  EXPECT_EQ(ReadAt(reader, 0s).Get("redis_key_size"), 2);
+  Run({"RPUSH", "queue:more", "a"});
+  Run({"RPUSH", "queue:denied", "a"});
+  for (const Duration time : {60s, 75s, 120s}) {
+    EXPECT_EQ(ReadAt(reader, time).Get("redis_key_size", {{"key", "queue:more"}}), 1);
+    EXPECT_EQ(Count("errorstat_NOPERM", "count"), "301");
+  }
+  EXPECT_EQ(ReadRejectedCalls(Run({"INFO", "commandstats"})).housekeeping, 301) << "they are not failing clients";
 }
 
 TEST_F(RedisKeys, ADeniedSelectCostsOnlyTheOtherDatabases) {
