@@ -141,7 +141,7 @@ absl::Status CurrentPoll::AskListed(const Deadline& end, ApiSnapshot& snapshot) 
     auto entry = answer.ok() ? ReadListed(answer->view(), name) : answer.status();
     if (!entry.ok()) last = entry.status();
     listed_.Found(name, entry.ok() ? *entry : std::nullopt);
-    if (enough.Over()) break;
+    if (enough.Over() || scrape_waits_()) break;
   }
   snapshot.listed = {listed_.answer(), Clock::now(), slow_};
   return last;
@@ -251,7 +251,13 @@ absl::Status CurrentPoll::Poll(Instant now, const PollDeadlines& deadlines,
   // The scrapes share a time of their own, so that they take none from what is due.
   Duration time_for_scrapes = deadlines.begin.Left();
   Deadline last_begin = deadlines.begin;
+  bool has_taken_scrape = false;
+  scrape_waits_ = [&] {
+    if (!has_taken_scrape && time_for_scrapes > Duration::zero()) has_taken_scrape = scrape.take();
+    return has_taken_scrape;
+  };
   const auto serve_scrape = [&] {
+    has_taken_scrape = false;
     const Duration time_for_due = last_begin.Left();
     const Deadline enough = deadlines.end.AtMost(time_for_scrapes);
     for (Request* request : NeededByScrape()) {
@@ -265,8 +271,8 @@ absl::Status CurrentPoll::Poll(Instant now, const PollDeadlines& deadlines,
     last_begin = deadlines.end.AtMost(time_for_due);
   };
   if (scrape.is_alone) serve_scrape();
-  while (!ended_ && !due.empty() && !(begun && last_begin.Over())) {
-    if (time_for_scrapes > Duration::zero() && scrape.take()) {
+  while (!ended_ && (has_taken_scrape || (!due.empty() && !(begun && last_begin.Over())))) {
+    if (scrape_waits_()) {
       serve_scrape();
     } else if (due.front()->needed && !due.front()->needed(snapshot)) {
       due.erase(due.begin());
@@ -274,6 +280,7 @@ absl::Status CurrentPoll::Poll(Instant now, const PollDeadlines& deadlines,
       ask(due.front());
     }
   }
+  scrape_waits_ = nullptr;
   if (ended_ || !good_) return last;
   client_.set_state(ApiState::kOk);
   return absl::OkStatus();

@@ -112,6 +112,7 @@ class CurrentPoll {
   std::optional<Json> sensors_;  // until the system is asked
   ItemTexts texts_;
   // Of the poll under way.
+  std::function<bool()> scrape_waits_;
   bool good_ = false;     // something was answered well
   bool asks_top_list_ = false;
   bool silence_ = false;  // the last request got no answer

@@ -65,4 +65,22 @@ TEST(ScrapePoll, ALongPollServesEachScrape) {
   EXPECT_EQ(fake.Count({"requests", "GET /api/config"}), 2);
 }
 
+TEST(ScrapePoll, AScrapeEndsTheSearchForListedNames) {
+  FakePihole fake;
+  Polls polls(fake, "");
+  polls.pihole.api.timeout = 30s;
+  polls.Open(SessionMeans());
+  const auto sent = [&] { return fake.Count({"requests_total"}); };
+  std::optional<long long> before_search, when_served;
+  PollScrape scrape;
+  scrape.take = [&] {
+    // The search follows this request.
+    if (!before_search && fake.Count({"requests", "GET /api/info/system"}) > 0) before_search = sent();
+    return before_search && sent() > *before_search && !when_served;
+  };
+  scrape.report = [&](const ApiSnapshot&, bool) { when_served = when_served.value_or(sent()); };
+  EXPECT_TRUE(polls.poll->Poll(Deadline::In(60s), scrape).status.ok());
+  EXPECT_EQ(when_served, before_search.value() + 2) << "one name, and the summary";
+}
+
 }  // namespace scrape_poll_test
