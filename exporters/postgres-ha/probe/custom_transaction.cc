@@ -47,7 +47,7 @@ std::vector<const ServerParameters::value_type*> PassedOn(const ServerParameters
   std::vector<const ServerParameters::value_type*> passed;
   for (const auto& parameter : parameters)
     if (std::ranges::count(kReservedParameters, parameter.first) == 0) passed.push_back(&parameter);
-  std::ranges::stable_partition(passed, [](auto* parameter) { return parameter->first != "role"; });
+  std::stable_partition(passed.begin(), passed.end(), [](auto* parameter) { return parameter->first != "role"; });
   return passed;
 }
 
