@@ -203,7 +203,7 @@ std::vector<UsualSetting> RedisExporterSettings() {
        "the names of the series always begin with redis_; rename them with the job's metric_relabel_configs"},
       {kIgnored, "REDIS_EXPORTER_APPEND_INSTANCE_ROLE_LABEL", "append-instance-role-label",
        "the series lack the label instance_role; redis_instance_info has the role", kSwitch},
-      {kIgnored, "REDIS_ALIAS", "redis.alias", "the series lack the label alias; set it in the scrape job"},
+      {kIgnored, "REDIS_ALIAS", "redis.alias", "its versions from 1.0 on ignore it, too"},
       {kIgnored, "REDIS_FILE", "redis.file", kForSeveralServers},
       {kIgnored, "REDIS_EXPORTER_COUNT_KEYS", "count-keys",
        "redis_keys_count will be missing; for a few keys, use --check-keys and count(redis_key_size)"},
