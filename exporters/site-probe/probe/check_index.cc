@@ -46,7 +46,7 @@ StatedKinds KindsStatedBy(const std::string& module) {
 // other target fits several kinds of check, so the name must state this kind and no other, which dns_tcp does not.
 bool FitsCheck(const StatedKinds& stated, bool has_scheme, std::string_view kind, bool uses_tls) {
   if (stated.unsupported) return false;
-  if (has_scheme) return stated.kinds.empty() || stated.kinds == std::set{kind};
+  if (has_scheme) return stated.kinds.empty() || stated.kinds.contains(kind);
   if (stated.kinds.empty()) return stated.tls && uses_tls;
   // A URL may redirect to HTTPS, and names such as http_skip_tls are common.
   const bool lacks_tls = stated.tls && !uses_tls && kind != "url";
