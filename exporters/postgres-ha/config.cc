@@ -267,7 +267,10 @@ std::map<std::string, ServerParameters> ReadQuerySessions(Fields& probe) {
   for (Fields& session : probe.Maps("query_sessions")) {
     ServerParameters& parameters = by_database[session.Required("database")];
     Fields given = session.Map("parameters");
-    for (const std::string& name : given.Keys()) parameters[AsciiLower(name)] = given.Confidential(name);
+    for (const std::string& name : given.Keys()) {
+      parameters[AsciiLower(name)] = given.Confidential(name);
+      if (!IsParameterName(name)) given.Error(name, "not the name of a parameter (like search_path)");
+    }
   }
   return by_database;
 }
