@@ -128,6 +128,7 @@ if(NOT PACKAGE_VERSION)
 endif()
 
 file(GLOB_RECURSE common_sources CONFIGURE_DEPENDS common/*.cc)
+list(FILTER common_sources EXCLUDE REGEX "/common/postgres/[^/]*$")
 foreach(source ${common_sources})
   cmake_path(GET source PARENT_PATH folder)
   cmake_path(GET folder FILENAME group)
@@ -177,6 +178,12 @@ set_source_files_properties(common/app/self.cc exporters/sentinelctl/main.cc PRO
 target_link_libraries(common PUBLIC flags absl::status absl::statusor absl::str_format absl::strings absl::time
   PRIVATE Threads::Threads CURL::libcurl OpenSSL::SSL OpenSSL::Crypto ZLIB::ZLIB yaml-cpp
   prometheus-cpp::core ${CMARK_EXTENSIONS} ${CMARK} ${CRYPT} resolv)
+# This folder is a library of its own, so that the other exporters need libpq neither to build nor to run.
+if(TARGET PostgreSQL::PostgreSQL)
+  add_library(common-postgres STATIC common/postgres/session.cc)
+  target_link_libraries(common-postgres PUBLIC common PRIVATE PostgreSQL::PostgreSQL)
+  precompiled(common-postgres product_headers)
+endif()
 
 # program(NAME PROGRAM LIBRARY DEPENDENCY...): all of exporters/NAME as the target LIBRARY, with main.cc as PROGRAM.
 # The tests find each library by the name of its folder, as library::NAME.
@@ -205,7 +212,7 @@ endfunction()
 function(exporter name)
   program(${name} ${name}-exporter ${name} ${ARGN})
 endfunction()
-exporter(postgres-ha PostgreSQL::PostgreSQL)
+exporter(postgres-ha common-postgres PostgreSQL::PostgreSQL)
 exporter(redis-sentinel PkgConfig::HIREDIS)
 exporter(pihole)
 exporter(backup-status OpenSSL::Crypto ZLIB::ZLIB BZip2::BZip2 PkgConfig::ZSTD PkgConfig::LZMA

@@ -76,7 +76,8 @@ TEST(Rules, CommonKnowsNoExporterAndExportersNotEachOther) {
   });
 }
 
-constexpr std::string_view kNetwork[] = {"common/net/", "common/http/", "common/app/", "common/pages/", "common/scrape/"};
+constexpr std::string_view kNetwork[] = {"common/net/", "common/http/", "common/app/", "common/pages/", "common/scrape/",
+                                         "common/postgres/"};
 
 // The rooms of common/. Its top, text/, system/ and endpoint/ are the ground, which all rooms may include.
 TEST(Rules, RoomsIncludeOnlyWhatTheyMay) {
@@ -89,6 +90,7 @@ TEST(Rules, RoomsIncludeOnlyWhatTheyMay) {
       {"forecast", {"verdict"}},
       {"http", {"net"}},
       {"dns", {"net"}},
+      {"postgres", {"net"}},
       {"scrape", {"forecast", "verdict", "net"}},
       {"pages", {"scrape", "forecast", "verdict", "http", "net"}},
       {"app", {"pages", "scrape", "forecast", "verdict", "config", "http", "net"}}};
@@ -213,7 +215,7 @@ TEST(Rules, LibrariesAreIncludedInOnePlace) {
       {"zlib.h", {"common/gzip.", "exporters/backup-status/eyes/gzip_decoder.", "exporters/backup-status/eyes/zip."}},
       {"openssl/", {"common/net/ca_store.", "common/net/certificate.", "common/net/tls.", "common/net/tls_server.",
                     "common/sha256.", "exporters/backup-status/eyes/digest."}},
-      {"libpq", {"exporters/postgres-ha/data_source.", "exporters/postgres-ha/eyes/connection.",
+      {"libpq", {"common/postgres/", "exporters/postgres-ha/data_source.", "exporters/postgres-ha/eyes/connection.",
                  "exporters/sentinelctl/restore/session."}},
       {"archive", {"exporters/sentinelctl/restore/unpack.", "exporters/sentinelctl/restore/base_backup."}},
       {"seccomp.h", {"exporters/sentinelctl/restore/kernel_limits."}},

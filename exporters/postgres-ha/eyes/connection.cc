@@ -13,6 +13,7 @@
 #include "common/net/server_certificates.h"
 #include "common/net/stream.h"
 #include "common/net/tls.h"
+#include "common/postgres/session.h"
 #include "common/system/file.h"
 #include "common/system/network_fault.h"
 #include "common/text/known_secrets.h"
@@ -27,7 +28,6 @@ constexpr Duration kBackOffWithoutDatabase = 10s;  // A restore creates it soon,
 constexpr Duration kLongestPooledSession = 10s;
 constexpr Duration kBackOffFromFallback = 1h;
 constexpr Duration kFirstWaitForAbandoned = 1min;
-constexpr std::size_t kMaxServerMessageBytes = 2000;
 constexpr int kHighestPid = 1 << 22;       // on Linux
 
 // How long to leave a server alone that answered a login so.
@@ -79,11 +79,6 @@ std::optional<long long> LocalPortOf(int fd) {
   return ntohs(self.sin6_port);
 }
 
-struct FreeResult {
-  void operator()(PGresult* r) const { PQclear(r); }
-};
-using Reply = std::unique_ptr<PGresult, FreeResult>;
-
 Row ToRow(const PGresult* r, int i) {
   Row row(static_cast<std::size_t>(PQnfields(r)));
   for (int j = 0; j < PQnfields(r); ++j)
@@ -105,63 +100,23 @@ Rows ToRows(const PGresult* r, bool with_columns) {
   return out;
 }
 
-std::string StateOf(const PGresult* r) {
-  const char* code = PQresultErrorField(r, PG_DIAG_SQLSTATE);
-  return code ? code : "";
-}
-
-// A data exception quotes the value that has caused it, which may come from any row. Translations use guillemets.
-std::string WithoutQuotedValue(std::string message) {
-  std::size_t begin = message.npos, end = 0;
-  for (const std::string_view quote : {"\"", "«", "»", "“", "”"}) {
-    const std::size_t first = message.find(quote);
-    if (first == message.npos) continue;
-    begin = std::min(begin, first);
-    end = std::max(end, message.rfind(quote) + quote.size());
-  }
-  return begin < end ? message.replace(begin, end - begin, "\"***\"") : message;
-}
-
 absl::Status StatementError(const Statement& statement, const PGresult* r) {
-  const char* text = PQresultErrorField(r, PG_DIAG_MESSAGE_PRIMARY);
-  std::string words = text ? text : "failed";
-  if (StateOf(r).starts_with("22")) words = WithoutQuotedValue(std::move(words));
-  std::string message = std::string(statement.name) + ": " + ServerMessage(words, kMaxServerMessageBytes);
-  Answer answer = StatementFailure(StateOf(r));
-  return WithSqlState(answer == Answer::kBroken ? absl::InvalidArgumentError(message) : ToStatus(answer, message), StateOf(r));
+  std::string message = std::string(statement.name) + ": " + ResultMessage(r);
+  Answer answer = StatementFailure(ResultState(r));
+  return WithSqlState(answer == Answer::kBroken ? absl::InvalidArgumentError(message) : ToStatus(answer, message), ResultState(r));
 }
 
 }  // namespace
 
-struct Connection::Libpq {
-  PGconn* conn = nullptr;
+struct Connection::Libpq : PostgresSession {
+  using PostgresSession::PostgresSession;
   bool ready = false;               // logged in and in pipeline mode
-  PostgresPollingStatusType poll = PGRES_POLLING_WRITING;
   int syncs_due = 0;                // groups of an earlier call that are not answered yet
   bool owned = false, proxied = false;
   bool is_set_up = false;
   bool has_response = false;        // to the login
   Instant begun_at = Clock::now(), ready_at;
   std::set<std::string> prepared;   // also those whose response is still due
-  bool goodbye = false, fatal = false, crash = false;
-  std::string last_words;           // of the server, in a message nobody asked for
-
-  ~Libpq() { PQfinish(conn); }
-  // Takes note when a message, asked for or not, is the server's last on this connection.
-  void NoteFatal(const PGresult* r) {
-    auto field = [&](int code) {
-      const char* text = PQresultErrorField(r, code);
-      return std::string(text ? text : "");
-    };
-    if (field(PG_DIAG_SQLSTATE) == "57P02") crash = true;  // crash_shutdown, which comes as a warning
-    std::string severity = field(PG_DIAG_SEVERITY_NONLOCALIZED);
-    if (severity != "FATAL" && severity != "PANIC") return;
-    fatal = true;
-    last_words = ServerMessage(field(PG_DIAG_MESSAGE_PRIMARY), kMaxServerMessageBytes);
-    // A backend whose postmaster died says 57P01 too, from be-secure.c: that is no goodbye.
-    goodbye = field(PG_DIAG_SQLSTATE) == "57P01" && field(PG_DIAG_SOURCE_FILE) != "be-secure.c";
-  }
-  static void Notice(void* self, const PGresult* r) { static_cast<Libpq*>(self)->NoteFatal(r); }
 };
 
 Connection::Connection(ConnectionOptions options, Duration give_up_pending)
@@ -178,7 +133,7 @@ void Connection::Close() {
 
 // A backend responds to the request for encryption before it can wait for any lock.
 bool Connection::HasReachedNoBackend() const {
-  return !pq_ || (!pq_->has_response && PQstatus(pq_->conn) != CONNECTION_AWAITING_RESPONSE);
+  return !pq_ || (!pq_->has_response && PQstatus(pq_->conn()) != CONNECTION_AWAITING_RESPONSE);
 }
 
 // A login without any response has reached no process, unless other sessions show that.
@@ -210,7 +165,7 @@ std::optional<std::string> Connection::fallback_refusal() const {
 }
 
 std::optional<std::string> Connection::barred() const {
-  return barred_ ? std::optional(OneLine(ServerMessage(*barred_, kMaxServerMessageBytes))) : std::nullopt;
+  return barred_ ? std::optional(OneLine(ServerMessage(*barred_, kMaxPostgresMessageBytes))) : std::nullopt;
 }
 
 void Connection::UseFallback(bool is_wanted) {
@@ -244,11 +199,11 @@ bool Connection::is_proxied() const { return pq_ && pq_->proxied; }
 void Connection::CloseAtServer() {
   constexpr Duration kLongestWaitForPooler = 250ms;
   if (!open() || !shares_session()) return Close();
-  PQsendFlushRequest(pq_->conn);
+  PQsendFlushRequest(pq_->conn());
   // The pooler may have to open a session for the request, and keeps that one if its client has gone by then.
   // So the TCP and TLS connections stay open until the pooler hangs up.
   const Descriptor socket(fcntl(fd(), F_DUPFD_CLOEXEC, 0));
-  OmitCloseNotify(static_cast<ssl_st*>(PQsslStruct(pq_->conn, "OpenSSL")));
+  OmitCloseNotify(static_cast<ssl_st*>(PQsslStruct(pq_->conn(), "OpenSSL")));
   Close();
   Deadline::In(kLongestWaitForPooler).Wait(socket.fd(), POLLIN);
 }
@@ -282,7 +237,7 @@ void Connection::DialNext() {
   Close();
 }
 
-int Connection::fd() const { return pq_ ? PQsocket(pq_->conn) : -1; }
+int Connection::fd() const { return pq_ ? PQsocket(pq_->conn()) : -1; }
 bool Connection::open() const { return pq_ && pq_->ready; }
 bool Connection::owns_session() const { return pq_ && pq_->owned; }
 bool Connection::is_set_up() const { return pq_ && pq_->is_set_up; }
@@ -291,15 +246,6 @@ void Connection::NoteSetUp() { pq_->is_set_up = true; }
 std::string Connection::Where() const {
   if (options_.host.empty()) return "postgres";
   return options_.port ? ToText({options_.host, options_.port}) : options_.host;
-}
-
-int Connection::Wait(short events, const Deadline& deadline) const {
-  // libpq may read only half of a TLS record, if a proxy sends larger ones than PostgreSQL does.
-  if ((events & POLLIN) && HasPendingBytes(static_cast<const ssl_st*>(PQsslStruct(pq_->conn, "OpenSSL")))) return POLLIN;
-  while (true) {
-    const int ready = (wanted_ ? deadline.AtMost(100ms) : deadline).Wait(fd(), events);
-    if (ready != 0 || deadline.Over() || !wanted_()) return ready;
-  }
 }
 
 absl::Status Connection::Fail(absl::Status status) {
@@ -318,10 +264,11 @@ absl::Status Connection::Silent(const std::string& what) {
 void Connection::NoteResponse() { responded_late_ |= std::exchange(pending_since_, Instant::max()) != Instant::max(); }
 
 absl::Status Connection::Lost(const std::string& what) {
-  answer_ = pq_ && pq_->goodbye ? Answer::kStarting : Answer::kUnreachable;
-  goodbye_ = goodbye_ || (pq_ && pq_->goodbye);
-  crashed_ = crashed_ || (pq_ && pq_->crash);
-  std::string words = pq_ && !pq_->last_words.empty() ? pq_->last_words : what;
+  const PostgresSession::Ending ending = pq_ ? pq_->ending() : PostgresSession::Ending();
+  answer_ = ending.is_shutdown ? Answer::kStarting : Answer::kUnreachable;
+  goodbye_ = goodbye_ || ending.is_shutdown;
+  crashed_ = crashed_ || ending.is_crash;
+  std::string words = ending.message.empty() ? what : ending.message;
   return Fail(absl::UnavailableError(Where() + ": " + words));
 }
 
@@ -371,31 +318,19 @@ absl::Status Connection::Start(const std::string& password, const Deadline& dead
     addresses_ = addresses->size();
     address = addresses->at(address_ % addresses_);
   }
-  auto parameters = ConnectionParameters(o, password, address, takes_options_);
-  std::vector<const char*> keys, values;
-  for (auto& [key, value] : parameters) {
-    keys.push_back(key.c_str());
-    values.push_back(value.c_str());
-  }
-  keys.push_back(nullptr);
-  values.push_back(nullptr);
-  pq_ = std::make_unique<Libpq>();
-  pq_->conn = PQconnectStartParams(keys.data(), values.data(), 0);
-  if (!pq_->conn) {
+  pq_ = std::make_unique<Libpq>(ConnectionParameters(o, password, address, takes_options_));
+  if (!pq_->conn()) {
     answer_ = Answer::kLocalError;
     return Fail(absl::ResourceExhaustedError("out of memory"));
   }
-  if (const char* used = PQpass(pq_->conn)) NoteSecret(used);  // It may come from PGPASSWORD or a password file.
-  PQsetErrorVerbosity(pq_->conn, PQERRORS_VERBOSE);
-  PQsetNoticeReceiver(pq_->conn, Libpq::Notice, pq_.get());
-  if (PQstatus(pq_->conn) == CONNECTION_BAD) pq_->poll = PGRES_POLLING_FAILED;
+  PQsetErrorVerbosity(pq_->conn(), PQERRORS_VERBOSE);
   return absl::OkStatus();
 }
 
 // A login that failed. The server is left alone for as long as asking again could only harm it.
 absl::Status Connection::Refused(const std::string& message, const Deadline& deadline) {
   answer_ = refused_as_ = ConnectFailure(message, database(), options_.is_application_database);
-  refusal_ = ToStatus(answer_, OneLine(ServerMessage(message, kMaxServerMessageBytes)));
+  refusal_ = ToStatus(answer_, OneLine(ServerMessage(message, kMaxPostgresMessageBytes)));
   Duration pause = PauseAfter(answer_);
   if (IsCertificateOfOtherHost(message)) pause = kBackOffFull;  // a port may soon lead to another server
   if (LacksDatabase(message)) pause = kBackOffWithoutDatabase;
@@ -425,11 +360,10 @@ absl::Status Connection::Refused(const std::string& message, const Deadline& dea
 }
 
 absl::Status Connection::Proceed(const Deadline& deadline) {
-  PGconn* conn = pq_->conn;
-  while (pq_->poll != PGRES_POLLING_OK && pq_->poll != PGRES_POLLING_FAILED) {
-    short events = pq_->poll == PGRES_POLLING_READING ? POLLIN : POLLOUT;
+  PGconn* conn = pq_->conn();
+  while (const short events = pq_->login_events()) {
     const bool is_connecting = PQstatus(conn) == CONNECTION_STARTED;
-    if (Wait(events, patience_.ForConnectionStep(deadline)) == 0) {
+    if (pq_->Wait(events, patience_.ForConnectionStep(deadline), wanted_) == 0) {
       // Without even a TCP handshake nothing is pending at the server: start anew next time, unless the caller has
       // cut the wait short.
       bool nobody = is_connecting && !(options_.timeout && deadline.Over());
@@ -441,9 +375,9 @@ absl::Status Connection::Proceed(const Deadline& deadline) {
     }
     if (is_connecting) patience_.NoteConnection(fd());
     pq_->has_response |= events == POLLIN;
-    pq_->poll = PQconnectPoll(conn);
+    pq_->ContinueLogin();
   }
-  if (pq_->poll == PGRES_POLLING_FAILED) {
+  if (PQstatus(conn) != CONNECTION_OK) {
     std::string message = PQerrorMessage(conn);
     const Answer answer = ConnectFailure(message, database());
     const bool may_serve_others = BarsFromDatabase(message) || (answer == Answer::kLimited && RefusesDatabase(message));
@@ -451,7 +385,7 @@ absl::Status Connection::Proceed(const Deadline& deadline) {
       takes_options_ = false;
     } else if (stands_in_ && (answer == Answer::kDenied || answer == Answer::kFailing || RefusesDatabase(message))) {
       stands_in_ = false;
-      fallback_error_ = ServerWords(OneLine(ServerMessage(message, kMaxServerMessageBytes)));
+      fallback_error_ = ServerWords(OneLine(ServerMessage(message, kMaxPostgresMessageBytes)));
     } else if (options_.may_fall_back && !was_admitted_ && !barred_ && BarsFromDatabase(message)) {
       barred_ = message;
     } else if (has_moved_ && !uses_fallback() && !fallback_error_ && may_serve_others) {
@@ -487,15 +421,15 @@ absl::Status Connection::Proceed(const Deadline& deadline) {
 
 absl::Status Connection::Listen() {
   if (!open()) return absl::UnavailableError(Where() + ": not connected");
-  bool alive = PQconsumeInput(pq_->conn) == 1;
-  PQisBusy(pq_->conn);  // parses what came, so that Notice sees it
-  if (alive && !pq_->fatal && PQstatus(pq_->conn) == CONNECTION_OK) return absl::OkStatus();
+  bool alive = PQconsumeInput(pq_->conn()) == 1;
+  PQisBusy(pq_->conn());  // parses what came, so that the session notes its ending
+  if (alive && !pq_->IsOver()) return absl::OkStatus();
   return Lost("connection closed by the server");
 }
 
 std::vector<std::string> Connection::TakeNotifications() {
   std::vector<std::string> told;
-  while (PGnotify* one = open() ? PQnotifies(pq_->conn) : nullptr) {
+  while (PGnotify* one = open() ? PQnotifies(pq_->conn()) : nullptr) {
     told.emplace_back(one->extra);
     PQfreemem(one);
   }
@@ -503,30 +437,24 @@ std::vector<std::string> Connection::TakeNotifications() {
 }
 
 absl::Status Connection::Flush(const Deadline& deadline) {
-  while (int left = PQflush(pq_->conn)) {
-    if (left < 0) return Lost("connection lost while sending the query");
-    int events = Wait(POLLIN | POLLOUT, deadline);
-    if (events == 0) return Silent("the server does not read the query");
-    if (events & POLLIN)
-      if (PQconsumeInput(pq_->conn) != 1) return Lost("connection lost while sending the query");
-  }
-  return absl::OkStatus();
+  const absl::Status sent = pq_->Flush(deadline, wanted_);
+  if (sent.ok()) return sent;
+  return absl::IsDeadlineExceeded(sent) ? Silent(std::string(sent.message())) : Lost(std::string(sent.message()));
 }
 
 absl::Status Connection::Drain(const Deadline& deadline) {
   while (pq_->syncs_due > 0) {
     auto ready = AwaitResult(deadline);
     if (!ready.ok()) return ready;
-    Reply r(PQgetResult(pq_->conn));
+    const PostgresResult r = pq_->TakeResult();
     if (r && PQresultStatus(r.get()) == PGRES_PIPELINE_SYNC) --pq_->syncs_due;
-    if (r) pq_->NoteFatal(r.get());
-    if (PQstatus(pq_->conn) != CONNECTION_OK || pq_->fatal) return Lost("connection lost");
+    if (pq_->IsOver()) return Lost("connection lost");
   }
   return absl::OkStatus();
 }
 
 absl::Status Connection::Ask(const StatementGroups& groups) {
-  PGconn* conn = pq_->conn;
+  PGconn* conn = pq_->conn();
   for (auto& group : groups) {
     for (auto& [name, text, prepare] : group) {
       if (!pq_->owned || !prepare) {
@@ -547,11 +475,9 @@ absl::Status Connection::Ask(const StatementGroups& groups) {
 
 // Waits until the next result can be read without blocking.
 absl::Status Connection::AwaitResult(const Deadline& deadline) {
-  while (PQisBusy(pq_->conn)) {
-    if (Wait(POLLIN, deadline) == 0) return Silent("no response");
-    if (PQconsumeInput(pq_->conn) != 1) return Lost("connection lost while waiting");
-  }
-  return absl::OkStatus();
+  const absl::Status ready = pq_->AwaitResult(deadline, wanted_);
+  if (ready.ok()) return ready;
+  return absl::IsDeadlineExceeded(ready) ? Silent(std::string(ready.message())) : Lost(std::string(ready.message()));
 }
 
 // The results of one command, up to the null that ends them.
@@ -561,12 +487,11 @@ absl::StatusOr<absl::StatusOr<Rows>> Connection::Receive(const Statement& statem
   while (true) {
     auto ready = AwaitResult(deadline);
     if (!ready.ok()) return ready;
-    Reply r(PQgetResult(pq_->conn));
-    if (r) pq_->NoteFatal(r.get());
-    if (PQstatus(pq_->conn) != CONNECTION_OK || pq_->fatal) return Lost("connection lost");
+    const PostgresResult r = pq_->TakeResult();
+    if (pq_->IsOver()) return Lost("connection lost");
     if (!r) return answer;
     switch (PQresultStatus(r.get())) {
-      case PGRES_TUPLES_OK: answer = ToRows(r.get(), PQpipelineStatus(pq_->conn) == PQ_PIPELINE_OFF); break;
+      case PGRES_TUPLES_OK: answer = ToRows(r.get(), PQpipelineStatus(pq_->conn()) == PQ_PIPELINE_OFF); break;
       case PGRES_COMMAND_OK: answer = Rows{}; break;
       case PGRES_PIPELINE_ABORTED:
         answer = absl::AbortedError(std::string(statement.name) + ": skipped after an error");
@@ -574,7 +499,7 @@ absl::StatusOr<absl::StatusOr<Rows>> Connection::Receive(const Statement& statem
       default:
         answer = StatementError(statement, r.get());
         // Preparing it has failed, in a response that came too late to be read.
-        if (StateOf(r.get()) == "26000") pq_->prepared.erase(statement.name);
+        if (ResultState(r.get()) == "26000") pq_->prepared.erase(statement.name);
     }
   }
 }
@@ -582,7 +507,7 @@ absl::StatusOr<absl::StatusOr<Rows>> Connection::Receive(const Statement& statem
 absl::Status Connection::ReceiveSync(const Deadline& deadline) {
   auto ready = AwaitResult(deadline);
   if (!ready.ok()) return ready;
-  Reply r(PQgetResult(pq_->conn));
+  const PostgresResult r(PQgetResult(pq_->conn()));
   if (!r || PQresultStatus(r.get()) != PGRES_PIPELINE_SYNC) return Lost("responses arrived out of order");
   --pq_->syncs_due;
   return absl::OkStatus();
@@ -594,7 +519,7 @@ absl::StatusOr<Responses> Connection::Run(const StatementGroups& groups, const D
 
   // A process ID that a pooler has invented may look like a real one, so the server compares it with its own.
   const std::string text =
-      ClaimStatement(PQbackendPID(pq_->conn), stands_in_ ? std::optional(options_.database) : std::nullopt);
+      ClaimStatement(PQbackendPID(pq_->conn()), stands_in_ ? std::optional(options_.database) : std::nullopt);
   StatementGroups all = {{kReadCommitted, {"claim", text.c_str()}}};
   all.insert(all.end(), groups.begin(), groups.end());
   auto results = Exchange(all, deadline);
@@ -648,13 +573,13 @@ absl::StatusOr<Responses> Connection::Query(const StatementGroups& groups, const
 
 absl::StatusOr<Rows> Connection::RunSimple(const Statement& statement, const Deadline& deadline) {
   if (auto opened = Open(deadline); !opened.ok()) return opened;
-  if (!PQexitPipelineMode(pq_->conn) || !PQsendQuery(pq_->conn, statement.text)) return Lost("cannot send the query");
+  if (!PQexitPipelineMode(pq_->conn()) || !PQsendQuery(pq_->conn(), statement.text)) return Lost("cannot send the query");
   const Deadline due = patience_.ForQuery(deadline);
   const absl::Status sent = Flush(due);
   auto answer = sent.ok() ? Receive(statement, due) : sent;
   if (!answer.ok()) return Fail(patience_.NoteResult(answer.status(), deadline));
   if (!answer->ok()) return Fail(answer->status());
-  if (!PQenterPipelineMode(pq_->conn)) return Lost("cannot enter pipeline mode");
+  if (!PQenterPipelineMode(pq_->conn())) return Lost("cannot enter pipeline mode");
   return *std::move(answer);
 }
 
@@ -662,15 +587,14 @@ absl::StatusOr<Rows> Connection::RunSimple(const Statement& statement, const Dea
 absl::StatusOr<absl::StatusOr<Rows>> Connection::ReceiveBounded(int skipped_results, std::size_t max_rows,
                                                                 const Deadline& deadline) {
   constexpr std::size_t kMaxResultBytes = 64 << 20;
-  PQsetSingleRowMode(pq_->conn);
+  PQsetSingleRowMode(pq_->conn());
   Rows rows;
   absl::Status error;
   std::size_t bytes = 0;
   while (true) {
     if (auto ready = AwaitResult(deadline); !ready.ok()) return ready;
-    const Reply r(PQgetResult(pq_->conn));
-    if (r) pq_->NoteFatal(r.get());
-    if (PQstatus(pq_->conn) != CONNECTION_OK || pq_->fatal) return Lost("connection lost");
+    const PostgresResult r = pq_->TakeResult();
+    if (pq_->IsOver()) return Lost("connection lost");
     if (!r) break;
     const ExecStatusType status = PQresultStatus(r.get());
     if (status == PGRES_COPY_IN || status == PGRES_COPY_OUT) return absl::InvalidArgumentError("COPY is not a query");
@@ -705,11 +629,11 @@ absl::StatusOr<absl::StatusOr<Rows>> Connection::RunInPipeline(const Statement& 
 absl::StatusOr<absl::StatusOr<Rows>> Connection::RunScript(const Statement& setup, const std::string& text,
                                                            std::size_t max_rows, const Deadline& deadline) {
   const std::string script = setup.text + (";\n" + text);
-  if (!PQexitPipelineMode(pq_->conn) || !PQsendQuery(pq_->conn, script.c_str())) return Lost("cannot send the query");
+  if (!PQexitPipelineMode(pq_->conn()) || !PQsendQuery(pq_->conn(), script.c_str())) return Lost("cannot send the query");
   if (auto sent = Flush(deadline); !sent.ok()) return sent;
   auto answer = ReceiveBounded(1, max_rows, deadline);
   // A script may leave a transaction open.
-  if (answer.ok() && (PQtransactionStatus(pq_->conn) != PQTRANS_IDLE || !PQenterPipelineMode(pq_->conn))) Close();
+  if (answer.ok() && (PQtransactionStatus(pq_->conn()) != PQTRANS_IDLE || !PQenterPipelineMode(pq_->conn()))) Close();
   return answer;
 }
 

@@ -15,7 +15,7 @@
 #include "exporters/postgres-ha/eyes/abandoned_login.h"
 #include "exporters/postgres-ha/login_stall.h"
 
-// One PostgreSQL session that obeys deadlines. The only file pair that knows libpq.
+// One PostgreSQL session that obeys deadlines. It builds on common/postgres/session.h.
 
 // Whoever refused us is left alone for so long: a retry would only fill its log.
 constexpr Duration kBackOffRefused = std::chrono::seconds(30);
@@ -176,7 +176,6 @@ class Connection {
   bool MayGiveUp() const;
   void Abandon();
   bool HasNewBackend(const Deadline& deadline);
-  int Wait(short events, const Deadline& deadline) const;
   absl::Status Fail(absl::Status status);
   absl::Status Start(const std::string& password, const Deadline& deadline);
   absl::Status Refused(const std::string& message, const Deadline& deadline);
