@@ -2,10 +2,13 @@
 
 #include <libpq-fe.h>
 
+#include <optional>
+
 #include "common/net/certificate.h"
 #include "common/text/known_secrets.h"
+#include "common/text/strings.h"
 
-using namespace std::chrono_literals;
+using namespace std::literals;
 
 namespace {
 
@@ -26,7 +29,7 @@ std::string WithoutQuotedValue(std::string message) {
   return begin < end ? message.replace(begin, end - begin, "\"***\"") : message;
 }
 
-PGconn* StartLogin(const PostgresSession::Parameters& parameters) {
+PGconn* StartLogin(const PostgresSession::Parameters& parameters, bool expands_dbname) {
   std::vector<const char*> keys, values;
   for (const auto& [key, value] : parameters) {
     keys.push_back(key.c_str());
@@ -34,12 +37,23 @@ PGconn* StartLogin(const PostgresSession::Parameters& parameters) {
   }
   keys.push_back(nullptr);
   values.push_back(nullptr);
-  return PQconnectStartParams(keys.data(), values.data(), /*expand_dbname=*/0);
+  return PQconnectStartParams(keys.data(), values.data(), expands_dbname ? 1 : 0);
 }
 
 // The password may come from PGPASSWORD or a password file.
 void NotePassword(const PGconn* conn) {
   if (const char* password = PQpass(conn)) NoteSecret(password);
+}
+
+// It may come from the parameters, a service file or PGCONNECT_TIMEOUT.
+std::optional<Duration> ConnectTimeoutOf(PGconn* conn) {
+  const std::unique_ptr<PQconninfoOption, decltype(&PQconninfoFree)> options(PQconninfo(conn), PQconninfoFree);
+  for (const PQconninfoOption* option = options.get(); option != nullptr && option->keyword != nullptr; ++option) {
+    if (option->keyword != "connect_timeout"sv || option->val == nullptr) continue;
+    const int seconds = ParseExact<int>(Trim(option->val)).value_or(0);
+    if (seconds > 0) return std::chrono::seconds(seconds);
+  }
+  return std::nullopt;
 }
 
 }  // namespace
@@ -55,7 +69,8 @@ std::string ResultMessage(const PGresult* result) {
   return ServerMessage(message, kMaxPostgresMessageBytes);
 }
 
-PostgresSession::PostgresSession(const Parameters& parameters) : conn_(StartLogin(parameters)) {
+PostgresSession::PostgresSession(const Parameters& parameters, bool expands_dbname)
+    : conn_(StartLogin(parameters, expands_dbname)) {
   NotePassword(conn_);
   const auto receive = [](void* self, const PGresult* notice) {
     static_cast<PostgresSession*>(self)->NoteEnding(notice);
@@ -65,6 +80,44 @@ PostgresSession::PostgresSession(const Parameters& parameters) : conn_(StartLogi
 }
 
 PostgresSession::~PostgresSession() { PQfinish(conn_); }
+
+absl::Status PostgresSession::AwaitLogin(const Deadline& deadline) {
+  const std::optional<Duration> connect_timeout = ConnectTimeoutOf(conn_);
+  if (login_events_ != 0 && connect_timeout && *connect_timeout < deadline.Left()) {
+    // Only libpq's blocking login goes on to the next address after that time. It starts over, but unlike PQconnectdb()
+    // keeps the server's notices off standard error.
+    PQreset(conn_);
+    NotePassword(conn_);
+    login_events_ = 0;
+  }
+  while (login_events_ != 0) {
+    if (deadline.Over() || Wait(login_events_, deadline) == 0) return absl::DeadlineExceededError("login: no response");
+    ContinueLogin();
+    NotePassword(conn_);  // Each host may have another.
+  }
+  if (PQstatus(conn_) == CONNECTION_OK && PQsetnonblocking(conn_, 1) == 0) return absl::OkStatus();
+  return absl::UnavailableError(ServerMessage(PQerrorMessage(conn_), kMaxPostgresMessageBytes));
+}
+
+absl::StatusOr<std::vector<std::string>> PostgresSession::QueryRow(const char* statement, const Deadline& deadline) {
+  if (PQsendQuery(conn_, statement) != 1) return absl::UnavailableError("cannot send the query");
+  PQsetSingleRowMode(conn_);  // Otherwise libpq would collect any number of rows.
+  if (auto sent = Flush(deadline); !sent.ok()) return sent;
+  PostgresResult row;
+  // The row is followed by the end of the result, and that by null.
+  for (const std::optional<ExecStatusType> expected : {std::optional(PGRES_SINGLE_TUPLE), {PGRES_TUPLES_OK}, {}}) {
+    if (auto ready = AwaitResult(deadline); !ready.ok()) return ready;
+    PostgresResult result = TakeResult();
+    if (IsOver()) return absl::UnavailableError(ending_.message.empty() ? "connection lost" : ending_.message);
+    const auto status = result ? std::optional(PQresultStatus(result.get())) : std::nullopt;
+    if (status == PGRES_FATAL_ERROR) return absl::UnknownError(ResultMessage(result.get()));
+    if (status != expected) return absl::DataLossError("the result is not one row");
+    if (!row) row = std::move(result);
+  }
+  std::vector<std::string> values(static_cast<std::size_t>(PQnfields(row.get())));
+  for (int column = 0; column < std::ssize(values); ++column) values[column] = PQgetvalue(row.get(), 0, column);
+  return values;
+}
 
 void PostgresSession::ContinueLogin() {
   switch (PQconnectPoll(conn_)) {

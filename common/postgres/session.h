@@ -25,8 +25,8 @@ std::string ResultMessage(const pg_result* result);
 
 // One connection of libpq, from the start of its login until it is destroyed. One thread may use it at a time.
 //
-// Errors are DeadlineExceeded, after which the call may be repeated, and Unavailable, after which the session is over.
-// They do not name the server.
+// A wait fails with DeadlineExceeded, after which it may be repeated, or with Unavailable, after which the session is
+// over. Only the error of a refused login names the server.
 class PostgresSession {
  public:
   using Parameters = std::vector<std::pair<std::string, std::string>>;
@@ -42,10 +42,20 @@ class PostgresSession {
   };
 
   // Starts the login. It blocks while libpq reads files, or looks up a `host` that has no `hostaddr`.
-  explicit PostgresSession(const Parameters& parameters);
+  // With `expands_dbname`, the value of "dbname" may be a whole connection string.
+  explicit PostgresSession(const Parameters& parameters, bool expands_dbname = false);
   ~PostgresSession();
   PostgresSession(const PostgresSession&) = delete;
   PostgresSession& operator=(const PostgresSession&) = delete;
+
+  // Completes the login, trying all of its hosts. It may block beyond the deadline: like the constructor, and for a
+  // `connect_timeout` that is shorter than the deadline at each address. Its message may have several lines.
+  absl::Status AwaitLogin(const Deadline& deadline);
+  // Runs a statement that returns exactly one row, in which NULL is "". It uses the simple protocol, and leaves no
+  // state behind a pooler. The error of the statement itself is Unknown. Any error leaves the session unusable.
+  absl::StatusOr<std::vector<std::string>> QueryRow(const char* statement, const Deadline& deadline);
+
+  // The steps of these two, for a caller that schedules them itself.
 
   // The events of poll(2) after which to call ContinueLogin(), or 0 once the login has succeeded or failed.
   short login_events() const { return login_events_; }
@@ -60,7 +70,7 @@ class PostgresSession {
   // Returns null after the last result of a command. Check IsOver() next.
   PostgresResult TakeResult();
 
-  // After the login: whether it has failed, the connection is lost, or the server has announced its end.
+  // Whether the connection is lost, or the server has announced its end. It has no meaning during the login.
   bool IsOver() const;
   const Ending& ending() const { return ending_; }
   // For libpq's functions that do not wait. It is null if there was no memory.
