@@ -128,8 +128,10 @@ bool JsonView::IsArray() const { return value_ != nullptr && ValueOf(value_)->Is
 bool JsonView::IsObject() const { return value_ != nullptr && ValueOf(value_)->IsObject(); }
 
 JsonView JsonView::operator[](std::string_view key) const {
-  for (const auto& [name, member] : Members()) {
-    if (name == key) return member;
+  if (!IsObject()) return JsonView();
+  auto begin = ValueOf(value_)->MemberBegin();
+  for (unsigned i = 0; i < ValueOf(value_)->MemberCount(); ++i) {
+    if (TextOf(begin[i].name) == key) return JsonView(&begin[i].value);
   }
   return JsonView();
 }

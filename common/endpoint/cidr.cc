@@ -10,7 +10,10 @@
 namespace {
 
 IpAddress KeepPrefix(IpAddress address, int prefix_bits) {
-  for (int bit = prefix_bits; bit < 128; ++bit) address[bit / 8] &= ~(0x80 >> bit % 8);
+  for (int byte = prefix_bits / 8; byte < std::ssize(address); ++byte) {
+    const int kept_bits = std::max(0, prefix_bits - 8 * byte);
+    address[byte] &= ~(0xFF >> kept_bits);
+  }
   return address;
 }
 

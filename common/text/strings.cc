@@ -1,6 +1,7 @@
 #include "common/text/strings.h"
 
 #include <algorithm>
+#include <array>
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/escaping.h"
@@ -45,11 +46,14 @@ std::vector<std::string_view> Split(std::string_view text, char separator) {
 }
 
 std::vector<std::string_view> SplitWords(std::string_view text, std::string_view separators) {
+  // find_first_of() would call memchr() for each byte of the text.
+  std::array<bool, 256> separates{};
+  for (const unsigned char separator : separators) separates[separator] = true;
   std::vector<std::string_view> words;
-  for (std::size_t begin = text.find_first_not_of(separators); begin != text.npos;) {
-    const std::size_t end = text.find_first_of(separators, begin);
-    words.push_back(text.substr(begin, end - begin));
-    begin = text.find_first_not_of(separators, end);
+  for (auto begin = text.begin(); begin != text.end();) {
+    const auto end = std::find_if(begin, text.end(), [&](unsigned char c) { return separates[c]; });
+    if (end != begin) words.emplace_back(begin, end);
+    begin = end == text.end() ? end : end + 1;
   }
   return words;
 }
