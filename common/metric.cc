@@ -60,6 +60,10 @@ void AppendLabelValue(std::string& out, std::string_view s, std::size_t max_byte
 // HELP texts escape only the backslash and the line feed in the text format; OpenMetrics wants
 // double quotes escaped too.
 void AppendHelp(std::string& out, std::string_view s, Format format) {
+  if (IsPlain(s)) {
+    out.append(s);
+    return;
+  }
   for (char c : s) {
     if (c == '\\' || (c == '"' && format == Format::kOpenMetrics)) out += '\\';
     if (c == '\n') out += "\\n";

@@ -11,11 +11,16 @@ namespace {
 
 constexpr std::string_view kProbeTypeNames[] = {"gauge", "counter", "untyped", "summary", "histogram"};
 
+// Most families have one short sample, for which the result has room.
 std::string FamilyHead(const std::string& name, const ProbeMetric& metric) {
-  std::string head = "# HELP " + name + " ";
+  constexpr std::size_t kBytesBesideNamesAndHelp = 64;
+  std::string head;
+  head.reserve(3 * name.size() + metric.help.size() + kBytesBesideNamesAndHelp);
+  head.append("# HELP ").append(name).append(" ");
   AppendHelp(head, metric.help, Format::kText);
   head.append("\n# TYPE ").append(name).append(" ").append(kProbeTypeNames[static_cast<int>(metric.type)]);
-  return head += '\n';
+  head += '\n';
+  return head;
 }
 
 // `series` ends with the text of its labels, if it has any.
@@ -47,7 +52,8 @@ std::string ValidProbeName(std::string_view name) {
   std::string valid(name);
   for (char& c : valid)
     if (!absl::ascii_isalnum(c)) c = '_';
-  return valid.empty() || absl::ascii_isdigit(valid.front()) ? "_" + valid : valid;
+  if (valid.empty() || absl::ascii_isdigit(valid.front())) valid.insert(0, "_");
+  return valid;
 }
 
 void ProbeTable::AddRow(std::span<const ProbeLabel> labels, std::vector<double> values) {
@@ -111,19 +117,21 @@ void ProbePage::Set(const ProbeMetric& metric, std::initializer_list<ProbeLabel>
 
 void ProbePage::Append(const ProbeMetric& metric, std::string_view suffix, std::span<const ProbeLabel> labels,
                        double value) {
-  const std::string name = ValidProbeName(metric.name);
-  std::string series = name;
-  series += suffix;
+  constexpr std::size_t kUsualSeriesBytes = 128;
+  std::string name = ValidProbeName(metric.name);
+  std::string series;
+  series.reserve(kUsualSeriesBytes);
+  series.append(name).append(suffix);
   AppendLabels(series, labels);
   for (auto& [label, text] : common_labels_)
     if (std::ranges::count(labels, label, &ProbeLabel::first) == 0) AppendFurtherLabel(series, label, text);
   const std::size_t hash = HashOfSeries(series);
   if (!series_hashes_.insert(hash).second) return;
-  const auto family = families_.try_emplace(name).first;
+  const auto family = families_.try_emplace(std::move(name)).first;
   std::string& lines = family->second.lines;
   const std::size_t bytes_before = lines.size();
   if (open_parts_ > 0) added_.push_back({family, bytes_before, hash});
-  if (lines.empty()) lines = FamilyHead(name, metric);
+  if (lines.empty()) lines = FamilyHead(family->first, metric);
   lines.append(series).append(" ");
   AppendNumber(lines, value);
   lines += '\n';
@@ -140,8 +148,9 @@ void ProbePage::AddText(std::string_view text) {
   std::string* lines = &comment_line_;
   bool has_head = false;
   for (const std::string_view line : SplitWords(text, "\n")) {
-    if (line.starts_with("# HELP ")) {
-      lines = &families_[std::string(Split(line, ' ').at(2))].lines;
+    if (constexpr std::string_view kHelp = "# HELP "; line.starts_with(kHelp)) {
+      const std::string_view name_and_help = line.substr(kHelp.size());
+      lines = &families_[std::string(name_and_help.substr(0, name_and_help.find(' ')))].lines;
       has_head = !lines->empty();
     }
     if (!has_head || !line.starts_with('#')) lines->append(line) += '\n';
