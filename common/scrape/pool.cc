@@ -60,13 +60,14 @@ struct Sleep {
 
 Sleep Choose(Pool& pool) {
   const Instant now = Clock::now();
-  const bool is_surplus = pool.idle > 2 && now - pool.needed_all > kIdleThreadLifetime;
+  const bool has_spare_threads = pool.idle > 2;
+  const bool is_surplus = has_spare_threads && now - pool.needed_all > kIdleThreadLifetime;
   if (is_surplus || !pool.HasRoomFor(pool.threads, now)) {
     --pool.idle;
     --pool.threads;
     return Sleep();
   }
-  if (pool.due.empty()) return {true, nullptr, now + kIdleThreadLifetime, pool.changes};
+  if (pool.due.empty()) return {true, nullptr, now + (has_spare_threads ? kIdleThreadLifetime : 1h), pool.changes};
   Task first = pool.due.extract(pool.due.begin()).value().second;
   const Instant until = std::min<Instant>(first->at, now + 1h);  // A distant time would overflow the wait.
   return {true, std::move(first), until, pool.changes};
