@@ -1,6 +1,7 @@
 #include "exporters/site-probe/network.h"
 
 #include <algorithm>
+#include <array>
 
 #include "common/net/lookup.h"
 #include "common/net/net.h"
@@ -9,6 +10,15 @@ namespace {
 
 constexpr std::string_view kNeverNeeded[] = {"0.0.0.0/8", "169.254.0.0/16", "224.0.0.0/4", "240.0.0.0/4",
                                              "::/128",    "fe80::/10",      "ff00::/8",    "fd00:ec2::254/128"};
+
+bool IsNeverNeeded(const IpAddress& address) {
+  static const auto kNetworks = [] {
+    std::array<Cidr, std::size(kNeverNeeded)> networks{};
+    std::ranges::transform(kNeverNeeded, networks.begin(), [](std::string_view text) { return *ParseCidr(text); });
+    return networks;
+  }();
+  return std::ranges::any_of(kNetworks, [&](const Cidr& network) { return network.Contains(address); });
+}
 
 bool Has(const std::vector<Cidr>& networks, const IpAddress& address) {
   return std::any_of(networks.begin(), networks.end(), [&](auto& n) { return n.Contains(address); });
@@ -27,8 +37,7 @@ absl::StatusOr<std::vector<std::string>> Permitted(absl::StatusOr<std::vector<st
 
 bool NetworkPolicy::Allows(const std::string& address, const std::string& host) const {
   auto bytes = ParseIpAddress(address);
-  const auto has_address = [&](std::string_view network) { return ParseCidr(network)->Contains(*bytes); };
-  if (!bytes || std::ranges::any_of(kNeverNeeded, has_address) || ::Has(deny, *bytes)) return false;
+  if (!bytes || IsNeverNeeded(*bytes) || ::Has(deny, *bytes)) return false;
   if (!allow.empty()) return ::Has(allow, *bytes);
   return !IsLoopbackIp(address) || IsNumeric(host) || host == "localhost";
 }

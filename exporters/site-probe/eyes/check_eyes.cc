@@ -36,8 +36,9 @@ CheckResult CheckEye::TryCheck(const Deadline& deadline) {
 void CheckEye::TryOtherAddress(const std::string& served, const Deadline& deadline) {
   const auto* http = std::get_if<HttpCheck>(&check_.what);
   const bool is_direct = http != nullptr ? !http->proxy : !std::holds_alternative<DnsCheck>(check_.what);
-  if (!is_direct || check_.name == kProviderCheck || IsNumeric(HostOf(check_))) return;
-  const auto addresses = AddressesOf(HostOf(check_), network_, deadline);
+  const std::string host = HostOf(check_);
+  if (!is_direct || check_.name == kProviderCheck || IsNumeric(host)) return;
+  const auto addresses = AddressesOf(host, network_, deadline);
   if (!addresses.ok()) return;
   const auto address = other_addresses_.Choose(*addresses, served, Clock::now());
   const auto only = address ? ParseCidr(*address) : std::nullopt;

@@ -73,12 +73,18 @@ struct KeyOfCheck {
   }
 };
 
-// Only the module says how a target is meant, so there is a key for each kind of check.
-std::vector<std::string> KeysOfTarget(const std::string& target) {
-  std::vector<std::string> keys = {KeyOfUrl(target)};
+std::vector<std::string> KeysOfServer(const std::string& target) {
+  std::vector<std::string> keys;
   for (const auto& [kind, default_port] : {std::pair("tcp", 0), {"ping", 0}, {"dns", kDefaultDnsPort}})
     if (const auto server = ParseHostPort(target, default_port); server.ok())
       keys.push_back(KeyOfServer(kind, *server));
+  return keys;
+}
+
+// Only the module says how a target is meant, so there is a key for each kind of check.
+std::vector<std::string> KeysOfTarget(const std::string& target) {
+  std::vector<std::string> keys = KeysOfServer(target);
+  keys.insert(keys.begin(), KeyOfUrl(target));
   return keys;
 }
 
@@ -126,9 +132,9 @@ void CheckIndex::Add(const std::string& name, const CheckOptions& check) {
 
 // A job without `module` means HTTP, and a check from a target file is named after its address.
 bool CheckIndex::IsAmbiguous(const std::string& name) const {
-  for (const std::string& key : KeysOfTarget(name))
+  for (const std::string& key : KeysOfServer(name))
     for (auto [at, end] = by_address_.equal_range(key); at != end; ++at)
-      if (at->second.name == name && at->second.kind != "url") return true;
+      if (at->second.name == name) return true;
   return false;
 }
 
