@@ -1,6 +1,7 @@
 #include "exporters/pihole/differences.h"
 
 #include <algorithm>
+#include <iterator>
 #include <limits>
 #include <set>
 
@@ -163,9 +164,10 @@ void PiholePair::Add(const std::string& name, const std::string& of_lost, const 
 }
 
 void PiholePair::AddSettings(const PiholeSettings& of_lost, const PiholeSettings& of_successor) {
-  for (const PiholeSettings* settings : {&of_lost, &of_successor})
-    for (auto& [name, value] : *settings)
-      if (name != kInterface) Add(name, SettingOf(of_lost, name), SettingOf(of_successor, name));
+  PiholeSettings differing;
+  std::ranges::set_symmetric_difference(of_lost, of_successor, std::inserter(differing, differing.end()));
+  for (auto& [name, value] : differing)
+    if (name != kInterface) Add(name, SettingOf(of_lost, name), SettingOf(of_successor, name));
   const RateLimit lost_limit = RateLimitOf(of_lost);
   const RateLimit successor_limit = RateLimitOf(of_successor);
   Add(kRateLimit, lost_limit.text, successor_limit.text);

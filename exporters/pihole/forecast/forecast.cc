@@ -19,17 +19,24 @@ std::string MachineOfUpstream(const UpstreamUse& upstream, const PiholeSnapshot&
 
 std::string UpstreamPart(const UpstreamUse& upstream) { return "upstream " + ToText({upstream.host, upstream.port}); }
 
-// The monitored Pi-hole that serves as this upstream, or null.
-const PiholeSnapshot* PiholeAt(const UpstreamUse& upstream, const PiholeSnapshot& user,
-                               const PiholesSnapshot& snapshot) {
+// The upstreams that are monitored Pi-holes themselves.
+using PiholesByUpstream = std::map<const UpstreamUse*, const PiholeSnapshot*>;
+
+PiholesByUpstream FindMonitoredUpstreams(const PiholesSnapshot& snapshot) {
+  std::multimap<std::pair<std::string, int>, const PiholeSnapshot*> by_machine_and_port;
   for (auto& pihole : snapshot.piholes)
-    if (MachineOf(pihole.dns_server.host) == MachineOfUpstream(upstream, user) &&
-        pihole.dns_server.port == upstream.port && &pihole != &user)
-      return &pihole;
-  return nullptr;
+    by_machine_and_port.emplace(std::pair(MachineOf(pihole.dns_server.host), pihole.dns_server.port), &pihole);
+  PiholesByUpstream monitored;
+  for (auto& user : snapshot.piholes)
+    for (auto& upstream : user.upstreams) {
+      const auto [begin, end] = by_machine_and_port.equal_range({MachineOfUpstream(upstream, user), upstream.port});
+      const auto other = std::find_if(begin, end, [&](auto& entry) { return entry.second != &user; });
+      if (other != end) monitored.emplace(&upstream, other->second);
+    }
+  return monitored;
 }
 
-std::vector<ServicePart> ServicePartsOf(const PiholesSnapshot& snapshot) {
+std::vector<ServicePart> ServicePartsOf(const PiholesSnapshot& snapshot, const PiholesByUpstream& monitored) {
   std::vector<ServicePart> parts;
   std::set<std::string> machines, upstreams;
   for (auto& pihole : snapshot.piholes) {
@@ -42,7 +49,7 @@ std::vector<ServicePart> ServicePartsOf(const PiholesSnapshot& snapshot) {
   }
   for (auto& pihole : snapshot.piholes) {
     for (auto& upstream : pihole.upstreams) {
-      if (IsLoopbackIp(upstream.host) || PiholeAt(upstream, pihole, snapshot) != nullptr) continue;
+      if (IsLoopbackIp(upstream.host) || monitored.contains(&upstream)) continue;
       const bool is_local = IsNear(upstream.host) || machines.contains(MachineOf(upstream.host));
       if (is_local && upstreams.insert(UpstreamPart(upstream)).second)
         parts.push_back({UpstreamPart(upstream), MachineOf(upstream.host), ""});
@@ -62,7 +69,13 @@ struct UpstreamOutlook {
 // Fills in the checklist for one failure.
 class DnsChecklist {
  public:
-  DnsChecklist(const PiholesSnapshot& snapshot, const FailedSet& gone) : snapshot_(snapshot), gone_(gone) {}
+  DnsChecklist(const PiholesSnapshot& snapshot, const PiholesByUpstream& monitored, const FailedSet& gone)
+      : snapshot_(snapshot),
+        monitored_(monitored),
+        gone_(gone),
+        loses_named_pihole_(std::ranges::any_of(snapshot.piholes, [&](auto& pihole) {
+          return gone.Has(pihole.name) && !ParseIpAddress(pihole.dns_server.host);
+        })) {}
 
   void Fill(Checklist& list) {
     if (!snapshot_.routes.empty())
@@ -215,11 +228,11 @@ class DnsChecklist {
     long long busiest_kept = 0;  // The recent queries of one upstream.
     long long busiest_lost = 0;
     for (auto& upstream : pihole.upstreams) {
-      const Tri kept = Remains(upstream, pihole);
+      const Tri kept = Remains(upstream);
       all_kept = Both(all_kept, kept);
       any_kept = Either(any_kept, kept);
       loses_unlisted = loses_unlisted || (!kept.IsYes() && !upstream.configured);
-      const bool responds = upstream.responds.IsYes() || PiholeAt(upstream, pihole, snapshot_) != nullptr;
+      const bool responds = upstream.responds.IsYes() || monitored_.contains(&upstream);
       if (kept.IsYes() && upstream.configured && upstream.in_use && responds) verified = &upstream;
       // The counters may be a minute old.
       if (kept.IsYes() && upstream.responds.IsNo()) continue;
@@ -245,25 +258,27 @@ class DnsChecklist {
             "Let the exporter query them, or put one of them first and set strict-order."};
   }
 
-  Tri Remains(const UpstreamUse& upstream, const PiholeSnapshot& user) {
-    if (const PiholeSnapshot* other = PiholeAt(upstream, user, snapshot_))
-      return gone_.Has(other->name) ? Tri(false) : Both(other->resolves, OutlookOf(*other).kept);
+  Tri Remains(const UpstreamUse& upstream) {
+    if (monitored_.contains(&upstream)) {
+      const PiholeSnapshot& other = *monitored_.at(&upstream);
+      return gone_.Has(other.name) ? Tri(false) : Both(other.resolves, OutlookOf(other).kept);
+    }
     if (gone_.Has(UpstreamPart(upstream))) return false;
     // A lost Pi-hole that is configured by name may have the address of this upstream.
-    const bool lost_by_name = std::any_of(snapshot_.piholes.begin(), snapshot_.piholes.end(), [&](auto& pihole) {
-      return gone_.Has(pihole.name) && !ParseIpAddress(pihole.dns_server.host);
-    });
-    return lost_by_name && IsNear(upstream.host) && !IsLoopbackIp(upstream.host) ? Tri() : Tri(true);
+    return loses_named_pihole_ && IsNear(upstream.host) && !IsLoopbackIp(upstream.host) ? Tri() : Tri(true);
   }
 
   const PiholesSnapshot& snapshot_;
+  const PiholesByUpstream& monitored_;
   const FailedSet& gone_;
+  const bool loses_named_pihole_;
   std::map<const PiholeSnapshot*, UpstreamOutlook> outlooks_;
 };
 
 }  // namespace
 
 std::vector<Forecast> Forecasts(const PiholesSnapshot& snapshot) {
-  return ForecastEach(snapshot.all, ServicePartsOf(snapshot), snapshot.now.at,
-                      [&](const FailedSet& gone, Checklist& list) { DnsChecklist(snapshot, gone).Fill(list); });
+  const PiholesByUpstream monitored = FindMonitoredUpstreams(snapshot);
+  const auto fill = [&](const FailedSet& gone, Checklist& list) { DnsChecklist(snapshot, monitored, gone).Fill(list); };
+  return ForecastEach(snapshot.all, ServicePartsOf(snapshot, monitored), snapshot.now.at, fill);
 }

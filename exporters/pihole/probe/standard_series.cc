@@ -135,18 +135,16 @@ std::shared_ptr<const ApiSnapshot> PiholeProber::Poll(const Deadline& deadline) 
   constexpr std::chrono::milliseconds kWaitIfUp(2000), kWaitIfDown(200);
   // The usual port serves several Pi-holes in turn, so those that hang must leave time for the others.
   constexpr int kShareOfDeadline = 4;
-  const Now now = Now::Read();
-  const PiholesSnapshot snapshot = board_->With([&](const Piholes& piholes) { return piholes.Snapshot(now); });
-  const auto pihole = std::ranges::find(snapshot.piholes, pihole_, &PiholeSnapshot::name);
-  if (pihole == snapshot.piholes.end()) return nullptr;
-  const std::optional<ApiState> last_state = pihole->api.state(now.at);
+  const std::optional<ApiFacts> api = board_->With([&](const Piholes& piholes) { return piholes.api_facts(pihole_); });
+  if (!api) return nullptr;
+  const std::optional<ApiState> last_state = api->state(Clock::now());
   const bool was_down = last_state && last_state != ApiState::kOk;
   const Duration wait = std::min(was_down ? kWaitIfDown : kWaitIfUp, deadline.Left() / kShareOfDeadline);
   if (const auto look = requests_->Await(deadline.AtMost(wait)))
     return look->state == ApiState::kOk ? look->snapshot : nullptr;
   if (last_state != ApiState::kOk) return nullptr;
   const std::shared_ptr<const ApiSnapshot> latest = requests_->Latest();
-  return latest ? latest : std::make_shared<const ApiSnapshot>(pihole->api.snapshot());
+  return latest ? latest : std::make_shared<const ApiSnapshot>(api->snapshot());
 }
 
 absl::Status PiholeProber::Probe(const Deadline& deadline, ProbePage& out) {

@@ -53,6 +53,10 @@ class Piholes final : public ServiceVerdict {
     return drift_.ComparedWith(pihole, options_.drift.reference, now);
   }
   std::optional<PiholeState> state(const std::string& pihole, Instant now) const;
+  // Absent if no Pi-hole has this name.
+  std::optional<ApiFacts> api_facts(const std::string& pihole) const {
+    return piholes_.contains(pihole) ? std::optional(piholes_.at(pihole).api) : std::nullopt;
+  }
   // Whether the API tells how its cache is.
   bool tells_cache(const std::string& pihole, Instant now) const;
   bool blocks_nothing(const std::string& pihole, Instant now) const;  // By its API, or that of a route's holder.
