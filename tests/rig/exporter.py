@@ -4,6 +4,7 @@ import json
 import os
 import re
 import signal
+import time
 from typing import Any, Mapping, Optional, Sequence, Union
 
 import yaml
@@ -12,6 +13,7 @@ from .host import Host
 from .waiting import http, until
 
 Config = Union[str, Mapping[str, Any]]
+SHUTDOWN_SECONDS = 25  # An exporter waits at most 20 s for polls that hang.
 
 
 def as_yaml(config: Config) -> str:
@@ -114,5 +116,11 @@ class Exporter(WebService):
         self._launch([*environment, *within, program, *flags], config, "/-/healthy")
 
     def close(self) -> None:
-        if self.stop():
-            raise RuntimeError(f"{self.service} did not end cleanly: {self.log[-1000:]}")
+        """Stops it, and raises unless it ends in time, with status 0, and without a sanitizer's report."""
+        begin = time.monotonic()
+        status = self.stop()
+        seconds = time.monotonic() - begin
+        if "Sanitizer" in self.log:
+            raise RuntimeError(f"{self.service} has a sanitizer's report: {self.log}")
+        if status or seconds > SHUTDOWN_SECONDS:
+            raise RuntimeError(f"{self.service} did not end cleanly (status {status} after {seconds:.0f} s): {self.log[-1000:]}")
