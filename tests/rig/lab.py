@@ -39,8 +39,16 @@ WATCHDOG = "import os, select, sys; select.select([0], [], []); os.execv(sys.arg
 _detached: list[subprocess.Popen] = []  # Python would warn if they were dropped while they run.
 
 
+class SlowServer(TimeoutError):
+    """A server of the lab was too slow to start or respond, which says nothing about an exporter."""
+
+
 def wait(what: str, condition: Callable[[], Any], seconds: float = 60) -> Any:
-    return until(what, condition, seconds, pause=0.1)
+    """Waits for the lab's servers. The condition must not depend on the exporter under test."""
+    try:
+        return until(what, condition, seconds, pause=0.1)
+    except TimeoutError as error:
+        raise SlowServer(*error.args) from None
 
 
 def server_user() -> str:

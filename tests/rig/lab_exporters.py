@@ -13,14 +13,14 @@ class Program(Exporter):
         super().__init__(loopback(lab.files), program, config, keeps_state=False, **options)
 
 
-def sites(lab):
-    """Returns the configuration's `clusters`, with everything in the lab that can be monitored."""
+def sites(lab, etcd_and_haproxy=True):
+    """Returns the configuration's `clusters`, by default with everything in the lab that can be monitored."""
     etcd = "', '".join(lab["ETCD_URLS"].split(","))
+    more = (f", haproxy: [{{url: 'unix:{lab['HAPROXY_SOCKET']}'}}],"
+            f" etcd: {{endpoints: ['{etcd}'], watch: true, scope: {lab['SCOPE']}}}") if etcd_and_haproxy else ""
     return [
         f"{{name: sentinel, site: on-premise, patroni: ['{lab['PG1_PATRONI_URL']}'],"
-        f" routes: {{rw: '127.0.0.1:{lab['HAPROXY_RW_PORT']}', ro: '127.0.0.1:{lab['HAPROXY_RO_PORT']}'}},"
-        f" haproxy: [{{url: 'unix:{lab['HAPROXY_SOCKET']}'}}],"
-        f" etcd: {{endpoints: ['{etcd}'], watch: true, scope: {lab['SCOPE']}}}}}",
+        f" routes: {{rw: '127.0.0.1:{lab['HAPROXY_RW_PORT']}', ro: '127.0.0.1:{lab['HAPROXY_RO_PORT']}'}}{more}}}",
         f"{{name: sentinel, site: cloud, patroni: ['{lab['PGC1_PATRONI_URL']}']}}"]
 
 

@@ -1,9 +1,11 @@
 """Who knows the truth: a writer that tries every member, every 20 ms, all the time."""
 import functools
 import itertools
+import time
 from dataclasses import dataclass
 
 from rig.client import Attempt, Client, longest_pause
+from rig.lab import wait
 
 EVERY_S = 0.02
 INSERT = "insert into app.rows values (%s, clock_timestamp())"
@@ -47,6 +49,10 @@ class Writer:
 
     def taken(self):
         return sorted((attempt for attempt in self.attempts if attempt.taken), key=lambda attempt: attempt.end)
+
+    def await_row(self):
+        since = time.monotonic()
+        wait("rows are written", lambda: any(attempt.begin > since for attempt in self.taken()), 25)
 
     def outage(self, since):
         """The longest time without a row that ended after `since`."""

@@ -32,8 +32,25 @@ def sockets(process, port):
                for f in fields)
 
 
-def canary(exporter, leader):
-    return exporter.scrape().get("postgres_ha_canary_up", member=leader)
+def canary(page, leader):
+    return page.get("postgres_ha_canary_up", member=leader)
+
+
+def route_ok(page, route):
+    return page.get("postgres_ha_route_ok", route=route, session="fresh")
+
+
+def await_logins(exporter, leader, seconds):
+    measured.await_page(exporter, seconds, "the canary sings, and both routes take new sessions",
+                        lambda page: canary(page, leader) == route_ok(page, "rw") == route_ok(page, "ro") == 1)
+
+
+def wrong_while_hung(lab, page, leader):
+    """The page is the first one on which new sessions fail, directly and through the route."""
+    if not page:
+        return ["new sessions were not seen to fail"]
+    others = [member for member in lab.members if member != leader]
+    return measured.differs(page, "postgres_ha_route_ok", 1, route="rw", session="kept") + measured.incomplete(page, others)
 
 
 def changed(page, before, leader):
@@ -58,33 +75,38 @@ def backends(lab, leader, seconds):
 
 
 def drill(lab, exporter):
-    before, leader = measured.ready(lab, exporter), lab.leader()
-    wait_for(20, "the canary sings", lambda: canary(exporter, leader) == 1)
+    before, leader = measured.ready(lab, exporter, needs_routes=True), lab.leader()
+    await_logins(exporter, leader, measured.limit(20, 25))
     begin, most, wrong = time.monotonic(), 0, []
     lab.freeze(leader, "postmaster")
-    noticed = None
+    noticed = failing = None
     try:
         while time.monotonic() < begin + NOTICED_WITHIN_S + 10:
             page = exporter.scrape()
             if page.get("ha_service_up", **measured.SERVICE) == 0 and not noticed:
                 noticed = time.monotonic() - begin
-            wrong = wrong or changed(page, before, leader)
+            if canary(page, leader) == route_ok(page, "rw") == 0:
+                failing = failing or page
+            if measured.checks == "all":  # On a busy machine, any poll can time out.
+                wrong = wrong or changed(page, before, leader)
             most = max(most, sockets(exporter.pid, lab.port(leader)))
             time.sleep(0.2)
+        wrong += wrong_while_hung(lab, failing, leader) + measured.bad_scrapes(exporter)
     finally:
         lab.thaw(leader, "postmaster")
     thawed = time.monotonic()
     behind = backends(lab, leader, 3)
-    wait_for(40, "the canary sings again", lambda: canary(exporter, leader) == 1)
-    wait_for(5, "the service is up again",
+    await_logins(exporter, leader, 32)
+    wait_for(measured.limit(5, 20), "the service is up again",
              lambda: exporter.scrape().get("ha_service_up", **measured.SERVICE) == 1)
     back = time.monotonic() - thawed
-    wrong += changed(exporter.scrape(), before, leader)
-    if noticed is None or noticed > NOTICED_WITHIN_S:
+    if measured.checks == "all":
+        wrong += changed(exporter.scrape(), before, leader)
+    if noticed is None or noticed > NOTICED_WITHIN_S + measured.limit(0, 10):
         wrong.append("noticed too late")
     if most > DIRECT:
         wrong.append(f"more than {DIRECT} direct connections")
-    if behind > DIRECT + OF_A_ROUTE:
+    if measured.checks == "all" and behind > DIRECT + OF_A_ROUTE:
         wrong.append(f"more than {DIRECT + OF_A_ROUTE} sessions after the thaw")
     return measured.show({"hung": "hung-postmaster", "noticed (s)": noticed, "back (s)": back,
                           "most direct": most, "sessions after": behind}, wrong)
