@@ -18,61 +18,78 @@ foreach(name postgres-ha redis-sentinel pihole site-probe)
     COMMAND ${idle} $<TARGET_FILE:${name}_simulation_test>)
 endforeach()
 
-# lab_tests(NAME SECONDS [LIBRARY...] [BASIC TEST] [APART FILTER] [SLOW FILTER...] [USES PATH...]): tests/exporters/NAME/lab/*.cc
-# as the program NAME_lab_test, which tries the exporter on real servers. BASIC is the failure that every tests/run causes. The
-# tests of APART get servers of their own, to save time. SLOW tests wait long for what quick ones show too. USES lists further subjects.
-function(lab_tests name seconds)
-  cmake_parse_arguments(PARSE_ARGV 2 the "" "BASIC;APART" "SLOW;USES")
-  file(GLOB sources CONFIGURE_DEPENDS exporters/${name}/lab/*.cc)
-  add_executable(${name}_lab_test ${sources})
-  target_link_libraries(${name}_lab_test PRIVATE test_kit ${the_UNPARSED_ARGUMENTS})
+# lab_program(TARGET NAME SOURCE...): a GoogleTest program that tries the exporter NAME on real servers.
+function(lab_program target name)
+  add_executable(${target} ${ARGN})
+  target_link_libraries(${target} PRIVATE test_kit)
   set(program ${name}-exporter)
   if(name STREQUAL "sentinelctl")
     set(program sentinelctl)
   endif()
-  target_compile_definitions(${name}_lab_test PRIVATE EXPORTER="$<TARGET_FILE:${program}>")
-  precompiled(${name}_lab_test test_headers)
-  add_dependencies(${name}_lab_test ${program})
+  target_compile_definitions(${target} PRIVATE EXPORTER="$<TARGET_FILE:${program}>")
+  precompiled(${target} test_headers)
+  add_dependencies(${target} ${program})
+endfunction()
+
+# lab_tests(NAME SECONDS [LIBRARY...] [BASIC FILE...] [APART FILTER] [SLOW FILTER...] [USES PATH...]): tests/exporters/NAME/lab/*.cc
+# as the program NAME_lab_test. The BASIC files become NAME_basic_lab_test, with the failure that every tests/run causes. The
+# tests of APART get servers of their own, to save time. SLOW tests wait long for what quick ones show too. USES lists further subjects.
+function(lab_tests name seconds)
+  cmake_parse_arguments(PARSE_ARGV 2 the "" "APART" "BASIC;SLOW;USES")
+  file(GLOB sources CONFIGURE_DEPENDS exporters/${name}/lab/*.cc)
+  list(FILTER sources EXCLUDE REGEX "/basic_lab_test\\.cc$")
+  lab_program(${name}_lab_test ${name} ${sources})
+  target_link_libraries(${name}_lab_test PRIVATE ${the_UNPARSED_ARGUMENTS})
 
   set(labels ${lab} exporters/${name} tests/exporters/${name} ${the_USES})
   list(JOIN the_SLOW ":" slow)
-  set(run COMMAND ${tests}/lab/retried $<TARGET_FILE:${name}_lab_test>
-    PROPERTIES TIMEOUT ${seconds} COST ${seconds} PROCESSORS ${lab_slots} ENVIRONMENT)
-  checks(${name}_lab ${labels} ${run} GTEST_FILTER=*-${the_BASIC}:${the_APART}:${slow})
+  set(limits PROPERTIES TIMEOUT ${seconds} COST ${seconds} PROCESSORS ${lab_slots})
+  set(run COMMAND ${tests}/lab/retried $<TARGET_FILE:${name}_lab_test> ${limits} ENVIRONMENT)
+  checks(${name}_lab ${labels} ${run} GTEST_FILTER=*-${the_APART}:${slow})
   if(the_BASIC)
-    checks(${name}_lab_basic basic ${labels} ${run} GTEST_FILTER=${the_BASIC})
-    # GoogleTest succeeds if its filter matches nothing.
-    set_property(TEST ${name}_lab_basic APPEND PROPERTY FAIL_REGULAR_EXPRESSION "Running 0 tests")
+    list(TRANSFORM the_BASIC PREPEND exporters/${name}/lab/)
+    lab_program(${name}_basic_lab_test ${name} ${the_BASIC})
+    checks(${name}_lab_basic basic ${labels} COMMAND ${tests}/lab/retried $<TARGET_FILE:${name}_basic_lab_test> ${limits})
   endif()
   if(the_APART)
-    checks(${name}_lab_apart ${labels} ${run} GTEST_FILTER=${the_APART}-${the_BASIC}:${slow})
+    checks(${name}_lab_apart ${labels} ${run} GTEST_FILTER=${the_APART}-${slow})
   endif()
   if(slow)
     checks(${name}_lab_slow release ${run} GTEST_FILTER=${slow})
   endif()
 endfunction()
 
+# outages(NAME BASIC_CASE CASE...): these cases of tests/scenarios/outages in one lab, and the first one for the basic set.
+function(outages name basic_case)
+  set(labels ${lab} exporters/${name} tests/scenarios/outages)
+  set(run COMMAND ${tests}/scenarios/outages/run --exporter $<TARGET_FILE:${name}-exporter>)
+  set(limits PROPERTIES TIMEOUT 1200 COST 1200 PROCESSORS ${lab_slots})
+  list(TRANSFORM ARGN PREPEND --only= OUTPUT_VARIABLE others)
+  checks(${name}_failover basic ${labels} ${run} --checks=basic --only=${basic_case} ${limits})
+  checks(${name}_outages ${labels} ${run} --checks=lab --only=${basic_case} ${others} ${limits})
+endfunction()
+
+outages(postgres-ha failover switchover recovery lag-link lag-pause route-switchover hung-postmaster)
+outages(redis-sentinel redis-kill redis-failover)
 lab_tests(postgres-ha 1200 PostgreSQL::PostgreSQL
-  BASIC TruthLab.FailoverAfterTheLossOfTheLeader
-  APART TruthLab.*:Routes.*:HaproxyLab.*:MemoryLab.*:EtcdLab.*
+  APART Routes.*:HaproxyLab.*:MemoryLab.*:EtcdLab.*
   SLOW TruthLab.HeartbeatsOfAnotherExporterAreNoLoss)
 lab_tests(redis-sentinel 1200 redis-sentinel
-  BASIC RedisFaultsLab.AMasterThatIsKilled*
   APART RedisProspectsLab.*:RedisWritesLab.*:RedisFaultsLab.*:RedisDataLab.*
   SLOW RedisLinksLab.AMadNodeCostsItsOwnSeriesAndNoMemory RedisProspectsLab.InThePauseAfterAFailedAttempt)
 lab_tests(backup-status 1200 backup-status
-  BASIC BackupWalLab.AGapThatPgbackrestMisses*
+  BASIC basic_lab_test.cc
   SLOW BackupZooLab.EveryValidFileRestoresCompletely Release/PhysicalBackupLab.* BackupRecipesLab.CloudNativePgRecipeWorks
   StandbyBackupLab.*
   USES exporters/sentinelctl alerts/backup-status.yml packaging/sentinel-backup-run packaging/systemd)
 add_dependencies(backup-status_lab_test sentinelctl)
 target_compile_definitions(backup-status_lab_test PRIVATE SENTINELCTL="$<TARGET_FILE:sentinelctl>")
 lab_tests(pihole 600
-  BASIC PiholeStatesLab.WatchesARealServerByDnsAlone:PiholeStatesLab.StoppedAndHung*
+  BASIC basic_lab_test.cc program.cc ../fake_pihole.cc
   SLOW PiholeSeatsLab.NeverMoreThanOneInAThousandPollsWithRestarts)
 target_sources(pihole_lab_test PRIVATE exporters/pihole/fake_pihole.cc)
 lab_tests(site-probe 400 site-probe
-  BASIC SiteOutagesLab.AnOutageContinuesAcrossARestart/Killed)
+  BASIC basic_lab_test.cc lab.cc)
 lab_tests(sentinelctl 1200 sentinelctl-library PkgConfig::SECCOMP
   SLOW AsRoot/*/reduced AsRoot/*/minimal BarmanCloudLab.* PromotionLab.*
   USES exporters/backup-status/DRILL.md packaging/sentinel-backup-run)

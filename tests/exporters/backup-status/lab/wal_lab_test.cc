@@ -1,84 +1,12 @@
-// The archive of a real server, as pgBackRest keeps it: with a hole, after a failover, and when pgbackrest hangs.
+// The archive of a real server, as pgBackRest keeps it: after a failover, and when pgbackrest hangs.
 #include <gtest/gtest.h>
 
 #include <algorithm>
 #include <filesystem>
-#include <set>
 
-#include "tests/exporters/backup-status/lab/labs.h"
-#include "tests/support/program.h"
-#include "tests/support/sanitizer.h"
+#include "tests/exporters/backup-status/lab/wal_lab.h"
 
 namespace wal_lab_test {
-
-const Servers& lab = archive_lab;
-
-const Labels kOrders = {{"backup", "orders"}};
-
-std::string Config() {
-  return "backups:\n"
-         "  - name: orders\n"
-         "    wal:\n"
-         "      {segment_size: 1MiB, interval: 1s, grace: 0s, directory: " +
-         lab["WAL_ARCHIVE"] + ", server: host=" + lab.directory() +
-         "/lab/pg user=postgres passfile=" + lab.directory() + "/lab/pg/pass}\n" +
-         "    pgbackrest:\n"
-         "      {interval: 1s, timeout: 3s, stanza: " +
-         lab["STANZA"] + ", command: [pgbackrest, \"--config=" + lab["PGBACKREST_CONFIG"] + "\"]}\n";
-}
-
-bool PgbackrestIs(const Page& page, const std::string& state) {
-  return page.Is("backup_pgbackrest_state", {{"backup", "orders"}, {"state", state}}, 1);
-}
-
-void AwaitWell(const Program& exporter) {
-  exporter.Await(60 * kSlower, "all well", [](const Page& p) {
-    return p.Is("backup_wal_missing_segments", kOrders, 0) && PgbackrestIs(p, "ok");
-  });
-}
-
-// Waits until the page shows the condition, and returns the number of polls that ended meanwhile.
-std::size_t LooksUntil(const Program& exporter, const std::string& collector, const std::string& what,
-                       const std::function<bool(const Page&)>& told) {
-  std::set<std::string> looks;
-  auto add = [&](const Page& p) {
-    const Labels of = {{"collector", collector}};
-    std::string look;
-    for (auto& s : p.All("sentinel_exporter_collector_last_success_timestamp_seconds", of))
-      look += std::to_string(s.value) + " ";
-    for (auto& s : p.All("sentinel_exporter_collector_failures_total", of)) look += std::to_string(s.value) + " ";
-    looks.insert(look);
-  };
-  add(exporter.Scrape());
-  exporter.Await(60 * kSlower, what, [&](const Page& p) {
-    add(p);
-    return told(p);
-  });
-  return looks.size() - 1;
-}
-
-TEST(BackupWalLab, AGapThatPgbackrestMissesIsReportedWithinTwoPolls) {
-  lab.Run("pgbackrest", "archive", {"3"});  // Before the start, so that every poll sees them all.
-  Program exporter(EXPORTER, Config(), {});
-  AwaitWell(exporter);
-  const double until = exporter.Scrape().Get("backup_recovery_point_timestamp_seconds", {{"from", "wal"}}).value_or(0);
-  EXPECT_GT(until, 0);
-  ServerFault hole(lab, "pgbackrest", "lose", "find");
-  const std::size_t looks = LooksUntil(exporter, "backup_wal", "a hole",
-                                       [](const Page& p) { return p.Is("backup_wal_missing_segments", kOrders, 1); });
-  EXPECT_LE(looks, 2u);
-  // What comes after the hole is of no use.
-  const double newest = *exporter.Scrape().Get("backup_wal_newest_timestamp_seconds");
-  lab.Run("pgbackrest", "archive", {"2"});
-  const Page page = exporter.Await(60 * kSlower, "newer segments", [&](const Page& p) {
-    return p.Get("backup_wal_newest_timestamp_seconds").value_or(0) > newest && !PgbackrestIs(p, "timeout");
-  });
-  EXPECT_TRUE(page.Is("backup_wal_missing_segments", kOrders, 1));
-  EXPECT_LE(page.Get("backup_recovery_point_timestamp_seconds", {{"from", "wal"}}).value_or(1e10), until);
-  EXPECT_TRUE(PgbackrestIs(page, "ok")) << "pgBackRest sees it now, and the manual is wrong";
-  hole.End();
-  AwaitWell(exporter);
-}
 
 TEST(BackupWalLab, AFailoverIsNotAGap) {
   Program exporter(EXPORTER, Config(), {});

@@ -1,11 +1,10 @@
 #include <gtest/gtest.h>
-#include <signal.h>
 
 #include <algorithm>
 #include <map>
 #include <set>
 
-#include "tests/exporters/pihole/lab/program.h"
+#include "tests/exporters/pihole/lab/states.h"
 #include "tests/support/clean_page.h"
 #include "tests/support/loopback.h"
 #include "tests/support/sanitizer.h"
@@ -17,19 +16,8 @@ using namespace std::chrono_literals;
 namespace states_lab_test {
 
 constexpr double kLook = 1, kTimeout = 2;  // seconds: between two looks, and of a question
-constexpr char kPaces[] =
-    "intervals: {dns: 1s, chaos: 1s, fast: 1s, slow: 1s, rare: 1s, drift: 1s}\n";
 // An answer waits for its look, and the look for its timeout; twice.
 constexpr double kTwoLooks = 2 * (kLook + kTimeout);
-
-bool Is(const Page& page, const std::string& pihole, const std::string& state) {
-  return page.Is("pihole_state", {{"pihole", pihole}, {"state", state}}, 1);
-}
-
-std::string ServiceUp(const Page& page, const std::string& scope) {
-  auto up = page.Get("ha_service_up", {{"service", "dns"}, {"scope", scope}});
-  return up ? std::to_string(static_cast<int>(*up)) : "absent";
-}
 
 struct Case {
   std::string fault, state;
@@ -43,16 +31,6 @@ const Case kCases[] = {
     {"upstream-dead", "upstream_dead", "0"},     {"stale-gravity", "filtering_broken", "0"},
     {"blocking-off", "blocking_off", "0"},       {"api-dead", "api_dead_dns_alive", "1"},
     {"wrong-password", "api_denied", "1"},       {"totp", "api_denied", "1"},
-};
-
-class PiholeStatesLab : public testing::Test {
- protected:
-  static PiholeProgram& Started(PiholeProgram& program) {
-    program.Await(15 * kSlower, "all well", [](const Page& p) {
-      return Is(p, "pi", "ok") && p.Is("pihole_api_up", {{"pihole", "pi"}}, 1);
-    });
-    return program;
-  }
 };
 
 TEST_F(PiholeStatesLab, EachFaultHasItsNameWithinTwoLooks) {
@@ -83,28 +61,6 @@ TEST_F(PiholeStatesLab, EachFaultHasItsNameWithinTwoLooks) {
     const long long before = polls();
     EXPECT_TRUE(Eventually(20 * kSlower, "two whole API polls", [&] { return polls() >= before + 3; }));
   }
-}
-
-TEST_F(PiholeStatesLab, StoppedAndHungHaveTheirNamesAndNothingStaleRemains) {
-  FakePihole fake(R"({"password": "secret"})");
-  PiholeProgram program("piholes:\n" + EntryOf("pi", fake) + kPaces);
-  Started(program);
-  fake.Freeze();
-  program.Await(20 * kSlower, "hung", [](const Page& p) { return Is(p, "pi", "hung"); });
-  // Three intervals after its last answer what the API told is gone.
-  program.Await(20 * kSlower, "no details", [](const Page& p) {
-    return !p.Has("pihole_queries") && !p.Has("pihole_gravity_domains") &&
-           p.Is("pihole_dns_up", {}, 0);
-  });
-  fake.Thaw();
-  program.Await(20 * kSlower, "well again", [](const Page& p) { return Is(p, "pi", "ok"); });
-  fake.Stop();
-  Page page = program.Await(20 * kSlower, "stopped", [](const Page& p) {
-    return Is(p, "pi", "stopped") && ServiceUp(p, "all") == "0";  // An outage needs several failed polls.
-  });
-  EXPECT_TRUE(page.Is("pihole_filtering", {}, 0));
-  fake.Start();
-  program.Await(20 * kSlower, "started", [](const Page& p) { return Is(p, "pi", "ok"); });
 }
 
 // While DNS is dead what the API tells goes on, and is new.
@@ -257,33 +213,6 @@ TEST_F(PiholeStatesLab, TheLivePageIsCleanAndHasOnlyWhatIsOnTheGoldenOne) {
   for (auto& shape : Shapes(page))
     EXPECT_TRUE(golden.count(shape)) << "only on the live page: " << shape;
   ExpectCleanPage(page);
-}
-
-// A real DNS server without an API: the probes alone.
-TEST_F(PiholeStatesLab, WatchesARealServerByDnsAlone) {
-  FakePihole placeholder;  // lends its port once it is gone
-  const int port = placeholder.dns_port();
-  placeholder.Stop();
-  const std::vector<std::string> dnsmasq = {
-      "/usr/sbin/dnsmasq", "--conf-file=/dev/null", "--keep-in-foreground", "--no-resolv",
-      "--no-hosts", "--no-daemon", "--bind-interfaces", "--listen-address=127.0.0.1",
-      "--pid-file=", "--user=root", "--port=" + std::to_string(port),
-      "--host-record=google.com,192.0.2.1", "--host-record=pi.hole,127.0.0.1",
-      "--address=/doubleclick.net/0.0.0.0", "--address=/doubleclick.net/::", "--local=/com/"};
-  auto server = std::make_unique<Process>(dnsmasq);
-  PiholeProgram program("piholes:\n  - {name: pi, dns: \"127.0.0.1:" + std::to_string(port) +
-                        "\"}\n" + kPaces);
-  Page page = program.Await(15 * kSlower, "dnsmasq is well", [](const Page& p) {
-    return Is(p, "pi", "ok") && p.Has("pihole_dns_cache_hits_total");
-  });
-  EXPECT_TRUE(page.Is("pihole_api_state", {{"pihole", "pi"}, {"state", "disabled"}}, 1));
-  EXPECT_FALSE(page.Has("pihole_api_up"));
-  server->Signal(SIGSTOP);
-  program.Await(15 * kSlower, "frozen", [](const Page& p) { return Is(p, "pi", "dns_dead"); });
-  server->Signal(SIGCONT);
-  program.Await(15 * kSlower, "thawed", [](const Page& p) { return Is(p, "pi", "ok"); });
-  server->Signal(SIGKILL);
-  program.Await(15 * kSlower, "killed", [](const Page& p) { return Is(p, "pi", "stopped"); });
 }
 
 }  // namespace states_lab_test

@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "tests/support/sanitizer.h"
+
 namespace {
 
 [[maybe_unused]] testing::Environment* const environment =
@@ -24,4 +26,11 @@ std::string SiteLab::Address(const std::string& server) const {
   std::replace(key.begin(), key.end(), '-', '_');
   for (char& c : key) c = static_cast<char>(toupper(c));
   return (*this)[key + "_HOST"] + ":" + (*this)[key + "_PORT"];
+}
+
+void SiteProgram::AwaitUp() const {
+  Await(60 * kSlower, "all clients are served", [](const Page& p) {
+    return p.Is("ha_service_up", {{"service", "site"}, {"scope", "on-premise"}}, 1) &&
+           p.Is("ha_service_up", {{"service", "site"}, {"scope", "all"}}, 1);
+  });
 }

@@ -32,4 +32,5 @@ class SiteFault {
 class SiteProgram : public Program {
  public:
   explicit SiteProgram(const std::string& yaml) : Program(EXPORTER, yaml, {.keeps_state = true}) {}
+  void AwaitUp() const;  // Waits until the preferred site and the public name are up.
 };

@@ -3,7 +3,6 @@
 
 #include <algorithm>
 #include <chrono>
-#include <deque>
 #include <optional>
 
 #include "common/system/state_files.h"
@@ -11,19 +10,13 @@
 #include "tests/support/sanitizer.h"
 #include "tests/support/wait.h"
 
-// Tests the metrics of a real site's outage across a restart, and of a network failure that is no outage.
+// The failure of the basic set: a real site's outage, across a restart of the exporter.
 
-namespace outages_lab_test {
+namespace basic_lab_test {
 
 const Labels kSite = {{"service", "site"}, {"scope", "on-premise"}};
 
 double UnixNow() { return std::chrono::duration<double>(std::chrono::system_clock::now().time_since_epoch()).count(); }
-
-void AwaitUp(const SiteProgram& program) {
-  program.Await(60 * kSlower, "all clients are served", [](const Page& p) {
-    return p.Is("ha_service_up", kSite, 1) && p.Is("ha_service_up", {{"service", "site"}, {"scope", "all"}}, 1);
-  });
-}
 
 // The outages of the clients' paths can be saved before that of the site.
 bool HasSavedOpenOutage(const SiteProgram& program) {
@@ -39,7 +32,7 @@ class SiteOutagesLab : public testing::TestWithParam<int> {};
 
 TEST_P(SiteOutagesLab, AnOutageContinuesAcrossARestart) {
   SiteProgram program(SiteLab::The().Config());
-  AwaitUp(program);
+  program.AwaitUp();
   const double before = UnixNow();
   std::optional<SiteFault> fault(std::in_place, "on-premise", "killed");
   const double killed = UnixNow();
@@ -70,24 +63,4 @@ TEST_P(SiteOutagesLab, AnOutageContinuesAcrossARestart) {
 INSTANTIATE_TEST_SUITE_P(, SiteOutagesLab, testing::Values(SIGTERM, SIGKILL),
                          [](auto& signal) { return signal.param == SIGTERM ? "Terminated" : "Killed"; });
 
-// The sites and the anchor all time out, which means that the exporter's own network has failed.
-TEST(SiteIsolatedLab, AnIsolatedExporterReportsNoSiteAsDown) {
-  SiteProgram program(SiteLab::The().Config());
-  AwaitUp(program);
-  std::deque<SiteFault> faults;
-  // Unbound comes right after its upstream. Without that server it backs off, and its clients have a real outage.
-  for (auto* server : {"authoritative", "pinned", "cache1", "cache2", "on-premise", "cloud"})
-    faults.emplace_back(server, "hung");
-  program.Await(30 * kSlower, "it knows that it is cut off",
-                [](const Page& p) { return p.Is("site_observer_isolated", {}, 1); });
-  // This is longer than three failures take.
-  program.Await(60 * kSlower, "nothing is known of the sites",
-                [](const Page& p) { return p.All("ha_service_up").empty(); });
-  // The anchor recovers last. Otherwise, it would prove that the sites themselves are down.
-  while (!faults.empty()) faults.pop_back();
-  AwaitUp(program);
-  for (auto& outages : program.Scrape().All("ha_outages_total"))
-    EXPECT_EQ(outages.value, 0) << outages.labels.at("scope");
-}
-
-}  // namespace outages_lab_test
+}  // namespace basic_lab_test
