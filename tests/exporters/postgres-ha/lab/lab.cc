@@ -59,13 +59,6 @@ std::string Lab::Sql(const std::string& member, const std::string& statement,
   return answer.value_or("");
 }
 
-std::map<std::string, Session::Login> Lab::Writers() const {
-  std::map<std::string, Session::Login> writers;
-  for (auto member : {"pg1", "pg2", "pgc1"})
-    writers[member] = LoginOf(member, "app", (*this)["APP_DATABASE"]);
-  return writers;
-}
-
 std::string Lab::Leader() const {
   for (std::string member : {"pg1", "pg2"}) {
     Session session(LoginOf(member, "superuser"));

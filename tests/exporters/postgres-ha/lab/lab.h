@@ -1,7 +1,6 @@
 #pragma once
 #include <gtest/gtest.h>
 
-#include <map>
 #include <string>
 #include <vector>
 
@@ -29,7 +28,6 @@ class Lab : public Servers {
                   const std::string& database = "postgres") const;
   Session::Login LoginOf(const std::string& member, const std::string& role,
                          const std::string& database = "postgres") const;
-  std::map<std::string, Session::Login> Writers() const;  // the application, on every member
 
   std::string Leader() const;   // on-premise, by SQL
   std::string Replica() const;  // the other one

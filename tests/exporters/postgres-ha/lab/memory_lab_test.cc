@@ -1,8 +1,10 @@
 // What the exporter remembers: members that lists lack, and what happened before it was killed.
 #include <gtest/gtest.h>
 
+#include <atomic>
+#include <thread>
+
 #include "tests/exporters/postgres-ha/lab/exporter.h"
-#include "tests/exporters/postgres-ha/lab/writer.h"
 
 using namespace std::chrono_literals;
 
@@ -57,6 +59,32 @@ TEST_F(MemoryLab, WhoIsMissingFromTheListStaysAndWhoIsGoneIsForgotten) {
   forgetful.Await(40, "it is back", [&](const Page& p) { return Complete(p, replica); });
 }
 
+// The truth: it writes a row every 20 ms, and measures the longest time between two commits.
+class Writer {
+ public:
+  explicit Writer(const Session::Login& login) : session_(login) {}
+  testing::AssertionResult AwaitRow() const {
+    const int before = rows_;
+    return ServerEventually(10, "rows are written", [&] { return rows_ > before; });
+  }
+  double longest_gap_seconds() const { return longest_gap_seconds_; }
+
+ private:
+  void Write(const std::stop_token& stop) {
+    for (Instant last; !stop.stop_requested(); Deadline::In(20ms).Sleep()) {
+      if (!session_.Ask("INSERT INTO app.rows VALUES (0, now())")) continue;
+      const Instant now = Clock::now();
+      if (rows_ > 0) longest_gap_seconds_ = std::max(longest_gap_seconds(), Seconds(now - last));
+      last = now;
+      ++rows_;
+    }
+  }
+  Session session_;
+  std::atomic<int> rows_ = 0;
+  std::atomic<double> longest_gap_seconds_ = 0;
+  std::jthread thread_{[this](const std::stop_token& stop) { Write(stop); }};
+};
+
 // Killed inside an outage and started again: the outage is whole, and is not counted twice.
 TEST_F(MemoryLab, AnOutageSurvivesAKill) {
   ExporterConfig config = TwoSites();
@@ -66,9 +94,8 @@ TEST_F(MemoryLab, AnOutageSurvivesAKill) {
   auto first = std::make_unique<Exporter>(config);
   first->AwaitHealthy();
   std::string leader = lab.Leader();
-  Writer writer(lab.Writers());
-  ASSERT_TRUE(ServerEventually(10, "rows are written", [&] { return writer.HasRowAfter(Instant()); }));
-  Instant since = Clock::now();
+  Writer writer(lab.LoginOf(leader, "app", lab["APP_DATABASE"]));
+  ASSERT_TRUE(writer.AwaitRow());
   auto frozen = Frozen(leader, "postgres");
   Page page = first->Await(5, "the outage is seen", [&](const Page& p) {
     return p.Is("ha_service_up", kScope, 0);
@@ -93,7 +120,8 @@ TEST_F(MemoryLab, AnOutageSurvivesAKill) {
   });
   EXPECT_TRUE(page.Is("ha_outages_total", kScope, 0));
   EXPECT_FALSE(page.Has("ha_open_outage_start_timestamp_seconds", kScope));
-  double truth = writer.LongestGap(since).value_or(Writer::Gap{}).seconds();
+  ASSERT_TRUE(writer.AwaitRow());
+  double truth = writer.longest_gap_seconds();
   double low = page.Get("ha_last_outage_low_seconds", kScope).value_or(1e9);
   double high = page.Get("ha_last_outage_high_seconds", kScope).value_or(0);
   std::cout << "truth " << truth << " s, low " << low << ", high " << high << '\n';

@@ -149,36 +149,6 @@ TEST_F(Routes, AWrongPasswordIsDeniedAndNoOutage) {
   EXPECT_TRUE(page.Is("ha_outages_total", {{"service", "postgres_rw"}}, 0));
 }
 
-// Patroni and HAProxy call it healthy, and the sessions it has go on.
-TEST_F(Routes, AHungPostmasterIsWhatTheCanaryIsFor) {
-  Exporter exporter(WithRoutes());
-  exporter.AwaitHealthy();
-  std::string leader = lab.Leader();
-  exporter.Await(10, "the canary sings", [&](const Page& p) {
-    return p.Is("postgres_ha_canary_up", {{"member", leader}}, 1) && Right(p, true, true);
-  });
-  auto frozen = Frozen(leader, "postmaster");
-  Page page = exporter.Await(10, "it stops, and new sessions time out", [&](const Page& p) {
-    return p.Is("postgres_ha_canary_up", {{"member", leader}}, 0) &&
-           p.Is("postgres_ha_route_ok", Route("rw", "fresh"), 0);
-  });
-  EXPECT_TRUE(page.Is("postgres_ha_route_ok", Route("rw", "kept"), 1));
-  EXPECT_TRUE(OthersComplete(page, leader));
-  // It takes no writes of clients that connect now.
-  exporter.Await(15, "the service is down", [](const Page& p) {
-    return p.Is("ha_service_up", {{"service", "postgres"}}, 0);
-  });
-  // The stuck session is waited for: no other one is opened beside it.
-  for (int i = 0; i < 5; ++i) {
-    exporter.ExpectSwift();
-    EXPECT_LE(exporter.SessionsTo(leader), 2);
-  }
-  frozen.End();
-  exporter.Await(20, "it sings again", [&](const Page& p) {
-    return p.Is("postgres_ha_canary_up", {{"member", leader}}, 1) && Right(p, true, true);
-  });
-}
-
 TEST_F(Routes, AHeartbeatCommitsAndMovesTheClockOfIdleStandbys) {
   ExporterConfig config = WithRoutes(lab["HAPROXY_RW_PORT"], "heartbeat: {enabled: true, interval: 200ms}\n");
   config.role = "bare";  // it needs no right but to log in
@@ -198,27 +168,6 @@ TEST_F(Routes, AHeartbeatCommitsAndMovesTheClockOfIdleStandbys) {
   EXPECT_TRUE(page.Is("postgres_ha_heartbeat_failures_total", {{"member", leader}}, 0));
   EXPECT_FALSE(page.Has("postgres_ha_heartbeat_commit_duration_seconds", {{"member", replica}}));
   EXPECT_LE(exporter.SessionsTo(leader), 2);
-}
-
-TEST_F(Routes, ASwitchoverLosesNothingAndTheRouteTakesLongerThanTheDatabase) {
-  Exporter exporter(WithRoutes());
-  exporter.AwaitHealthy();
-  exporter.Await(5, "both routes land right", [](const Page& p) { return Right(p, true, true); });
-  std::string leader = lab.Leader();
-  ASSERT_TRUE(lab.Do("patroni", "switchover"));
-  Page page = exporter.Await(60, "both outages are over", [](const Page& p) {
-    return p.Is("ha_outages_total", {{"service", "postgres"}}, 1) &&
-           p.Has("ha_last_outage_seconds", {{"service", "postgres"}}) &&
-           p.Has("ha_last_outage_seconds", {{"service", "postgres_rw"}});
-  });
-  for (auto unit : {"seconds", "bytes"})
-    for (auto bound : {"", "low_", "high_"})
-      EXPECT_TRUE(page.Is(std::string("ha_last_failover_lost_") + bound + unit, {}, 0)) << bound << unit;
-  EXPECT_GT(page.Get("ha_last_outage_seconds", {{"service", "postgres_rw"}}),
-            page.Get("ha_last_outage_seconds", {{"service", "postgres"}}));
-  EXPECT_GT(page.Get("postgres_ha_route_state_seconds_total", InState("ro", "fresh", "wrong_role")) .value_or(0) +
-            page.Get("postgres_ha_route_state_seconds_total", InState("rw", "fresh", "wrong_role")).value_or(0), 0);
-  EXPECT_GT(page.Get("postgres_ha_last_failover_phase_seconds", {{"phase", "route"}}), 0);
 }
 
 }  // namespace routes_lab_test

@@ -1,4 +1,4 @@
-// Servers that die, hang and change their role.
+// Replicas and Sentinels that die or hang. The faults of the master are in tests/scenarios/outages.
 #include <gtest/gtest.h>
 
 #include "tests/exporters/redis-sentinel/lab/lab.h"
@@ -9,8 +9,8 @@ namespace faults_lab_test {
 
 using RedisFaultsLab = RedisLabTest;
 
-double Total(const Page& page, const std::string& name, const Labels& more = {}) {
-  return page.Get(name, Scope(more)).value_or(-1);
+double Total(const Page& page, const std::string& name) {
+  return page.Get(name, Scope()).value_or(-1);
 }
 
 // The node shows no detail, and everybody else is as ever.
@@ -73,73 +73,6 @@ TEST_F(RedisFaultsLab, ASentinelThatIsKilledIsDown) {
   EXPECT_EQ(Total(page, "ha_outages_total"), 0);
   killed.End();
   exporter.AwaitHealthy();
-}
-
-TEST_F(RedisFaultsLab, AMasterThatIsKilledIsOneOutageAndOneFailover) {
-  const std::string old = lab.Master();
-  RedisExporter exporter;
-  exporter.AwaitHealthy();
-  const Instant begin = Clock::now();
-  RedisFault killed("kill", "start", old);
-  Page page = exporter.Await(30, "another master", [&](const Page& p) {
-    return Total(p, "ha_failovers_total", {{"kind", "failover"}}) == 1 &&
-           p.Is("ha_service_up", Scope(), 1) && p.Has("ha_last_outage_seconds", Scope());
-  });
-  const double most = Seconds(Clock::now() - begin);
-  EXPECT_EQ(Total(page, "ha_outages_total"), 1);
-  EXPECT_EQ(Total(page, "ha_failovers_total", {{"kind", "switchover"}}), 0);
-  // The Sentinel that led the failover is the last one to say so in all its answers.
-  ASSERT_TRUE(ServerEventually(5, "the Sentinels say so", [&] { return lab.Master() != old; }));
-  const std::string now = lab.Address(lab.Master());
-  EXPECT_TRUE(page.Is("ha_active", Scope({{"holder", now}}), 1)) << page.Lines("ha_active");
-  EXPECT_TRUE(page.Is("ha_last_failover_info", Scope({{"from", lab.Address(old)}, {"to", now}}), 1))
-      << page.Lines("ha_last_failover");
-  double low = Total(page, "ha_last_outage_low_seconds");
-  double high = Total(page, "ha_last_outage_high_seconds");
-  EXPECT_GE(high, 1.5);
-  EXPECT_LE(low, most);
-  EXPECT_FALSE(page.Has("ha_open_outage_start_timestamp_seconds", Scope()));
-  for (std::string event : {"+sdown", "+odown", "+switch-master"})
-    exporter.Await(5, "it is heard: " + event, [&](const Page& p) {
-      double heard = 0;
-      for (auto& sample : p.All("redis_sentinel_events_total", {{"event", event}}))
-        heard += sample.value;
-      return heard >= 1;
-    });
-  killed.End();
-}
-
-// The forecast campaigns start a new exporter for each failure, so they cannot see what an earlier one leaves behind.
-TEST_F(RedisFaultsLab, AFormerMasterCanTakeOverOnceItHasRejoined) {
-  RedisExporter exporter;
-  exporter.AwaitHealthy();
-  RedisFault killed("kill", "start", lab.Master());
-  const Page page = exporter.Await(30, "another master", [](const Page& p) {
-    return Total(p, "ha_failovers_total", {{"kind", "failover"}}) == 1 && p.Has("ha_last_outage_seconds", Scope());
-  });
-  // Sentinel's down-after alone takes longer. This needs punctual polls, so the test of the basic set leaves it out.
-  EXPECT_GT(Total(page, "ha_last_outage_low_seconds"), 0.5);
-  killed.End();
-  lab.Do("wait");
-  const Labels forecast = Scope({{"by", "part"}, {"gone", lab.Address(lab.Master())}, {"after", "takes_over"}});
-  exporter.Await(60, "either replica would be promoted automatically", [&](const Page& p) {
-    return p.Is("redis_sentinel_eligible_replicas", {{"master_name", "mymaster"}}, 2) &&
-           p.Is("ha_without", forecast, 1);
-  });
-}
-
-// The old master goes on taking writes for some ten seconds: no outage, but two masters.
-TEST_F(RedisFaultsLab, AFailoverThatWasAskedForIsASwitchoverWithTwoMasters) {
-  RedisExporter exporter;
-  exporter.AwaitHealthy();
-  lab.Do("failover");
-  Page page = exporter.Await(30, "a switchover", [&](const Page& p) {
-    return Total(p, "ha_failovers_total", {{"kind", "switchover"}}) == 1 &&
-           Total(p, "ha_split_brain_seconds_total") > 3 && p.Is("ha_split_brain", Scope(), 0);
-  });
-  EXPECT_EQ(Total(page, "ha_failovers_total", {{"kind", "failover"}}), 0);
-  EXPECT_EQ(Total(page, "ha_outages_total"), 0);
-  EXPECT_TRUE(page.Is("ha_active", Scope({{"holder", lab.Address(lab.Master())}}), 1));
 }
 
 }  // namespace faults_lab_test
