@@ -215,7 +215,7 @@ endfunction()
 exporter(postgres-ha common-postgres PostgreSQL::PostgreSQL)
 exporter(redis-sentinel PkgConfig::HIREDIS)
 exporter(pihole)
-exporter(backup-status OpenSSL::Crypto ZLIB::ZLIB BZip2::BZip2 PkgConfig::ZSTD PkgConfig::LZMA
+exporter(backup-status common-postgres OpenSSL::Crypto ZLIB::ZLIB BZip2::BZip2 PkgConfig::ZSTD PkgConfig::LZMA
   PkgConfig::LZ4 pugixml::pugixml)
 exporter(site-probe)
 program(sentinelctl sentinelctl sentinelctl-library PostgreSQL::PostgreSQL PkgConfig::ARCHIVE PkgConfig::SECCOMP)

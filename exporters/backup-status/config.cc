@@ -149,7 +149,7 @@ PlaceOptions ReadPlace(Fields& fields, const BackupOptions& backup) {
   return p;
 }
 
-// Returns the connection string with an sslmode that verifies its CA. Of two values, psql takes the last.
+// Returns the connection string with an sslmode that verifies its CA. Of two values, libpq takes the last.
 std::string ReadWalServer(Fields& fields) {
   const std::string server = fields.String("server");
   if (server.empty()) return server;

@@ -6,25 +6,16 @@
 
 #include "common/system/errors.h"
 #include "common/text/strings.h"
-#include "exporters/backup-status/eyes/command.h"
 #include "exporters/backup-status/eyes/decoder.h"
 #include "exporters/backup-status/eyes/little_endian.h"
+#include "exporters/backup-status/eyes/wal_server.h"
 
 using namespace std::chrono_literals;
 
 namespace {
 
-constexpr Duration kQueryTimeout = 10s;
 constexpr Duration kRecheckAfter = 30s;
 constexpr Duration kCheckSegmentsFor = 1s;  // In each poll.
-constexpr char kPosition[] =
-    "select case when pg_is_in_recovery() then pg_last_wal_replay_lsn() else pg_current_wal_lsn() end - '0/0'::pg_lsn, "
-    "pg_size_bytes(current_setting('wal_segment_size')), "
-    "case when pg_is_in_recovery() then -1 else extract(epoch from current_setting('archive_timeout')::interval)::int "
-    "end, "
-    "has_function_privilege('pg_control_system()', 'execute')";
-// A separate statement, because a provider may have revoked the function.
-constexpr char kSystemId[] = "select system_identifier from pg_control_system()";
 
 // pgBackRest keeps the WAL of each cluster of a stanza in a folder such as 17-2, and the old one stays for a while
 // after pg_upgrade. It holds the history files and a folder for each log. Returns 0 for other layouts, such as dated
@@ -265,26 +256,15 @@ absl::StatusOr<WalArchive> WalEye::Read(const Deadline& deadline) {
 }
 
 absl::StatusOr<std::uint64_t> WalEye::QueryServer(const Deadline& deadline) {
-  auto answer =
-      RunProgram({"psql", "-XAtqw", "-d", options_.server, "-c", kPosition}, 1000, deadline.AtMost(kQueryTimeout));
-  if (!answer.ok()) return answer.status();
-  std::vector<std::string_view> columns = SplitWords(Trim(*answer), "|");
-  columns.resize(4);
-  const auto position = ParseExact<std::uint64_t>(columns[0]);
-  const std::uint64_t bytes = ParseExact<std::uint64_t>(columns[1]).value_or(0);
-  const std::chrono::seconds archive_timeout(ParseExact<int>(columns[2]).value_or(0));
-  const bool hides_system_id = columns[3] == "f";
-  if (!position || bytes == 0) return absl::DataLossError("psql: its output has no position in the WAL");
-  server_bytes_ = bytes;
+  const auto state = QueryWalServer(options_.server, deadline);
+  if (!state.ok()) return state.status();
+  const std::optional<std::chrono::seconds> archive_timeout = state->archive_timeout;
+  server_bytes_ = state->segment_bytes;
   switches_in_time_ = archive_timeout > 0s && archive_timeout <= options_.max_age;
-  archive_timeout_ = archive_timeout >= 0s ? std::optional(Seconds(archive_timeout)) : std::nullopt;
-  server_system_id_ = 0;
-  if (hides_system_id) return *position;
-  const auto id =
-      RunProgram({"psql", "-XAtqw", "-d", options_.server, "-c", kSystemId}, 1000, deadline.AtMost(kQueryTimeout));
-  system_id_status_ = id.status();
-  if (id.ok()) server_system_id_ = static_cast<std::uint64_t>(ParseExact<std::int64_t>(Trim(*id)).value_or(0));
-  return *position;
+  archive_timeout_ = archive_timeout ? std::optional(Seconds(*archive_timeout)) : std::nullopt;
+  server_system_id_ = state->system_id.value_or(0);
+  system_id_status_ = state->system_id.status();
+  return state->position_bytes;
 }
 
 Next WalEye::Look(const Deadline& deadline) {

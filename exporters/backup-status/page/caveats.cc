@@ -56,7 +56,7 @@ std::string WhyArchivingMayStopUnnoticed(const BackupSnapshot& backup) {
     return "it looks like an idle server for " + max_age +
            ". Add `server: host=HOST dbname=postgres user=ROLE passfile=FILE` to `wal`.";
   if (backup.wal_server_health && !backup.wal_server_health->status.ok())
-    return "wal.server cannot be queried. Install psql, and check the connection string.";
+    return "wal.server cannot be queried. Check the connection string and the password.";
   if (wal.has_max_age) return "wal.max_age allows " + max_age + ". Remove that key, or lower it.";
   if (!backup.wal) return "";  // The archive's own error is reported.
   if (!backup.archive_timeout)

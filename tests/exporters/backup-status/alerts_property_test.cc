@@ -237,7 +237,7 @@ class Simulation {
     const int last = Is("wal_stops") ? kFaultAt : minute_;
     for (int minute = first; minute <= last; ++minute)
       if (!Is("wal_has_gap") || minute != kFaultAt + 1) archive->segments[1][SegmentAt(minute)] = Unix(minute) - 1;
-    const absl::Status server = Is("wal_server_is_denied") ? absl::UnknownError("psql failed") : absl::OkStatus();
+    const absl::Status server = Is("wal_server_is_denied") ? absl::UnknownError("no login") : absl::OkStatus();
     w_.Post(hour(), WalLook{absl::OkStatus(), archive, server});
   }
 

@@ -106,7 +106,7 @@ TEST(StoppedArchiving, AServerThatGoesDownNeitherRaisesNorEndsIt) {
     Archiving archiving(ConfigWith("server: host=db"));
     if (segment_waits) archiving.CompleteSegment();
     EXPECT_FALSE(archiving.PassMinutes(2));
-    archiving.server_status = absl::UnknownError("psql failed");
+    archiving.server_status = absl::UnknownError("the login failed");
     EXPECT_EQ(archiving.PassMinutes(60), segment_waits);
   }
 }
@@ -128,7 +128,7 @@ TEST(StoppedArchiving, TheConnectionCheckNamesWhatPreventsNoticingIt) {
   EXPECT_THAT(notice(""), HasSubstr("Add `server: "));
   EXPECT_THAT(notice("max_age: 6h"), HasSubstr("Add `server: "));
   EXPECT_EQ(notice("max_age: 15m"), "");
-  EXPECT_THAT(notice("server: host=db", 300, absl::UnknownError("psql failed")), HasSubstr("cannot be queried"));
+  EXPECT_THAT(notice("server: host=db", 300, absl::UnknownError("the login failed")), HasSubstr("cannot be queried"));
   EXPECT_THAT(notice("server: host=db", 0), HasSubstr("archive_timeout is 0"));
   EXPECT_THAT(notice("server: host=db", 3600), HasSubstr("Set archive_timeout"));
   EXPECT_THAT(notice("server: host=db", std::nullopt), HasSubstr("is a standby"));

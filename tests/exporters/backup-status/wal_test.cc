@@ -1,15 +1,22 @@
+#include <fcntl.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 #include <sys/fsuid.h>
+#include <sys/stat.h>
 
 #include <filesystem>
 
 #include "exporters/backup-status/eyes/wal_eye.h"
+#include "exporters/backup-status/eyes/wal_server.h"
 #include "exporters/backup-status/wal_chain.h"
 #include "tests/exporters/backup-status/replay.h"
+#include "tests/exporters/backup-status/wal_server_peer.h"
 #include "tests/support/dump_files.h"
 #include "tests/support/files.h"
 #include "tests/support/process.h"
+#include "tests/support/sanitizer.h"
+#include "tests/support/scoped_variables.h"
+#include "tests/support/wait.h"
 
 namespace wal_test {
 
@@ -255,42 +262,111 @@ class WalFolderTest : public testing::Test {
 
 // A young archive of compressed segments shows nothing: no log has ended yet.
 TEST_F(WalFolderTest, TheServersSegmentSizeTakesPrecedence) {
-  TemporaryDirectory programs;
-  const std::string path = getenv("PATH");
-  setenv("PATH", (programs.path() + ":" + path).c_str(), 1);
-  server_ = "host=db";
   for (std::uint64_t bytes = 1 << 20; bytes <= 1 << 30; bytes *= 2) {
-    WriteText(programs / "psql",
-              "#!/bin/sh\necho '" + std::to_string(3 * bytes + 77) + "|" + std::to_string(bytes) + "'\n");
-    std::filesystem::permissions(programs / "psql", std::filesystem::perms::owner_all);
+    const WalServerPeer peer([&](const std::string&) {
+      return WalServerPeer::Result({std::to_string(3 * bytes + 77), std::to_string(bytes)});
+    });
+    server_ = peer.server();
     for (std::uint64_t n : {1, 2}) Put(WalName(1, n, bytes) + ".zst");
     EXPECT_EQ(Look(), Seen(0, "", bytes));
     EXPECT_EQ(written_, 3u);
   }
   // The archive is still checked if the server does not respond.
-  WriteText(programs / "psql", "#!/bin/sh\nexit 2\n");
+  const Peer closing([](const Socket&) {});
+  server_ = WalServerPeer::ServerAt(closing.port());
   EXPECT_EQ(Look(), Seen(0, "", 16 << 20));
   EXPECT_EQ(written_, std::nullopt);
-  setenv("PATH", path.c_str(), 1);
 }
 
 TEST_F(WalFolderTest, AFailedQueryForTheSystemIdentifierIsReported) {
-  TemporaryDirectory programs;
-  const std::string path = getenv("PATH");
-  setenv("PATH", (programs.path() + ":" + path).c_str(), 1);
-  server_ = "host=db";
   Put(WalName(1, 1, 16 << 20) + ".zst");
   // A provider may have revoked the function, and the server then says so.
   for (const std::string may_call : {"t", "f"}) {
-    WriteText(
-        programs / "psql",
-        "#!/bin/sh\ncase $* in *system_identifier*) exit 1;; esac\necho '33554432|16777216|0|" + may_call + "'\n");
-    std::filesystem::permissions(programs / "psql", std::filesystem::perms::owner_all);
+    const WalServerPeer peer([&](const std::string& statement) {
+      if (statement.find("system_identifier") != statement.npos) return WalServerPeer::Error("no control file");
+      return WalServerPeer::Result({"33554432", "16777216", "0", may_call});
+    });
+    server_ = peer.server();
     const WalLook look = Poll();
     EXPECT_EQ(look.server_status.ok(), may_call == "f") << look.server_status;
     EXPECT_EQ(look.archive->written, 2u);
   }
-  setenv("PATH", path.c_str(), 1);
+}
+
+TEST(WalServer, APollLogsInOnceAndLogsOut) {
+  const WalServerPeer peer([](const std::string& statement) {
+    if (statement.find("system_identifier") != statement.npos) return WalServerPeer::Result({"-2"});
+    return WalServerPeer::Result({"33554432", "16777216", "300", "t"});
+  });
+  const auto state = QueryWalServer(peer.server(), Deadline::In(std::chrono::minutes(1)));
+  ASSERT_TRUE(state.ok()) << state.status();
+  EXPECT_EQ(state->archive_timeout, std::chrono::minutes(5));
+  EXPECT_EQ(state->system_id.value_or(0), std::numeric_limits<std::uint64_t>::max() - 1);
+  EXPECT_EQ(peer.logins(), 1);
+  EXPECT_TRUE(Eventually([&] { return peer.logouts() == 1; }));
+}
+
+TEST(WalServer, AnythingButOneRowWithAPositionIsAnError) {
+  const std::vector<std::string> row = {"33554432", "16777216", "300", "f"};
+  for (const std::string& response : {WalServerPeer::Result(row, 0), WalServerPeer::Result(row, 2),
+                                      WalServerPeer::Result({}), WalServerPeer::Error("two\nlines")}) {
+    const WalServerPeer peer([&](const std::string&) { return response; });
+    const absl::Status status = QueryWalServer(peer.server(), Deadline::In(std::chrono::minutes(1))).status();
+    EXPECT_THAT(std::string(status.message()), testing::MatchesRegex("wal.server: [^\n]+"));
+  }
+}
+
+TEST(WalServer, AnErrorDoesNotRepeatThePassword) {
+  const ScopedVariables variables(ScopedVariables::Values{{"PGPASSWORD", "Tr0ub4dor&3x"}});
+  const WalServerPeer peer([](const std::string&) { return WalServerPeer::Error("Tr0ub4dor&3x has expired"); });
+  EXPECT_EQ(QueryWalServer(peer.server(), Deadline::In(std::chrono::minutes(1))).status().message(),
+            "wal.server: *** has expired");
+}
+
+TEST(WalServer, ASilentServerIsLeftAtTheDeadline) {
+  std::atomic<bool> is_closed = false;
+  const Peer before_login([&](const Socket& s) {
+    AwaitClose(s);
+    is_closed = true;
+  });
+  const WalServerPeer after_login([](const std::string&) { return ""; });
+  const Instant begin = Clock::now();
+  for (const std::string& server : {WalServerPeer::ServerAt(before_login.port()), after_login.server()})
+    EXPECT_TRUE(
+        absl::IsDeadlineExceeded(QueryWalServer(server, Deadline::In(std::chrono::milliseconds(300))).status()));
+  EXPECT_TRUE(Eventually([&] { return is_closed && after_login.logouts() == 1; }));
+  EXPECT_LT(Clock::now() - begin, kSlower * std::chrono::seconds(2));
+}
+
+TEST(WalServer, ASilentQueryForTheSystemIdentifierLeavesThePosition) {
+  const WalServerPeer peer([](const std::string& statement) {
+    const bool is_silent = statement.find("system_identifier") != statement.npos;
+    return is_silent ? "" : WalServerPeer::Result({"33554432", "16777216", "0", "t"});
+  });
+  const auto state = QueryWalServer(peer.server(), Deadline::In(kSlower * std::chrono::milliseconds(500)));
+  ASSERT_TRUE(state.ok()) << state.status();
+  EXPECT_EQ(state->position_bytes, 33554432u);
+  EXPECT_TRUE(absl::IsDeadlineExceeded(state->system_id.status()));
+}
+
+// A service file that is a named pipe blocks libpq, as a hanging mount does.
+TEST(WalServer, StuckLoginsAreBoundedAndPollsResumeAfterThem) {
+  const WalServerPeer peer([](const std::string&) { return WalServerPeer::Result({"1", "16777216", "0", "f"}); });
+  const TemporaryDirectory directory;
+  const std::string file = directory / "services";
+  ASSERT_EQ(mkfifo(file.c_str(), 0600), 0);
+  Descriptor writer(open(file.c_str(), O_RDWR | O_CLOEXEC));
+  const ScopedVariables variables(ScopedVariables::Values{{"PGSERVICEFILE", file}});
+  const auto poll = [&](Duration timeout) {
+    return QueryWalServer("service=shop " + peer.server(), Deadline::In(timeout)).status();
+  };
+  for (int i = 0; i < 8; ++i)
+    EXPECT_EQ(poll(std::chrono::milliseconds(20)).message(), "wal.server: login: no response");
+  EXPECT_THAT(std::string(poll(std::chrono::minutes(1)).message()), testing::HasSubstr("earlier ones are stuck"));
+  std::filesystem::remove(file);
+  WriteText(file, "[shop]\n");
+  writer.Close();
+  EXPECT_TRUE(Eventually([&] { return poll(std::chrono::minutes(1)).ok(); }));
 }
 
 TEST_F(WalFolderTest, AFileThatCannotBeReadIsReported) {
