@@ -15,6 +15,16 @@ from rule_compiler.settings import EXPORTERS, Settings
 from rule_installer.suite import known
 from shorten import chosen_environments, shortened
 
+# By the query and the fields of its rewriter. The dashboards for different sets of exporters have the same queries.
+_adapted_queries: dict[tuple[str, str], str] = {}
+
+
+def _adapted_query(query: str, rewriter: Rewriter) -> str:
+    key = (query, repr(rewriter))
+    if key not in _adapted_queries:
+        _adapted_queries[key] = one_line(shortened(rewriter.rewrite(query), rewriter.kept_labels))
+    return _adapted_queries[key]
+
 
 def _adapted(value: Any, rewriter: Rewriter) -> Any:
     """Adds the user's selector and the chosen environments to every query, and keeps the environments apart."""
@@ -22,8 +32,7 @@ def _adapted(value: Any, rewriter: Rewriter) -> Any:
         return [_adapted(item, rewriter) for item in value]
     if not isinstance(value, dict):
         return value
-    return {key: one_line(shortened(rewriter.rewrite(item), rewriter.kept_labels)) if key == "expr" else _adapted(item, rewriter)
-            for key, item in value.items()}
+    return {key: _adapted_query(item, rewriter) if key == "expr" else _adapted(item, rewriter) for key, item in value.items()}
 
 
 def _name_environments(panel: Json) -> None:

@@ -1,5 +1,6 @@
 """Reads the settings file of sentinel-rules. packaging/examples/sentinel-rules.yml explains each key."""
 import difflib
+import functools
 import itertools
 import math
 import pathlib
@@ -186,6 +187,7 @@ def _check_selector(value: _Value, settings: Settings, known: Known) -> None:
                 value.fail(f"{matcher} leaves out the target {address}; give it that label with target_labels")
 
 
+@functools.cache
 def accepts(matcher: Matcher, text: str) -> bool:
     wanted = matcher.value[1:-1].replace("\\\\", "\\")
     is_match = bool(_compiled(wanted).fullmatch(text)) if "~" in matcher.operator else text == wanted

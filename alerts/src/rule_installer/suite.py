@@ -1,4 +1,5 @@
 """All files that the generator writes, as texts by their relative paths."""
+import functools
 import re
 import textwrap
 from collections.abc import Sequence
@@ -58,6 +59,7 @@ def _labels_of(exporter: str) -> set[str]:
     return used | {label.removeprefix("exported_") for label in used}
 
 
+@functools.cache
 def known() -> Known:
     alerts = {rule.name for _, rules in sources(Settings()) for rule in rules if isinstance(rule, Alert)}
     return Known(alerts, {one.name: one.most for one in thresholds()}, {name: _labels_of(name) for name in EXPORTERS})
