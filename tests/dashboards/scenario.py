@@ -4,6 +4,7 @@ Only the metric names and label names come from the golden pages. The names of s
 the demo and of the golden pages. The scenario is a list of series. Each has a constant value, or a function that
 returns the value for any second of the day. None means that there is no sample.
 """
+import functools
 import re
 
 from structure import ROOT, known_metrics
@@ -477,6 +478,7 @@ def golden_pages():
             yield page.parent.name, name, labels, value
 
 
+@functools.cache
 def label_names():
     """Returns the label names of each metric according to the golden pages."""
     names = {}

@@ -1,5 +1,6 @@
 """Static checks of a dashboard, which need no data: structural faults, and metrics that no exporter provides."""
 import contextlib
+import functools
 import json
 import pathlib
 import re
@@ -47,6 +48,7 @@ COLOURS = {"UNKNOWN": "purple", "DOWN": "red", "NO": "red", "FAILED": "red", "UP
            "OK": "semi-dark-green"}
 
 
+@functools.cache
 def known_metrics():
     """Maps each metric name to its type, according to METRICS.md."""
     found = dict(STANDARD)
