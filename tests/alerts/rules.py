@@ -5,7 +5,7 @@ import os
 import pathlib
 import re
 import subprocess
-from typing import Any
+from typing import Any, Callable, NamedTuple
 
 import yaml
 
@@ -18,7 +18,8 @@ BUILD = pathlib.Path(os.environ.get("BUILD_DIR", ROOT / "build-test")).resolve()
 EXPORTERS = ("postgres-ha", "redis-sentinel", "pihole", "site-probe", "backup-status")
 
 # For promtool, whose small heap is otherwise collected so often that it takes a quarter of the time.
-FAST_GO = os.environ | {"GOGC": "800"}
+# It evaluates one rule at a time, so further threads would only spin.
+FAST_GO = os.environ | {"GOGC": "500", "GOMAXPROCS": "1"}
 
 KEYWORDS = set("and or unless by without on ignoring group_left group_right bool offset".split())
 
@@ -30,6 +31,10 @@ def rule_files():
 @functools.cache
 def groups_in(text):
     return yaml.load(text, getattr(yaml, "CSafeLoader", yaml.SafeLoader))["groups"]
+
+
+def name_of(rule):
+    return rule.get("alert") or rule["record"]
 
 
 def rules_of(path):
@@ -77,6 +82,19 @@ def tests_in(text):
     head, *tests = re.split(r"^(?=  - name:)", text, flags=re.M)
     addresses = f", {ADDRESSES}" if f"{ADDRESSES.name}]" in head else ""
     return lambda rules: re.sub(r"(?<=^rule_files: \[).*(?=\])", rules + addresses, head, flags=re.M), tests
+
+
+class RuleTest(NamedTuple):
+    """tests_in() explains the head and the text."""
+    path: pathlib.Path
+    name: str
+    head: Callable[[str], str]
+    text: str
+
+
+def rule_tests() -> list[RuleTest]:
+    files = {path: tests_in(path.read_text()) for path in test_files()}
+    return [RuleTest(path, f"{path.stem}-{number}", head, text) for path, (head, texts) in files.items() for number, text in enumerate(texts)]
 
 
 def as_strings(text: str) -> Any:
@@ -157,26 +175,3 @@ def reduced(rules, test):
 
 def records_in(text):
     return set(re.findall(r"\b[a-z]+:[a-z_][\w:]+", text))
-
-
-def changed_alerts():
-    """Those that this change touches (tests/tools/changed): by a rule that they read, or by a test."""
-    since = subprocess.run([ROOT / "tests/tools/changed", "--since"], check=True, stdout=subprocess.PIPE, text=True).stdout.strip()
-
-    def before(path):
-        return subprocess.run(["git", "-C", ROOT, "show", f"{since}:{path.relative_to(ROOT)}"],
-                              capture_output=True, text=True).stdout
-
-    def behind(alert, rules):  # however their lines are broken
-        return "".join(reduced(rules, f"alertname: {alert}").replace("\\n", " ").split())
-
-    found = set()
-    for path in rule_files():
-        old, new = before(path), path.read_text()
-        if old != new:
-            alerts = (rule["alert"] for _, rule in rules_of(path) if "alert" in rule)
-            found.update(alert for alert in alerts if not old or behind(alert, old) != behind(alert, new))
-    for path in test_files():
-        old = before(path)
-        found.update(*(alerts_in(test) for test in tests_in(path.read_text())[1] if test not in old))
-    return found

@@ -1,4 +1,5 @@
 """What the generator lists: the alerts that can be held back, and the rules that decide on it."""
+import functools
 import pathlib
 import sys
 from typing import NamedTuple
@@ -34,6 +35,7 @@ SOURCES = {alert.name: source for alert, source in HELD}
 FILES = list(suite.rule_files(SETTINGS).values())
 
 
+@functools.cache
 def holder_query(holder: str) -> str:
     if ":" not in holder:
         return f'ALERTS{{alertname="{holder}",alertstate="firing"}}'

@@ -1,5 +1,6 @@
 """Evaluates the rules over many small installations at once, each in an environment of its own."""
 import concurrent.futures
+import functools
 import json
 import os
 import pathlib
@@ -7,13 +8,14 @@ import re
 import subprocess
 import sys
 import tempfile
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import NamedTuple, Optional
 
 from faults import HEALTHY, Fault, Value, age
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[1]))
-from rules import FAST_GO, groups_in, records_in  # noqa: E402
+from changes import differs  # noqa: E402
+from rules import FAST_GO, groups_in, name_of, records_in  # noqa: E402
 
 STEP_S = 30
 AT_ONCE = 25  # With many more trials, a rule would exceed the samples that promtool allows.
@@ -66,22 +68,33 @@ def _input_series(trials: Sequence[Trial], times: range, pause: range) -> list[d
             for number, trial in enumerate(trials) for series, values in _samples(trial, times, pause).items()]
 
 
+@functools.cache
+def _names_in(expression: str, alerts: frozenset[str]) -> set[str]:
+    """The records that the expression reads, and those of these alerts."""
+    patterns = set(re.findall(r'alertname=~?"([^"]+)"', expression))
+    return records_in(expression) | {name for name in alerts for pattern in patterns if re.fullmatch(pattern, name)}
+
+
 def _needed(files: Iterable[str], queries: Iterable[str]) -> list[dict]:
     """Leaves out the rules that these queries do not depend on, and the tickets and corrected copies that no rule reads."""
     rules = [rule for text in files for group in groups_in(text) for rule in group["rules"] if ":" in rule.get("record", ":")]
-    alerts = {rule["alert"] for rule in rules if "alert" in rule}
-
-    def read(text: str) -> set[str]:
-        patterns = re.findall(r'alertname=~?"([^"]+)"', text)
-        return records_in(text) | {name for name in alerts for pattern in patterns if re.fullmatch(pattern, name)}
-
+    alerts = frozenset(rule["alert"] for rule in rules if "alert" in rule)
     names: set[str] = set()
-    further = read(" ".join(queries))
-    while further - names:
+    expressions = list(queries)
+    while further := set().union(*(_names_in(expression, alerts) for expression in expressions)) - names:
         names |= further
-        further = read(" ".join(rule["expr"] for rule in rules if rule.get("alert", rule.get("record")) in names))
-    return [{key: value for key, value in rule.items() if key != "annotations"}
-            for rule in rules if rule.get("alert", rule.get("record")) in names]
+        expressions = [rule["expr"] for rule in rules if name_of(rule) in further]
+    return [{key: value for key, value in rule.items() if key != "annotations"} for rule in rules if name_of(rule) in names]
+
+
+@functools.cache
+def files_in(folder: pathlib.Path) -> list[str]:
+    return [path.read_text() for path in sorted(folder.glob("**/*.yml"))]
+
+
+def is_affected(queries: Collection[str]) -> bool:
+    """Whether a rule that these queries depend on has changed."""
+    return differs(lambda folder: _needed(files_in(folder), queries))
 
 
 def _paused(rule: dict, pause: range) -> dict:

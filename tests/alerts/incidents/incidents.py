@@ -153,7 +153,12 @@ class Recording:
         return "".join(f"{series} {value!r}\n" for series, value in self.at((time.time() - fault) * pace, fault, pace).items())
 
 
+def paths_of(incident: str) -> dict[str, tuple[pathlib.Path, Part]]:
+    """Returns the file of each exporter's recording, and the part of it that the incident has."""
+    return {exporter_of(path): (path, part) for part in PARTS.get(incident, [Part(incident)])
+            for path in sorted((HERE / "recorded" / part.folder).glob("*.txt.gz"))}
+
+
 def recordings_of(incident: str) -> dict[str, Recording]:
     """Returns the recordings of the incident by exporter."""
-    return {exporter_of(path): Recording(path, part) for part in PARTS.get(incident, [Part(incident)])
-            for path in sorted((HERE / "recorded" / part.folder).glob("*.txt.gz"))}
+    return {exporter: Recording(path, part) for exporter, (path, part) in paths_of(incident).items()}

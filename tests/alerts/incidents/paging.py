@@ -1,11 +1,13 @@
 """From scrapes to pages in simulated time: promtool evaluates the rules, and a model of Alertmanager sends the pages."""
+import argparse
+import functools
 import json
 import pathlib
 import re
 import subprocess
 import sys
 import tempfile
-from typing import NamedTuple
+from typing import Callable, Iterable, NamedTuple, Optional
 
 import yaml
 
@@ -13,11 +15,14 @@ from installations import Target
 
 ROOT = pathlib.Path(__file__).resolve().parents[3]
 sys.path += [str(ROOT / "tests/alerts"), str(ROOT / "tests")]
+from changes import differs, selected  # noqa: E402
+from rig import suite  # noqa: E402
 from rules import FAST_GO, groups_in, records_in  # noqa: E402
 
 STEP_S = 15
 LABEL = re.compile(r'(\w+)="((?:\\.|[^"\\])*)"')
-EXAMPLE = yaml.safe_load((ROOT / "packaging/examples/alertmanager.yml").read_text(encoding="utf-8"))
+EXAMPLE_FILE = ROOT / "packaging/examples/alertmanager.yml"
+EXAMPLE = yaml.safe_load(EXAMPLE_FILE.read_text(encoding="utf-8"))
 
 
 class Alert(NamedTuple):
@@ -29,6 +34,25 @@ class Notification(NamedTuple):
     at: int
     alerts: list[Alert]
     new: list[Alert]
+
+
+def command_line(manual: Optional[str]) -> argparse.ArgumentParser:
+    """Returns a parser with the options of `select`."""
+    parser = suite.command_line(manual)
+    parser.add_argument("--changed", action="store_true", help="only the cases that the change can affect (see tests/alerts/changes.py)")
+    return parser
+
+
+def select(options: argparse.Namespace, cases: Iterable[str], rules_for: Callable[[str, pathlib.Path], object],
+           inputs: Iterable[pathlib.Path]) -> list[str]:
+    """Returns the chosen cases. If --changed leaves none, it ends the program.
+
+    `rules_for` returns the rules that a case takes from a folder. `inputs` are the other files that the cases read."""
+    if options.changed:
+        cases = selected("cases", list(cases), [lambda case: differs(functools.partial(rules_for, case))], [EXAMPLE_FILE, *inputs])
+        if not cases:
+            sys.exit(0)
+    return suite.select(options, cases)
 
 
 def seconds(duration: str) -> int:
