@@ -1,11 +1,9 @@
 """Finds a rule test that fails without a clause (clauses.py).
 
-Most tests lack the series that a given clause needs. So the parts of each rule that are always empty in a test are left out. If the
-rest is the same with and without the clause, the test cannot notice the deletion, and is not run. Otherwise promtool evaluates only
-that rest, which halves its time.
+Most tests lack the series that a given clause needs. If what a test can reach of the rules (reachable.py) is the same with and
+without the clause, the test cannot notice the deletion, and is not run. Otherwise promtool evaluates only that part.
 """
 import collections
-import dataclasses
 import functools
 import json
 import pathlib
@@ -15,48 +13,21 @@ import sys
 import tempfile
 
 from clauses import SOURCES, compiled_without
-from rules import ALERTS, FAST_GO, HERE, alerts_in, as_strings, groups_in, reduced, rules_read_by, test_files, tests_in, with_annotations
+from reachable import Inputs
+from rules import (ALERTS, FAST_GO, HERE, alerts_in, as_strings, groups_in, name_of, reduced, rules_read_by, test_files, tests_in,
+                   with_annotations)
 from scrape_intervals import at_other_pace, seconds
 
 sys.path.append(str(ALERTS / "src"))
 from rule_compiler.groups import groups_of  # noqa: E402
 from rule_compiler.output import rule_file  # noqa: E402
-from rule_compiler.promql import Aggregation, Binary, Call, Selector, Shifted, one_line, parse  # noqa: E402
+from rule_compiler.promql import parse  # noqa: E402
 from rule_compiler.settings import Settings  # noqa: E402
 
 # Some clauses have no effect in the committed rules, so their tests need the rules for `prometheus_on_each_site`.
 ON_EACH_SITE = HERE / "prometheus_on_each_site.yml"
 # The tests that have noticed a deletion in each rule. They are the most likely ones to notice another.
 _witnesses = collections.defaultdict(set)
-
-
-def matches(matcher, labels):
-    wanted, value = json.loads(matcher.value), labels.get(matcher.label, "")
-    is_equal = bool(re.fullmatch(wanted, value)) if "~" in matcher.operator else wanted == value
-    return is_equal != matcher.operator.startswith("!")
-
-
-def pruned(node, may_exist):
-    """The expression without its parts that are always empty, or None if nothing is left."""
-    if isinstance(node, Selector):
-        return node if may_exist(node) else None
-    if isinstance(node, Shifted):
-        inner = pruned(node.inner, may_exist)
-        return inner and Shifted(inner, node.suffix)
-    if isinstance(node, Binary):
-        left = pruned(node.left, may_exist)
-        right = pruned(node.right, may_exist) if left or node.operator == "or" else None
-        if left and right:
-            return dataclasses.replace(node, left=left, right=right)
-        return {"or": left or right, "unless": left}.get(node.operator)
-    if isinstance(node, Aggregation) or isinstance(node, Call) and node.function not in ("absent", "absent_over_time", "scalar"):
-        arguments = tuple(pruned(argument, may_exist) for argument in node.arguments)
-        return dataclasses.replace(node, arguments=arguments) if all(arguments) else None
-    return node
-
-
-def name_of(rule):
-    return rule.get("alert") or rule["record"]
 
 
 def settings_for(on_each_site):
@@ -89,7 +60,6 @@ class Test:
         self.files = [str(file.resolve().relative_to(ALERTS)) for file in rules_read_by(path)]
         self.source = head(", ".join(f"{number}.rules" for number in range(len(self.files)))) + text
         self.rules_of = functools.cache(self._rules_of)
-        self.is_given = functools.cache(self._is_given)
         self.file_for_promtool = functools.cache(self._file_for_promtool)
         self.passes_unchanged = functools.cache(lambda other_pace: self.passes({}, other_pace))
 
@@ -107,53 +77,31 @@ class Test:
         return (at_other_pace if other_pace else with_annotations)(self.source)
 
     @functools.cached_property
-    def series(self):
-        """The labels of the input series, by name."""
-        found = collections.defaultdict(list)
-        for one in as_strings(self.source)["tests"][0].get("input_series", ()):
-            found[one["series"].partition("{")[0]].append(dict(re.findall(r'(\w+)="([^"]*)"', one["series"])))
-        return found
-
-    def _is_given(self, selector):
-        return any(all(matches(matcher, labels) for matcher in selector.matchers) for labels in self.series.get(selector.name, ()))
-
-    def may_exist(self, selector, productive):
-        if selector.name.startswith("ALERTS"):
-            on_name = [matcher for matcher in selector.matchers if matcher.label == "alertname"]
-            if any(all(matches(matcher, {"alertname": name}) for matcher in on_name) for name in productive):
-                return True
-        return selector.name in productive or self.is_given(selector)
-
-    def effective(self, expr, productive):
-        return pruned(expr, lambda selector: self.may_exist(selector, productive))
+    def inputs(self):
+        return Inputs(as_strings(self.source)["tests"][0].get("input_series", ()))
 
     def expressions(self, changes):
         """changes: the new expressions, by file and name."""
-        return {(file, name): changes.get(file, {}).get(name) or parse(rule["expr"])
-                for file in self.files for name, rule in self.rules_of(file).items()}
-
-    def productive_among(self, expressions, known):
-        """Adds the names of the rules that may have a result to those that are known."""
-        while further := {name for (_, name), expr in expressions.items() if name not in known and self.effective(expr, known)}:
-            known = known | further
-        return known
+        return {file: {name: changes.get(file, {}).get(name) or parse(rule["expr"]) for name, rule in self.rules_of(file).items()}
+                for file in self.files}
 
     @functools.cached_property
     def productive(self):
-        return self.productive_among(self.expressions({}), {"sentinel:links"})
+        return self.inputs.productive_among(self.expressions({}).values())
 
     def can_notice(self, changes):
-        return any(self.effective(expr, self.productive) != self.effective(parse(self.rules_of(file)[name]["expr"]), self.productive)
+        def effective(expr):
+            return self.inputs.effective(expr, self.productive)
+
+        return any(effective(expr) != effective(parse(self.rules_of(file)[name]["expr"]))
                    for file in self.files for name, expr in changes.get(file, {}).items() if name in self.rules_of(file))
 
     def passes(self, changes, other_pace):
         expressions = self.expressions(changes)
-        productive = self.productive_among(expressions, self.productive)
+        productive = self.inputs.productive_among(expressions.values(), self.productive)
 
         def text_of(file):
-            rules = [rule | {"expr": one_line(expr)} for name, rule in self.rules_of(file).items()
-                     if (expr := self.effective(expressions[file, name], productive))]
-            return json.dumps({"groups": [{"name": "needed", "rules": rules}]})
+            return self.inputs.rule_file(self.rules_of(file), expressions[file], productive)
 
         test = self.file_for_promtool(other_pace)
         return not test or passes(test, {f"{number}.rules": text_of(file) for number, file in enumerate(self.files)})
