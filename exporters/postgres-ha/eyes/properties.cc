@@ -46,10 +46,10 @@ constexpr Statement kCollationProperties = {
     " join pg_catalog.pg_collation as c on case when provider = 'i' then collname = 'und-x-icu'"
     "   else collprovider = 'c' and translate(lower(collname), '-', '') = locale end"};
 
-// On the leader, only a slot in use counts.
+// On the leader, only a slot in use counts. The view would take a new session twice as long as its function.
 constexpr Statement kSlotProperties = {
     "logical_slots",
-    "select 'logical slot ' || slot_name, 'present', null from pg_catalog.pg_replication_slots"
+    "select 'logical slot ' || slot_name, 'present', null from pg_catalog.pg_get_replication_slots()"
     " where slot_type = 'logical' and not temporary and (active or pg_is_in_recovery()) limit 100"};
 
 // The rules are read as a text, so that a role without the right causes no error. Their options may hold secrets.

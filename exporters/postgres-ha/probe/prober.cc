@@ -351,7 +351,11 @@ bool PostgresProber::MayBeUpDespite(const absl::Status& failure) const {
 // Adds what only the configured database shows. For a direct probe, it fails if that database is gone or closed.
 absl::Status PostgresProber::QueryDatabase(Results& results, const Deadline& deadline) {
   std::vector<const StatisticsQuery*> queries = ServedQueries(results.version);
-  std::erase_if(queries, [&](auto* query) { return !NeedsDatabase(*query); });
+  std::erase_if(queries, [&](auto* query) {
+    if (!query->names_tables) return !NeedsDatabase(*query);
+    const absl::StatusOr<Rows>& elsewhere = results.statistics.at(query);
+    return elsewhere.ok() && elsewhere->rows.empty();
+  });
   if (queries.empty() && !probe_.direct) return absl::OkStatus();
   std::deque<std::string> texts;
   StatementGroups groups = GroupsOf(queries, probe_, texts);
@@ -368,7 +372,7 @@ absl::Status PostgresProber::QueryDatabase(Results& results, const Deadline& dea
       if (auto of_server = RunWithTimeouts(*connection_, {groups[i]}, deadline); of_server.ok())
         rows = std::move(of_server->at(0));
     }
-    results.statistics.emplace(queries[i], std::move(rows));
+    results.statistics.insert_or_assign(queries[i], std::move(rows));
   }
   return absl::OkStatus();
 }

@@ -24,9 +24,10 @@ std::vector<StatisticsQuery> ServerQueries() {
       // The exporter's own values are not the server's. What it sets after the login has the server's value in
       // reset_val, but what it sets during the login hides that value.
       {.collector = "settings",
-       .statement = {"probe_settings",
-                     "select name, case source when 'session' then reset_val else setting end, unit"
-                     " from pg_catalog.pg_settings where vartype not in ('string', 'enum') and source <> 'client'"},
+       .statement =
+           {"probe_settings",
+            "select name, case source when 'session' then reset_val else setting end, unit"
+            " from pg_catalog.pg_show_all_settings() where vartype not in ('string', 'enum') and source <> 'client'"},
        .add_row = AddSetting},
       {.collector = "roles",
        .statement = {"probe_roles", "select rolname, rolconnlimit from pg_roles"},
@@ -315,7 +316,7 @@ std::vector<StatisticsQuery> OptionalDatabaseQueries() {
                          "Dead rows that one pass can remove. From version 17 on, these are bytes."),
                    Gauge("pg_stat_progress_vacuum_num_dead_tuples",
                          "Dead rows that wait for the next pass. From version 17 on, these are bytes.")},
-       .needs_database = true},
+       .names_tables = true},
       {.collector = "stat_progress_vacuum",
        .statement = {"probe_vacuum_phases",
                      VACUUMED_TABLE " phase, (param1 is not distinct from number - 1)::int" VACUUMS
@@ -324,7 +325,7 @@ std::vector<StatisticsQuery> OptionalDatabaseQueries() {
                                     " 'performing final cleanup']) with ordinality as phases(phase, number)"},
        .labels = {"datname", "relname", "phase"},
        .metrics = {Gauge("pg_stat_progress_vacuum_phase", "Whether the VACUUM is in this phase.")},
-       .needs_database = true},
+       .names_tables = true},
       {.collector = "statio_user_indexes",
        .statement = {"probe_indexes",
                      "select schemaname, relname, indexrelname, idx_blks_read, idx_blks_hit"

@@ -32,6 +32,7 @@ struct StatisticsQuery {
   bool lists_wal_files = false;  // It fails without the right to call pg_ls_waldir(), which pg_monitor has.
   bool has_server_label = false;
   bool needs_database = false;  // It runs in the configured database, with the role's own search_path.
+  bool names_tables = false;    // It is repeated in the configured database if it returns rows, for their names.
   bool shows_texts = false;     // Its labels have the texts of statements, which may hold data.
   // Replaces `labels` and `metrics` if the names of the metrics depend on the rows.
   void (*add_row)(const Row& row, ProbePage& out) = nullptr;

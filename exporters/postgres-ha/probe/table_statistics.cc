@@ -4,6 +4,7 @@
 #include <cmath>
 #include <tuple>
 
+#include "absl/strings/str_format.h"
 #include "common/system/errors.h"
 #include "exporters/postgres-ha/probe/standard_series.h"
 
@@ -22,27 +23,69 @@ constexpr Statement kTablesSetup = {
     " set_config('jit', 'off', true),"
     " case when getdatabaseencoding() = 'SQL_ASCII' then set_config('client_encoding', 'SQL_ASCII', true) end"};
 
-struct TableQuery {
-  const char* collector;  // Its view has the same name, after "pg_".
-  Statement columns;  // The rest of a query that has chosen rows of the view as `t`, with one column for each metric.
+// The tables of pg_stat_user_tables, those with the most rows first. The lowest OID of a user's table spares a scan of
+// the catalogs.
+constexpr char kChosenTables[] =
+    "with t as (select oid as relid, (select nspname from pg_namespace where oid = relnamespace) as schemaname,"
+    "   relname, relkind, reltoastrelid from pg_class"
+    "   where oid >= 16384 and relkind in ('r', 'm', 'p') and relpersistence <> 't'"
+    "   and relnamespace <> 'pg_catalog'::regnamespace"
+    "   and relnamespace is distinct from to_regnamespace('information_schema')"
+    "   order by pg_stat_get_live_tuples(oid) + pg_stat_get_dead_tuples(oid) desc, oid limit %d)"
+    " select schemaname, relname, %s";
+
+// The columns of pg_stat_user_tables, and then those of pg_statio_user_tables, which has no partitioned tables. A new
+// session would take more than twice as long for the views themselves, because it has to load and plan both.
+#define LAST(WHAT) " coalesce(floor(extract(epoch from pg_stat_get_last_" WHAT "_time(relid))), 0),"
+#define OF_INDEXES(COUNTER, TABLE) " sum(pg_stat_get_" COUNTER "(indexrelid)) filter (where indrelid = " TABLE ")"
+// clang-format off
+constexpr char kTableCounters[] =
+    "pg_stat_get_numscans(relid), pg_stat_get_tuples_returned(relid), coalesce(scans, 0),"
+    " coalesce(fetched + pg_stat_get_tuples_fetched(relid), 0), pg_stat_get_tuples_inserted(relid),"
+    " pg_stat_get_tuples_updated(relid), pg_stat_get_tuples_deleted(relid), pg_stat_get_tuples_hot_updated(relid),"
+    " pg_stat_get_live_tuples(relid), pg_stat_get_dead_tuples(relid), pg_stat_get_mod_since_analyze(relid),"
+    LAST("vacuum") LAST("autovacuum") LAST("analyze") LAST("autoanalyze")
+    " pg_stat_get_vacuum_count(relid), pg_stat_get_autovacuum_count(relid), pg_stat_get_analyze_count(relid),"
+    " pg_stat_get_autoanalyze_count(relid),"
+
+    " case when relkind <> 'p' then pg_stat_get_blocks_fetched(relid) - pg_stat_get_blocks_hit(relid) end,"
+    " pg_stat_get_blocks_hit(relid), coalesce(blocks - hits, 0), coalesce(hits, 0),"
+    " pg_stat_get_blocks_fetched(reltoastrelid) - pg_stat_get_blocks_hit(reltoastrelid),"
+    " pg_stat_get_blocks_hit(reltoastrelid), coalesce(toast_blocks - toast_hits, 0), coalesce(toast_hits, 0)"
+
+    " from t, lateral (select"
+    OF_INDEXES("numscans", "relid") " as scans," OF_INDEXES("tuples_fetched", "relid") " as fetched,"
+    OF_INDEXES("blocks_fetched", "relid") " as blocks," OF_INDEXES("blocks_hit", "relid") " as hits,"
+    OF_INDEXES("blocks_fetched", "reltoastrelid") " as toast_blocks,"
+    OF_INDEXES("blocks_hit", "reltoastrelid") " as toast_hits"
+    " from pg_index where indrelid in (relid, reltoastrelid)) as indexes";
+// clang-format on
+#undef OF_INDEXES
+#undef LAST
+
+// The sizes are apart and last, because only they need a lock on each table and a look at its files. They leave out a
+// table that a migration has locked, and the smallest ones if time runs out.
+constexpr char kTableSizes[] =
+    "own, of_indexes, own + of_indexes from (select *, pg_table_size(relid) as own,"
+    " pg_indexes_size(relid) as of_indexes from t"
+    " where clock_timestamp() < statement_timestamp() + interval '1 s' and relid not in"
+    " (select coalesce(indrelid, relation) from pg_locks join pg_database as d on d.oid = database"
+    "   left join pg_index on indexrelid = relation"
+    "   where datname = current_database() and relation is not null and mode = 'AccessExclusiveLock')"
+    " offset 0) as measured";
+
+// One of the results of ReadTables(), which has a column for each metric.
+struct TableResult {
+  const char* collector;
   std::vector<ProbeMetric> metrics;
 };
 
 constexpr std::size_t kTableSizesIndex = 2;
+constexpr std::size_t kNameColumns = 2;
 
-// The sizes are apart and last, because only they need a lock on each table and a look at its files. They leave out a
-// table that a migration has locked, and the smallest ones if time runs out.
-const std::vector<TableQuery>& TableQueries() {
-  static const auto* const kQueries = new std::vector<TableQuery>{
+const std::vector<TableResult>& TableResults() {
+  static const auto* const kResults = new std::vector<TableResult>{
       {.collector = "stat_user_tables",
-       .columns = {"tables",
-                   "seq_scan, seq_tup_read, coalesce(idx_scan, 0), coalesce(idx_tup_fetch, 0), n_tup_ins, n_tup_upd,"
-                   " n_tup_del, n_tup_hot_upd, n_live_tup, n_dead_tup, n_mod_since_analyze,"
-                   " coalesce(floor(extract(epoch from last_vacuum)), 0),"
-                   " coalesce(floor(extract(epoch from last_autovacuum)), 0),"
-                   " coalesce(floor(extract(epoch from last_analyze)), 0),"
-                   " coalesce(floor(extract(epoch from last_autoanalyze)), 0),"
-                   " vacuum_count, autovacuum_count, analyze_count, autoanalyze_count from t"},
        .metrics = {Counter("pg_stat_user_tables_seq_scan", "Sequential scans."),
                    Counter("pg_stat_user_tables_seq_tup_read", "Rows read by sequential scans."),
                    Counter("pg_stat_user_tables_idx_scan", "Index scans."),
@@ -63,10 +106,6 @@ const std::vector<TableQuery>& TableQueries() {
                    Counter("pg_stat_user_tables_analyze_count", "Runs of ANALYZE."),
                    Counter("pg_stat_user_tables_autoanalyze_count", "Analyses by autovacuum.")}},
       {.collector = "statio_user_tables",
-       .columns = {"table_blocks",
-                   "heap_blks_read, heap_blks_hit, coalesce(idx_blks_read, 0), coalesce(idx_blks_hit, 0),"
-                   " coalesce(toast_blks_read, 0), coalesce(toast_blks_hit, 0), coalesce(tidx_blks_read, 0),"
-                   " coalesce(tidx_blks_hit, 0) from t"},
        .metrics = {Counter("pg_statio_user_tables_heap_blocks_read", "Blocks of the table that were read."),
                    Counter("pg_statio_user_tables_heap_blocks_hit", "Blocks of the table that were cached."),
                    Counter("pg_statio_user_tables_idx_blocks_read", "Blocks of its indexes that were read."),
@@ -76,18 +115,10 @@ const std::vector<TableQuery>& TableQueries() {
                    Counter("pg_statio_user_tables_tidx_blocks_read", "Blocks of the TOAST index that were read."),
                    Counter("pg_statio_user_tables_tidx_blocks_hit", "Blocks of the TOAST index that were cached.")}},
       {.collector = "stat_user_tables",
-       .columns = {"table_sizes",
-                   "own, of_indexes, own + of_indexes from (select *, pg_table_size(relid) as own,"
-                   " pg_indexes_size(relid) as of_indexes from t"
-                   " where clock_timestamp() < statement_timestamp() + interval '1 s' and relid not in"
-                   " (select coalesce(indrelid, relation) from pg_locks join pg_database as d on d.oid = database"
-                   "   left join pg_index on indexrelid = relation"
-                   "   where datname = current_database() and relation is not null and mode = 'AccessExclusiveLock')"
-                   " offset 0) as measured"},
        .metrics = {Gauge("pg_stat_user_tables_table_size_bytes", "The size of the table."),
                    Gauge("pg_stat_user_tables_index_size_bytes", "The size of its indexes."),
                    Gauge("pg_stat_user_tables_size_bytes", "The size of the table with its indexes.")}}};
-  return *kQueries;
+  return *kResults;
 }
 
 // Takes at most `limit` rows. Each begins with the schema and the name of its table, and may end with further values.
@@ -96,14 +127,26 @@ std::shared_ptr<const ProbeTable> ToProbeTable(std::span<const ProbeMetric> metr
   auto table = std::make_shared<ProbeTable>(metrics);
   for (const Row& row : rows.rows) {
     if (table->size() == reading.limit) break;
-    if (row.size() < 2 + metrics.size() || !row[0] || !row[1]) continue;
+    if (row.size() < kNameColumns + metrics.size() || !row[0] || !row[1]) continue;
     const ProbeLabel labels[] = {{"datname", reading.database}, {"schemaname", *row[0]}, {"relname", *row[1]}};
     std::vector<double> values;
     values.reserve(metrics.size());
-    for (std::size_t i = 2; i < 2 + metrics.size(); ++i) values.push_back(ToNumber(row[i]).value_or(NAN));
+    for (std::size_t i = 0; i < metrics.size(); ++i) values.push_back(ToNumber(row[kNameColumns + i]).value_or(NAN));
     table->AddRow(labels, std::move(values));
   }
   return table;
+}
+
+// Moves the columns of pg_statio_user_tables from the rows of kTableCounters into a result of their own.
+Rows SplitOffBlocks(Rows& counters) {
+  const std::size_t first = kNameColumns + TableResults().front().metrics.size();
+  Rows blocks;
+  for (Row& row : counters.rows) {
+    if (row.size() <= first || !row[first]) continue;
+    Row& moved = blocks.rows.emplace_back(row.begin(), row.begin() + kNameColumns);
+    moved.insert(moved.end(), std::move_iterator(row.begin() + std::ptrdiff_t(first)), std::move_iterator(row.end()));
+  }
+  return blocks;
 }
 
 absl::Status NoTimeForTables(const std::string& database) {
@@ -115,25 +158,26 @@ absl::Status NoTimeForTables(const std::string& database) {
 
 TableStatistics::Results ReadTables(Connection& connection, const TableStatistics::Reading& reading,
                                     const std::vector<std::string>& skipped_collectors, const Deadline& deadline) {
-  std::vector<std::string> texts;
-  // One row beyond the limit shows that there are more. The lowest OID of a user's table spares a scan of the catalogs.
-  for (auto& query : TableQueries()) {
-    const std::size_t rows = std::ranges::count(skipped_collectors, query.collector) > 0 ? 0 : reading.limit + 1;
-    texts.push_back(std::string("with t as (select * from pg_") + query.collector +
-                    " where relid >= 16384 and schemaname !~ '^pg_temp_'"
-                    " order by pg_stat_get_live_tuples(relid) + pg_stat_get_dead_tuples(relid) desc, relid limit " +
-                    std::to_string(rows) + ") select schemaname, relname, " + query.columns.text);
-  }
-  if (!reading.measures_sizes) texts.resize(kTableSizesIndex);
+  const auto is_skipped = [&](std::size_t result) {
+    return std::ranges::count(skipped_collectors, TableResults().at(result).collector) > 0;
+  };
+  const std::size_t rows = reading.limit + 1;  // One row beyond the limit shows that there are more.
+  const std::string counters = absl::StrFormat(kChosenTables, rows, kTableCounters);
+  const std::string sizes = absl::StrFormat(kChosenTables, is_skipped(kTableSizesIndex) ? 0 : rows, kTableSizes);
   const bool has_usual_text = reading.limit == TableStatistics::kMaxTables;
-  StatementGroups groups;
-  for (std::size_t i = 0; i < texts.size(); ++i)
-    groups.push_back({kTablesSetup, {TableQueries()[i].columns.name, texts[i].c_str(), has_usual_text}});
+  StatementGroups groups = {{kTablesSetup, {"tables", counters.c_str(), has_usual_text}}};
+  if (reading.measures_sizes) groups.push_back({kTablesSetup, {"table_sizes", sizes.c_str(), has_usual_text}});
 
   auto answers = connection.Run(groups, deadline.AtMost(kLongestTablesSession));
   if (!answers.ok()) return answers;
+  absl::StatusOr<Rows>& counted = answers->at(1);
+  absl::StatusOr<Rows> blocks = counted.ok() ? absl::StatusOr<Rows>(SplitOffBlocks(*counted)) : counted.status();
   Responses results;
-  for (std::size_t i = 1; i < answers->size(); i += 2) results.push_back(std::move(answers->at(i)));
+  results.push_back(std::move(counted));
+  results.push_back(std::move(blocks));
+  if (reading.measures_sizes) results.push_back(std::move(answers->back()));
+  for (std::size_t i = 0; i < results.size(); ++i)
+    if (is_skipped(i)) results[i] = Rows();
   return results;
 }
 
@@ -188,7 +232,7 @@ void TableStatistics::Record(const Reading& reading, const Results& results, Ins
     const absl::StatusOr<Rows>& rows = results->at(i);
     (i == kTableSizesIndex ? read.sizes_status : read.status).Update(rows.status());
     if (!rows.ok()) continue;
-    std::span<const ProbeMetric> metrics = TableQueries().at(i).metrics;
+    std::span<const ProbeMetric> metrics = TableResults().at(i).metrics;
     if (i == kTableSizesIndex && !has_total_size_) metrics = metrics.first(metrics.size() - 1);
     const auto table = ToProbeTable(metrics, reading, *rows);
     (i == kTableSizesIndex ? read.sizes : read.counters.emplace_back()) = table;
