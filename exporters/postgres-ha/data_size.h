@@ -37,6 +37,8 @@ struct DataSize {
   Extent extent = Extent::kAll;
   // Why databases could not be measured, by name. An error that concerns all of them has an empty one.
   std::map<std::string, std::string> errors = {};
+  // What was subtracted from each size. Absent unless it is certain that this is the size of an empty database.
+  std::optional<double> empty_bytes = {};
 
   bool is_complete() const { return extent == Extent::kAll && errors.empty(); }
   double bytes() const {

@@ -9,7 +9,8 @@ void PostFailedCount(const std::string& database, const absl::Status& failure, D
 
 absl::Status CountRowsOf(Connection& connection, DataSetBoard& board, const Deadline& deadline) {
   const Instant begin = Clock::now();
-  const absl::StatusOr<SizeLook> measured = MeasureDatabase(connection, deadline);
+  const auto empty_bytes = board.With([](const DataSet& set) { return set.data().empty_bytes(); });
+  const absl::StatusOr<SizeLook> measured = MeasureDatabase(connection, deadline, empty_bytes);
   if (measured.ok())
     board.Post({{"rows", begin, Clock::now()}, {}, *measured});
   else

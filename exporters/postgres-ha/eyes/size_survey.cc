@@ -56,9 +56,10 @@ double EmptyBytesOf(const std::map<std::string, DatabaseSize>& databases) {
 
 }  // namespace
 
-SizeSurvey::SizeSurvey(Duration time_limit, DataSize::Extent extent)
+SizeSurvey::SizeSurvey(Duration time_limit, DataSize::Extent extent, std::optional<double> empty_bytes)
     : set_limit_(absl::StrFormat("select set_config('statement_timeout', '%.0f', true)", 1000 * Seconds(time_limit))),
       extent_(extent),
+      empty_bytes_(empty_bytes),
       step_(kDatabasesPerStep),
       size_{.extent = extent} {}
 
@@ -82,7 +83,8 @@ bool SizeSurvey::IsDue(const std::string& server, Instant now, std::optional<lon
 }
 
 std::vector<Statement> SizeSurvey::NextStep() {
-  const char* which = extent_ == DataSize::Extent::kAll ? "true" : "oid < 16384 or datname = current_database()";
+  const char* own = empty_bytes_ ? "datname = current_database()" : "oid < 16384 or datname = current_database()";
+  const char* which = extent_ == DataSize::Extent::kAll ? "true" : own;
   query_ = failed_.contains(last_oid_) ? absl::StrFormat(kNameQuery, last_oid_, which)
                                        : absl::StrFormat(kSizesQuery, last_oid_, which, step_);
   return {{"size_limit", set_limit_.c_str(), false}, {"sizes", query_.c_str(), false}};
@@ -139,7 +141,9 @@ std::optional<DataSize> SizeSurvey::Record(const absl::StatusOr<Rows>& response,
 
 DataSize SizeSurvey::Finish(Instant now) {
   DataSize size = std::exchange(size_, {.extent = extent_});
-  const double empty_bytes = EmptyBytesOf(size.databases);
+  const double empty_bytes = empty_bytes_.value_or(EmptyBytesOf(size.databases));
+  const auto is_of_initdb = [](auto& item) { return item.second.oid < kFirstUserOid && item.second.bytes; };
+  if (size.errors.empty() && std::ranges::any_of(size.databases, is_of_initdb)) size.empty_bytes = empty_bytes;
   // Without the size of an empty database, the smallest of the others would seem to be empty.
   const auto is_unmeasured_template = [&](auto& item) {
     return item.second.oid < kFirstUserOid && item.second.is_template && size.errors.contains(item.first);
@@ -158,8 +162,9 @@ DataSize SizeSurvey::Finish(Instant now) {
   return size;
 }
 
-absl::StatusOr<SizeLook> MeasureDatabase(Connection& connection, const Deadline& deadline) {
-  SizeSurvey survey(kLongestMeasurement / 2, DataSize::Extent::kOwnDatabase);
+absl::StatusOr<SizeLook> MeasureDatabase(Connection& connection, const Deadline& deadline,
+                                         std::optional<double> empty_bytes) {
+  SizeSurvey survey(kLongestMeasurement / 2, DataSize::Extent::kOwnDatabase, empty_bytes);
   // A pooler sends all statements of one group to the same server.
   std::vector<Statement> group = survey.NextStep();
   group.insert(group.begin(), kServerStart);

@@ -13,7 +13,9 @@
 // listed without its size, and is tried again after pauses that double up to four minutes.
 class SizeSurvey {
  public:
-  explicit SizeSurvey(Duration time_limit, DataSize::Extent extent = DataSize::Extent::kAll);
+  // With the `empty_bytes` of another survey, one of kOwnDatabase measures nothing else.
+  explicit SizeSurvey(Duration time_limit, DataSize::Extent extent = DataSize::Extent::kAll,
+                      std::optional<double> empty_bytes = std::nullopt);
 
   // `server` is the result of ServerOf(). The survey of another server begins at once. It is repeated less often while
   // the WAL position stays the same, because only a change of the files themselves can then alter the size.
@@ -35,6 +37,7 @@ class SizeSurvey {
 
   const std::string set_limit_;
   const DataSize::Extent extent_;
+  const std::optional<double> empty_bytes_;
   std::string query_, server_;
   Duration pause_{};
   Instant due_ = Instant::min();
@@ -51,4 +54,5 @@ class SizeSurvey {
 };
 
 // Measures the database of an open session, in one round trip and within two seconds.
-absl::StatusOr<SizeLook> MeasureDatabase(Connection& connection, const Deadline& deadline);
+absl::StatusOr<SizeLook> MeasureDatabase(Connection& connection, const Deadline& deadline,
+                                         std::optional<double> empty_bytes = std::nullopt);

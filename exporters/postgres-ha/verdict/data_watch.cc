@@ -212,7 +212,11 @@ void DataWatch::Observe(const Members& members, const MemberId& leader, const st
   const DataMark before = std::exchange(present_, MarkOf(LabelOf(members, leader), look, present_, now));
   if (present_.position != before.position || before.is_restored) written_ = now.at;
   if (present_.system_identifier != before.system_identifier) last_count_.reset();
-  if (present_.start_microseconds != before.start_microseconds) failed_sizes_ = failed_counts_ = {};
+  if (present_.start_microseconds != before.start_microseconds) {
+    failed_sizes_ = failed_counts_ = {};
+    empty_bytes_.reset();
+  }
+  if (look.size) empty_bytes_ = look.size->empty_bytes;
   if (look.size && look.size->extent != DataSize::Extent::kOwnDatabase)
     failed_sizes_.RecordAll(look.size->errors, now.at);
   if (!NeedsCount(database)) failed_counts_.Record(database, "", now.at);

@@ -82,6 +82,8 @@ class DataWatch {
   bool IsCountDue(const std::string& database, Instant now) const;
   // Whether that should not wait for its turn, because the database may have been emptied or reloaded.
   bool NeedsCountNow(const std::string& database) const;
+  // The size of an empty database on the leader, if a survey has found it. A count then need not measure the templates.
+  std::optional<double> empty_bytes() const { return empty_bytes_; }
 
   int revision() const { return revision_ + databases_.revision() + acceptance_.revision(); }
   JsonValue Save() const;
@@ -119,8 +121,9 @@ class DataWatch {
   std::optional<double> restored_unix_seconds_, lost_writes_unix_seconds_;
   std::optional<std::string> own_database_;  // That of the polls.
   std::set<std::string> site_databases_;     // What the key `database` names.
-  std::optional<SizeLook> last_count_;       // Of one of those, in the present cluster.
-  std::map<std::string, Instant> counted_;   // By the database of the login.
+  std::optional<double> empty_bytes_;
+  std::optional<SizeLook> last_count_;      // Of one of those, in the present cluster.
+  std::map<std::string, Instant> counted_;  // By the database of the login.
   FailedMeasurements failed_sizes_, failed_counts_;
   Instant written_;               // When the WAL position last changed.
   std::string lacking_database_;  // The last login failed because it does not exist.
