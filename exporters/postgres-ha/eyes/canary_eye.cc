@@ -44,14 +44,17 @@ bool ConcernsPolls(const SqlLook& login) {
 }  // namespace
 
 CanaryEye::CanaryEye(std::shared_ptr<DataSetBoard> board, MemberId member,
-                     ConnectionOptions options, Duration interval, Duration heartbeat_interval, bool tests_disk)
+                     ConnectionOptions options, Duration interval, Duration heartbeat_interval, bool tests_disk,
+                     bool serves_scrapes)
     : board_(std::move(board)),
       member_(std::move(member)),
       eye_("canary " + member_.site + "/" + member_.name),
       interval_(interval),
       heartbeat_interval_(heartbeat_interval),
       tests_disk_(tests_disk && interval > 0s),
-      session_(std::move(options), heartbeat_interval > 0s ? kGiveUpHeartbeat : kGiveUp) {}
+      session_(options, heartbeat_interval > 0s ? kGiveUpHeartbeat : kGiveUp) {
+  if (serves_scrapes && interval > 0s && heartbeat_interval == 0s) handover_.emplace(std::move(options));
+}
 
 void CanaryEye::Post(Instant begin, decltype(Evidence::seen) seen) {
   board_->Post({{eye_, begin, Clock::now()}, member_, std::move(seen)});
@@ -140,6 +143,7 @@ absl::Status CanaryEye::OpenNew(const Deadline& deadline) {
   pending_ = look.answer == Answer::kTimeout && session_.connection().fd() >= 0;
   refused_ = is_reported && (disk_full || refuses_writes || Classify(MetBy(canary.answer), kReached) == Result::kFail);
   beating_ = heartbeat_interval_ > 0s && look.Writable() && KeepForHeartbeat(polls_use_fallback, deadline);
+  if (handover_) HandOver(look, deadline);
   if (!pending_ && !beating_) session_.connection().EndLogin(polls_use_fallback, deadline);
   return disk_full ? room : answers.status();
 }
@@ -154,7 +158,20 @@ void CanaryEye::ExamineDatabase(const SqlLook& login, const Deadline& deadline, 
   const auto read_only_by = login.defaults_to_read_only ? session_.AskWhyReadOnly(deadline) : ReadOnlyBy::kNothing;
   canary.read_only_by = read_only_by.value_or(ReadOnlyBy::kUnknown);
   canary.errors["the database's read-only setting"] = ErrorOf(read_only_by.status());
-  if (leads) canary.damage = rows_.Count(*board_, connection, deadline);
+  if (leads) canary.damage = rows_.Count(*board_, connection, deadline, early_by_);
+}
+
+// Behind a pooler, the session may have the only place in the pool. Of a name's addresses, the scrape needs a certain one.
+void CanaryEye::HandOver(const SqlLook& login, const Deadline& deadline) {
+  Connection& connection = session_.connection();
+  const bool works = login.answer == Answer::kAnswered && connection.answer() == Answer::kAnswered && !refused_;
+  const bool suits_scrape = works && connection.owns_session() && !connection.uses_fallback() && !login.has_several_addresses;
+  const bool is_quick = Clock::now() - begun_ < LoginHandover::kLongestWait / 2;
+  if (suits_scrape) handover_->Offer(connection, deadline);
+  if (!suits_scrape || !is_quick) return handover_->AcceptRequestsFrom(Instant::max());
+  // Frequent scrapes must not multiply the tests. After one of them, another comes in the second half of the interval.
+  const bool was_taken = !connection.open();
+  handover_->AcceptRequestsFrom(was_taken ? begun_ + (NextLogin() - begun_) / 2 : begun_);
 }
 
 // In a pool of one, a session that is kept for the heartbeat would lock out the polls. So it must have been admitted
@@ -196,7 +213,7 @@ absl::Status CanaryEye::Beat(const Deadline& deadline) {
   return status;
 }
 
-Next CanaryEye::Sleep(absl::Status status) const {
+Next CanaryEye::Sleep(absl::Status status) {
   Next next{std::move(status), owes_properties_ && IsCompared() ? Clock::now() : NextLogin()};
   if (pending_) {
     next.at = Clock::now() + kPendingInterval;
@@ -207,6 +224,8 @@ Next CanaryEye::Sleep(absl::Status status) const {
     next.at = std::min({next.at, beat_ + heartbeat_interval_, Clock::now() + kPendingInterval});
   } else {
     next.at = std::min(next.at, Clock::now() + kLongestHoldUp);  // The member may begin to accept writes.
+    next.fd = handover_ ? handover_->request_fd() : -1;
+    next.events = POLLIN;
   }
   next.asks_again = session_.asks_again();
   return next;
@@ -228,12 +247,19 @@ Next CanaryEye::Look(const Deadline& deadline) {
   if (!answers) {
     if (!pending_) session_.connection().Close();
     beating_ = false;
+    if (handover_) handover_->AcceptRequestsFrom(Instant::max());
     return {.status = {}, .at = now + kPendingInterval, .tried = false};
   }
   const bool is_due = (begun_ == Instant() && !IsSwitchedOff()) || now >= NextLogin() || (owes_properties_ && IsCompared());
-  if (pending_ || is_due) return Sleep(OpenNew(deadline));
+  const bool is_requested = handover_ && handover_->TakeRequest();
+  early_by_ = is_requested && !is_due ? NextLogin() - now : Duration::zero();
+  if (pending_ || is_due || is_requested) return Sleep(OpenNew(deadline));
   if (beating_ && now >= beat_ + heartbeat_interval_) return Sleep(Beat(deadline));
   Next early = Sleep(absl::OkStatus());
   early.tried = false;
   return early;
+}
+
+void CanaryEye::Leave(const Deadline&) {
+  if (handover_) handover_->AcceptRequestsFrom(Instant::max());
 }

@@ -1,8 +1,10 @@
 #pragma once
 #include <memory>
+#include <optional>
 #include <string>
 
 #include "common/scrape/scrape.h"
+#include "exporters/postgres-ha/eyes/login_handover.h"
 #include "exporters/postgres-ha/eyes/properties.h"
 #include "exporters/postgres-ha/eyes/row_counter.h"
 #include "exporters/postgres-ha/eyes/session.h"
@@ -17,7 +19,7 @@
 //
 // While the polls use the fallback, only this login reaches the configured database. It finds out whether that is
 // read-only or damaged, and counts its rows. So the leader then gets one every 15 s at least. With the interval zero, it
-// reports only what concerns that database.
+// reports only what concerns that database. With `serves_scrapes`, a scrape may continue in its session: see LoginHandover.
 //
 // With a heartbeat a session is kept in the database of the polls until the next one is due, and commits now and then, while the
 // member takes writes: an empty logical message in the WAL (about 100 bytes, no table, no right but to
@@ -27,13 +29,15 @@
 class CanaryEye : public Collector {
  public:
   CanaryEye(std::shared_ptr<DataSetBoard> board, MemberId member, ConnectionOptions options,
-            Duration interval, Duration heartbeat_interval, bool tests_disk);
+            Duration interval, Duration heartbeat_interval, bool tests_disk, bool serves_scrapes);
   Next Look(const Deadline& deadline) override;
+  void Leave(const Deadline& deadline) override;
 
  private:
   absl::Status OpenNew(const Deadline& deadline);
   void ExamineDatabase(const SqlLook& login, const Deadline& deadline, CanaryLook& canary);
   bool KeepForHeartbeat(bool polls_use_fallback, const Deadline& deadline);
+  void HandOver(const SqlLook& login, const Deadline& deadline);
   absl::Status Beat(const Deadline& deadline);
   void NoteShutdown(const SqlLook& login);
   void Post(Instant begin, decltype(Evidence::seen) seen);
@@ -42,13 +46,15 @@ class CanaryEye : public Collector {
   double PolledServer() const;  // Its start time.
   bool PollsUseFallback(const DataSet& d) const;
   bool IsSwitchedOff() const { return interval_ == Duration::zero(); }
-  Next Sleep(absl::Status status) const;
+  Next Sleep(absl::Status status);
 
   const std::shared_ptr<DataSetBoard> board_;
   const MemberId member_;
   const std::string eye_;
   const Duration interval_, heartbeat_interval_;
   const bool tests_disk_;
+  std::optional<LoginHandover> handover_;
+  Duration early_by_{};  // A scrape has asked for the present login this long before it was due.
   Session session_;
   PropertyReader properties_;
   RowCounter rows_;

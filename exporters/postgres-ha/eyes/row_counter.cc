@@ -18,11 +18,15 @@ absl::Status CountRowsOf(Connection& connection, DataSetBoard& board, const Dead
   return measured.status();
 }
 
-std::string RowCounter::Count(DataSetBoard& board, Connection& connection, const Deadline& deadline) {
+std::string RowCounter::Count(DataSetBoard& board, Connection& connection, const Deadline& deadline,
+                              Duration early_by) {
   constexpr Duration kPauseAfterFailure = std::chrono::minutes(1);
   const Instant begin = Clock::now();
   if (begin < retry_at_ || !connection.open() || connection.answer() != Answer::kAnswered) return "";
-  if (!board.With([&](const DataSet& set) { return set.data().IsCountDue(connection.database(), begin); })) return "";
+  const auto is_due = [&](const DataSet& set) {
+    return set.data().IsCountDue(connection.database(), begin + early_by);
+  };
+  if (!board.With(is_due)) return "";
   const absl::Status status = CountRowsOf(connection, board, deadline);
   // Only further counts show whether the damage lasts.
   if (IsDamage(status)) return ErrorOf(status);

@@ -11,8 +11,8 @@ void PostFailedCount(const std::string& database, const absl::Status& failure, D
 class RowCounter {
  public:
   // Does nothing unless the session works and a count of its database is due. Returns the error if the count has met
-  // damage, and otherwise an empty text.
-  std::string Count(DataSetBoard& board, Connection& connection, const Deadline& deadline);
+  // damage, and otherwise an empty text. A login that is `early_by` some time also makes the count that is due by then.
+  std::string Count(DataSetBoard& board, Connection& connection, const Deadline& deadline, Duration early_by = {});
 
  private:
   Instant retry_at_;

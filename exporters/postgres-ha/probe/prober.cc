@@ -12,6 +12,7 @@
 #include "common/endpoint/host_port.h"
 #include "common/text/strings.h"
 #include "exporters/postgres-ha/eyes/connection.h"
+#include "exporters/postgres-ha/eyes/login_handover.h"
 #include "exporters/postgres-ha/eyes/row_counter.h"
 #include "exporters/postgres-ha/eyes/shutdowns.h"
 #include "exporters/postgres-ha/groups.h"
@@ -167,6 +168,7 @@ class PostgresProber : public Prober {
   std::vector<const StatisticsQuery*> ServedQueries(int version) const;
   Polled ReadPolls() const;
   absl::Status MayLogIn() const;
+  void TakeTestLogin(Connection& connection, const Deadline& deadline);
   absl::StatusOr<Responses> RunStatistics(const StatementGroups& groups, const Deadline& deadline);
   absl::StatusOr<Results> Query(int version, const Deadline& deadline);
   absl::StatusOr<Results> QueryPolledServer(const Polled& polled, const Deadline& deadline);
@@ -193,6 +195,7 @@ class PostgresProber : public Prober {
   std::unique_ptr<Connection> connection_;  // Between requests it is in `parked_`.
   ParkedConnection parked_;
   ShortLogins logins_;
+  LoginHandover handover_;
   bool may_list_wal_ = false;       // As of the last request.
   bool has_failing_query_ = false;  // Likewise.
   double start_unix_seconds_ = 0;   // Identifies the server that `sizes_` and `tables_` describe.
@@ -211,7 +214,8 @@ PostgresProber::PostgresProber(std::shared_ptr<DataSetBoard> board, MemberId mem
       table_databases_(std::move(table_databases)),
       tables_(table_databases_, options_.database, /*has_total_size=*/probe_.direct),
       custom_(probe_.queries, address_),
-      logins_(options_, probe_.direct, [this] { return MayLogIn(); }) {}
+      logins_(options_, probe_.direct, [this] { return MayLogIn(); }),
+      handover_(options_) {}
 
 bool PostgresProber::Serves(std::string_view collector) const {
   const bool is_wanted = std::ranges::count(kOptionalCollectors, collector) == 0 ||
@@ -260,6 +264,12 @@ absl::Status PostgresProber::MayLogIn() const {
                                       ": the server has too many clients, so no session is opened for statistics");
 }
 
+// Call it before the request's first login to the configured database.
+void PostgresProber::TakeTestLogin(Connection& connection, const Deadline& deadline) {
+  const bool is_short_login = probe_.direct && connection.database() != kFallbackDatabase;
+  if (is_short_login && connection.fd() < 0) handover_.Take(connection, deadline);
+}
+
 // Each transaction counts as a commit in the user's graphs. So in a drop-in the groups share one while none fails.
 absl::StatusOr<Responses> PostgresProber::RunStatistics(const StatementGroups& groups, const Deadline& deadline) {
   const auto has_failed = [](const absl::StatusOr<Rows>& rows) { return !rows.ok(); };
@@ -277,6 +287,7 @@ absl::StatusOr<Responses> PostgresProber::RunStatistics(const StatementGroups& g
 absl::StatusOr<PostgresProber::Results> PostgresProber::Query(int version, const Deadline& deadline) {
   if (!connection_->Listen().ok()) {
     if (auto allowed = MayLogIn(); !allowed.ok()) return allowed;
+    TakeTestLogin(*connection_, deadline);
     if (auto opened = connection_->Open(deadline); !opened.ok()) return opened;
   }
   std::vector<const StatisticsQuery*> queries = ServedQueries(version);
@@ -362,6 +373,7 @@ absl::Status PostgresProber::QueryDatabase(Results& results, const Deadline& dea
   if (groups.empty()) groups.push_back({{"probe_login", "select"}});  // A pooler admits a login by itself.
 
   const auto session = logins_.SessionIn(options_.database, deadline);
+  if (session.ok()) TakeTestLogin(**session, deadline);
   const absl::Status opened = session.ok() ? logins_.Open(**session, deadline) : session.status();
   auto answers = opened.ok() ? RunAfter(kDatabaseSetup, **session, groups, deadline) : opened;
   if (probe_.direct && session.ok() && !MayAffectOnlyThisSession((*session)->answer())) return answers.status();

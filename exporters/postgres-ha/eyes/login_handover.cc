@@ -1,0 +1,105 @@
+#include "exporters/postgres-ha/eyes/login_handover.h"
+
+#include <sys/eventfd.h>
+
+#include <deque>
+#include <vector>
+
+#include "common/guarded.h"
+#include "common/system/descriptor.h"
+
+namespace {
+
+// Scrapes and test logins with the same interval differ only by the jitter of the scrapes.
+constexpr Duration kScrapeJitter = std::chrono::milliseconds(500);
+// This covers the last two scrapes of four Prometheus servers.
+constexpr std::size_t kRememberedScrapes = 8;
+
+struct HandoverState {
+  std::deque<Instant> scrapes;
+  Instant accepts_from = Instant::max();
+  bool is_awaited = false;
+  Connection* offered = nullptr;  // Its owner does not touch it meanwhile.
+
+  // Any two scrapes may be consecutive ones of the same Prometheus.
+  bool ExpectsScrape(Instant now) const {
+    for (const Instant last : scrapes)
+      for (const Instant previous : scrapes)
+        if (previous < last && std::chrono::abs(last + (last - previous) - now) < kScrapeJitter) return true;
+    return false;
+  }
+};
+
+}  // namespace
+
+struct LoginHandover::Shared {
+  explicit Shared(ConnectionOptions options) : login(std::move(options)) {}
+
+  const ConnectionOptions login;
+  const Descriptor requests{eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC)};
+  Guarded<HandoverState> state;
+};
+
+LoginHandover::LoginHandover(ConnectionOptions login) : login_(std::move(login)) {
+  login_.timeout.reset();  // It does not affect the session.
+}
+
+LoginHandover::Shared& LoginHandover::shared() {
+  using Registry = std::vector<std::weak_ptr<Shared>>;
+  static auto* const registry = new Guarded<Registry>;
+  const auto find_or_add = [&](Registry& all) {
+    std::erase_if(all, [](const auto& entry) { return entry.expired(); });
+    for (const auto& entry : all)
+      if (auto known = entry.lock(); known && known->login == login_) return known;
+    auto added = std::make_shared<Shared>(login_);
+    all.push_back(added);
+    return added;
+  };
+  if (!shared_) shared_ = registry->With(find_or_add);
+  return *shared_;
+}
+
+void LoginHandover::Take(Connection& connection, const Deadline& deadline) {
+  const Instant now = Clock::now();
+  const auto is_decided = [&](const HandoverState& state) {
+    return state.offered != nullptr || state.accepts_from > now;
+  };
+  const bool asks = shared().state.With([&](HandoverState& state) {
+    state.scrapes.push_back(now);
+    if (state.scrapes.size() > kRememberedScrapes) state.scrapes.pop_front();
+    state.is_awaited = true;
+    return !is_decided(state);
+  });
+  if (asks && eventfd_write(request_fd(), 1) == 0)
+    shared().state.Await(deadline.AtMost(kLongestWait).at(), is_decided, is_decided);
+  shared().state.Change([&](HandoverState& state) {
+    state.is_awaited = false;
+    if (state.offered != nullptr) connection.Replace(*std::exchange(state.offered, nullptr));
+  });
+}
+
+void LoginHandover::AcceptRequestsFrom(Instant from) {
+  shared().state.Change([&](HandoverState& state) { state.accepts_from = from; });
+}
+
+int LoginHandover::request_fd() { return shared().requests.fd(); }
+
+bool LoginHandover::TakeRequest() {
+  eventfd_t ignored = 0;
+  eventfd_read(request_fd(), &ignored);
+  const Instant now = Clock::now();
+  return shared().state.With([&](const HandoverState& state) { return state.is_awaited && state.accepts_from <= now; });
+}
+
+void LoginHandover::Offer(Connection& connection, const Deadline& deadline) {
+  const Instant now = Clock::now();
+  const bool is_wanted = shared().state.Change([&](HandoverState& state) {
+    if (state.is_awaited || state.ExpectsScrape(now)) state.offered = &connection;
+    return state.offered == &connection;
+  });
+  if (!is_wanted) return;
+  shared().state.Await(
+      deadline.AtMost(kScrapeJitter).at(), [&](const HandoverState& state) { return state.offered != &connection; },
+      [](HandoverState& state) { state.offered = nullptr; });
+  TakeRequest();  // A scrape that has asked during this login needs no further one.
+}
