@@ -98,10 +98,17 @@ bool Cron::Matches(const CivilTime& t) const {
 std::vector<double> Cron::TimesOn(double noon, const Zone& zone) const {
   CivilTime day = Zone().ToCivil(noon);
   if (!Matches(day)) return {};
+  std::vector<int> minutes;
+  for (std::size_t minute = 0; minute < minutes_.size(); ++minute)
+    if (minutes_[minute]) minutes.push_back(static_cast<int>(minute));
   std::vector<double> times;
-  for (day.hour = 0; day.hour < 24; ++day.hour)
-    for (day.minute = 0; hours_[static_cast<std::size_t>(day.hour)] && day.minute < 60; ++day.minute)
-      if (minutes_[static_cast<std::size_t>(day.minute)]) times.push_back(zone.ToUnix(day));
+  for (day.hour = 0; day.hour < 24; ++day.hour) {
+    if (!hours_[static_cast<std::size_t>(day.hour)]) continue;
+    for (const int minute : minutes) {
+      day.minute = minute;
+      times.push_back(zone.ToUnix(day));
+    }
+  }
   std::ranges::sort(times);
   return times;
 }

@@ -102,6 +102,8 @@ class Reckoning {
     for (auto [first, last, bits] :
          {std::tuple(0, 59, &minutes_), {0, 23, &hours_}, {1, 31, &days_}, {1, 12, &months_}, {0, 6, &weekdays_}})
       text_ += (text_.empty() ? "" : " ") + Field(first, last, *bits);
+    const std::string rest = text_.substr(text_.find(' ', text_.find(' ') + 1) + 1);
+    any_ = rest[0] == '*' || rest[rest.rfind(' ') + 1] == '*';
   }
   const std::string& text() const { return text_; }
 
@@ -111,7 +113,7 @@ class Reckoning {
     for (time_t t = from - 2 * 86'400; t <= to; t += 60) {
       tm local{};
       localtime_r(&t, &local);
-      const long minute = timegm(&local) / 60;
+      const long minute = (t + local.tm_gmtoff) / 60;
       // What was skipped is due now; what comes again is not.
       for (long m = latest == 0 ? minute : latest + 1; m <= minute; ++m)
         if (t > from && Matches(m * 60)) due.insert(static_cast<double>(t));
@@ -137,14 +139,13 @@ class Reckoning {
   bool Matches(time_t t) const {
     tm c{};
     gmtime_r(&t, &c);
+    if (!minutes_.count(c.tm_min)) return false;
     const bool day = days_.count(c.tm_mday), weekday = weekdays_.count(c.tm_wday);
-    const std::string rest = text_.substr(text_.find(' ', text_.find(' ') + 1) + 1);
-    const bool any = rest[0] == '*' || rest[rest.rfind(' ') + 1] == '*';
-    return minutes_.count(c.tm_min) && hours_.count(c.tm_hour) && months_.count(c.tm_mon + 1) &&
-           (any ? day && weekday : day || weekday);
+    return hours_.count(c.tm_hour) && months_.count(c.tm_mon + 1) && (any_ ? day && weekday : day || weekday);
   }
   std::mt19937& random_;
   std::string text_;
+  bool any_ = false;  // The field of the day or of the weekday begins with a star.
   std::set<int> minutes_, hours_, days_, months_, weekdays_;
 };
 
