@@ -129,7 +129,9 @@ class Simulation {
       Advance(minute);
       // After a restart, a source that hangs is unknown until its first poll has timed out.
       const bool awaits_first_poll = minute >= restarts_at && minute <= restarts_at + kExpiry;
-      EXPECT_EQ(awaits_first_poll ? "" : GradeWithoutCause(w_, hour()), "") << "minute " << minute;
+      if (awaits_first_poll) continue;
+      const auto [card, page] = CardAndPageOf(w_.backup, HourNow(hour()));
+      EXPECT_EQ(GradeWithoutCause(card, page), "") << "minute " << minute;
     }
     const ReportCard card = w_.Card(hour());
     return {card.runbook, card.grade};
@@ -326,8 +328,9 @@ TEST(BackupAlerts, EveryFaultOfEveryKindOfBackupFiresInTime) {
       absl::StrFormat("rule_files: [%s]\nevaluation_interval: %dm\ntests:\n  - interval: %dm\n    input_series:\n%s"
                       "    promql_expr_test:\n%s",
                       SOURCE_DIR "/alerts/backup-status.yml", kStep, kStep, series, expectations));
-  const Finished promtool =
-      RunCommand({"promtool", "test", "rules", directory / "test.yml"}, Deadline::In(std::chrono::minutes(10)));
+  // With Go's defaults, promtool spends much of its time collecting garbage. It evaluates one rule at a time.
+  const Finished promtool = RunCommand({"promtool", "test", "rules", directory / "test.yml"},
+                                       Deadline::In(std::chrono::minutes(10)), {{"GOGC", "500"}, {"GOMAXPROCS", "1"}});
   EXPECT_EQ(promtool.code, 0) << promtool.output;
   std::cout << cases << " cases\n";
 }

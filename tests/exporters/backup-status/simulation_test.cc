@@ -126,11 +126,10 @@ class History {
       }
     }
     Look(*watched, world_.now, runs_.size(), true);
-    card = watched->Card((world_.now - kMidnight) / kHour).title;
-    EXPECT_EQ(GradeWithoutCause(*watched, (world_.now - kMidnight) / kHour), "") << Config();
-    Samples samples;
-    AddMetrics(watched->backup.Snapshot(At(world_.now)), At(world_.now), samples);
-    return ReadPage(RenderPage({&samples}, Format::kText));
+    auto [status, page] = CardAndPageOf(watched->backup, At(world_.now));
+    card = status.title;
+    EXPECT_EQ(GradeWithoutCause(status, page), "") << Config();
+    return std::move(page);
   }
   const Run& Newest() const { return runs_.back(); }
   // Whether the remaining files alone show that the second database was part of every run.

@@ -46,8 +46,9 @@ class World {
         if (!watched.backup.Restore(state, HourNow(hour)).ok()) return "the state does not open";
       }
       Poll(watched, night, hour);
-      std::string mistake = GradeWithoutCause(watched, hour);
-      if (mistake.empty()) mistake = WrongAlert(watched.Show(hour), night);
+      const auto [card, page] = CardAndPageOf(watched.backup, HourNow(hour));
+      std::string mistake = GradeWithoutCause(card, page);
+      if (mistake.empty()) mistake = WrongAlert(page, night);
       if (!mistake.empty())
         return absl::StrFormat("night %d, %d kept, first start in night %d: %s", night, kept_, first_night_, mistake);
     }
