@@ -96,6 +96,7 @@ void DescribeColumns(const PGresult* r, Rows& out) {
 Rows ToRows(const PGresult* r, bool with_columns) {
   Rows out;
   if (with_columns) DescribeColumns(r, out);
+  out.rows.reserve(static_cast<std::size_t>(PQntuples(r)));
   for (int i = 0; i < PQntuples(r); ++i) out.rows.push_back(ToRow(r, i));
   return out;
 }
@@ -116,7 +117,7 @@ struct Connection::Libpq : PostgresSession {
   bool is_set_up = false;
   bool has_response = false;        // to the login
   Instant begun_at = Clock::now(), ready_at;
-  std::set<std::string> prepared;   // also those whose response is still due
+  std::set<std::string, std::less<>> prepared;   // also those whose response is still due
 };
 
 Connection::Connection(ConnectionOptions options, Duration give_up_pending)
@@ -462,7 +463,8 @@ absl::Status Connection::Ask(const StatementGroups& groups) {
           return Lost("cannot send the query");
         continue;
       }
-      const bool known = !pq_->prepared.insert(name).second;
+      const bool known = pq_->prepared.contains(std::string_view(name));
+      if (!known) pq_->prepared.insert(name);
       if (!known && !PQsendPrepare(conn, name, text, 0, nullptr)) return Lost("cannot send the query");
       if (!PQsendQueryPrepared(conn, name, 0, nullptr, nullptr, nullptr, 0))
         return Lost("cannot send the query");
@@ -545,7 +547,10 @@ absl::StatusOr<Responses> Connection::Exchange(const StatementGroups& groups, co
 }
 
 absl::StatusOr<Responses> Connection::Query(const StatementGroups& groups, const Deadline& deadline) {
-  std::set<std::string> known = pq_->prepared;
+  std::set<std::string_view> unprepared;
+  for (auto& group : groups)
+    for (auto& statement : group)
+      if (!pq_->prepared.contains(std::string_view(statement.name))) unprepared.insert(statement.name);
   auto asked = Ask(groups);
   if (asked.ok()) asked = Flush(deadline);
   if (!asked.ok()) return asked;
@@ -554,7 +559,7 @@ absl::StatusOr<Responses> Connection::Query(const StatementGroups& groups, const
   for (auto& group : groups) {
     for (auto& statement : group) {
       absl::Status prepared;
-      if (pq_->owned && statement.prepare && known.insert(statement.name).second) {
+      if (pq_->owned && statement.prepare && unprepared.erase(statement.name) > 0) {
         auto answer = Receive(statement, deadline);
         if (!answer.ok()) return answer.status();
         prepared = answer->status();

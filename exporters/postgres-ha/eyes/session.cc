@@ -1,5 +1,6 @@
 #include "exporters/postgres-ha/eyes/session.h"
 
+#include <cmath>
 #include <utility>
 
 #include "common/net/lookup.h"
@@ -112,7 +113,9 @@ std::string ReadOnlyQuery(const std::string& database) {
 }
 
 // The start of the postmaster tells the servers behind one address apart.
-std::string ProcessOf(double start_unix_seconds) { return start_unix_seconds > 0 ? std::to_string(start_unix_seconds) : ""; }
+std::string ProcessOf(double start_unix_seconds) {
+  return start_unix_seconds > 0 ? std::to_string(std::llround(1e6 * start_unix_seconds)) : "";
+}
 
 // A commit that waits for a synchronous standby keeps its session even after the client has disconnected.
 constexpr Statement kEndHeartbeats = {

@@ -1,6 +1,7 @@
 #include "exporters/postgres-ha/verdict/failover_history.h"
 
 #include <algorithm>
+#include <cmath>
 
 namespace {
 
@@ -22,7 +23,7 @@ bool HasStopped(const Member& m) {
 }
 
 std::string IncarnationOf(const SqlLook& look) {
-  return std::to_string(look.start_unix_seconds) + " " + std::to_string(look.timeline.value_or(0));
+  return std::to_string(std::llround(1e6 * look.start_unix_seconds)) + " " + std::to_string(look.timeline.value_or(0));
 }
 
 // `current` stands in for the poll that found the member stopped, if there was none.
