@@ -49,6 +49,15 @@ bool MayLead(const Membership& members, const MemberId& id, const Member& m) {
   return id.site == members.options().sites.front().name || m.writes.last_writable;
 }
 
+// Only members whose servers have the same start time can be aliases. Asking each member would take quadratic time.
+bool MayHaveAliases(const Members& members) {
+  std::vector<double> starts;
+  starts.reserve(members.size());
+  for (auto& [id, m] : members) starts.push_back(m.server.start_unix_seconds);
+  std::ranges::sort(starts);
+  return std::ranges::adjacent_find(starts) != starts.end();
+}
+
 // Whether SQL yields no information: the member has no address, or its last poll proved nothing.
 bool IsOpaque(const Member& m) { return m.address.host.empty() || (m.sql && !m.poll.conclusive); }
 
@@ -136,12 +145,15 @@ std::set<std::string> Availability::PossibleLeaders(const Membership& members, c
                                                     Instant now) const {
   if (LeadsElsewhere(members, now)) return {};
   std::set<std::string> eyes = ports_to_unknown_primary_;
+  const bool may_have_aliases = MayHaveAliases(members.all());
   for (auto& [id, m] : members.all()) {
     const Tri reported_leader = members.lists().IsLeader(id, m, now);
     const bool may_lead = MayLead(members, id, m) || reported_leader.IsYes();
     const bool ruled_out = IsOpaque(m) && reported_leader.IsNo();
-    if (may_lead && !ruled_out && !m.server.foreign && !members.IsAlias(id, now) && !members.IsRetired(id, leader, now))
-      eyes.insert(PostgresEyeName(id));
+    const bool is_alias = may_have_aliases && members.IsAlias(id, now);
+    const bool is_retired = m.stop.shut_down && members.IsRetired(id, leader, now);
+    if (may_lead && !ruled_out && !m.server.foreign && !is_alias && !is_retired)
+      eyes.insert(eyes.end(), PostgresEyeName(id));
   }
   return eyes;
 }

@@ -92,9 +92,10 @@ void ClusterIdentity::BeginAnew(const std::string& identifier, const Claim& clai
 void ClusterIdentity::Confirm(const Member& member, const Claim& claim, const Members& members) {
   claim_ = std::max(claim_, claim);
   has_led_ = has_led_ || member.Writable();
+  auto next = members_.begin();  // Both are in the same order, which spares a search for each member at each poll.
   for (auto& [id, other] : members) {
     if (other.server.system_identifier == identifier_) {
-      members_.insert(id);
+      next = std::next(next != members_.end() && *next == id ? next : members_.insert(id).first);
       unrelated_.erase(id);
       if (other.Writable()) leader_site_ = id.site;
     } else if (member.Writable() && other.Writable()) {
@@ -128,7 +129,8 @@ ClusterIdentity::Change ClusterIdentity::Observe(const MemberId& id, bool was_le
   }
   if (reported == identifier_) Confirm(member, claim, members);
 
-  std::erase_if(members_, [&](const MemberId& known) { return !members.contains(known); });
+  if (!std::ranges::equal(members_, members, {}, {}, &Members::value_type::first))
+    std::erase_if(members_, [&](const MemberId& known) { return !members.contains(known); });
   std::erase_if(unrelated_, [&](const MemberId& known) { return !members_.contains(known); });
   contested_ = IsContested(members, options);
   if (std::pair(Confirmed(), has_led_) != saved) ++revision_;

@@ -263,7 +263,7 @@ std::vector<Membership::Rename> Membership::ObservePatroni(const std::string& po
 std::vector<MemberId> Membership::Expire(const MemberId& leader, Instant now) {
   auto removed = RemoveMembers(members_, [&](const MemberId& id, const Member& m) {
     if (m.address.configured || (!m.address.server_name.empty() && !HasLeftName(m))) return false;
-    return now - m.last_present > options_.forget_after || IsGoneForGood(id, leader, now);
+    return now - m.last_present > options_.forget_after || (HasLeftName(m) && IsGoneForGood(id, leader, now));
   });
   if (!removed.empty()) ++revision_;
   return removed;
