@@ -161,9 +161,10 @@ std::string FormatCommand(const Command& command) {
   }
   char* text = nullptr;
   int count = static_cast<int>(words.size());
-  int size = redisFormatCommandArgv(&text, count, words.data(), sizes.data());
+  // redisFormatCommandArgv() would call sprintf() for each word.
+  const auto size = redisFormatSdsCommandArgv(&text, count, words.data(), sizes.data());
   if (size < 0) return "";
   std::string bytes(text, static_cast<std::size_t>(size));
-  redisFreeCommand(text);
+  redisFreeSdsCommand(text);
   return bytes;
 }

@@ -153,12 +153,12 @@ absl::Status RedisConnection::Send(const Batch& batch, const Deadline& deadline)
 }
 
 absl::StatusOr<Reply> RedisConnection::Next(const Deadline& deadline) {
-  char buffer[16384];
   for (bool over = false;; over = deadline.Over()) {
     auto reply = reader_.Next();
     if (!reply.ok()) return End(Named(name(), reply.status()));
     if (*reply) return **std::move(reply);
     if (over) return absl::DeadlineExceededError(name() + ": timed out waiting for the response");
+    char buffer[16384];  // The hardened build clears it here, so a reply that has already arrived must not get this far.
     auto n = stream_->Receive(buffer, sizeof buffer, deadline);
     if (absl::IsDeadlineExceeded(n.status())) return n.status();
     if (!n.ok()) return Refused(n.status());

@@ -149,20 +149,18 @@ class InfoText {
       const std::size_t colon = line.find(':');
       if (colon != line.npos) fields_.emplace_back(line.substr(0, colon), line.substr(colon + 1));
     }
-    values_.insert(fields_.begin(), fields_.end());
   }
 
   const std::vector<Field>& fields() const { return fields_; }
   bool has_keyspace() const { return has_keyspace_; }
-  // Empty if there is no such field.
+  // Empty if there is no such field. It searches all fields, so it is only for a fixed number of names.
   std::string_view operator[](std::string_view name) const {
-    const auto found = values_.find(name);
-    return found == values_.end() ? std::string_view() : found->second;
+    const auto found = std::ranges::find(fields_, name, &Field::first);
+    return found == fields_.end() ? std::string_view() : found->second;
   }
 
  private:
   std::vector<Field> fields_;
-  std::unordered_map<std::string_view, std::string_view> values_;
   bool has_keyspace_ = false;
 };
 
@@ -263,12 +261,13 @@ void AddCommand(std::string_view command, std::string_view text, ProbePage& out)
 
 // A script can invent any number of codes, and an older server counts each.
 constexpr std::size_t kUsualErrorCodes = 1000;
+constexpr std::string_view kErrorPrefix = "errorstat_";
 
 // Adds the codes from the position `first` to the one before `end`.
 void AddErrorCodes(const InfoText& info, std::size_t first, std::size_t end, ProbePage& out) {
   std::size_t position = 0;
   for (auto& [name, value] : info.fields()) {
-    const auto code = AfterPrefix("errorstat_", name);
+    const auto code = AfterPrefix(kErrorPrefix, name);
     if (!code) continue;
     if (position >= first && position < end)
       AddValue(CounterSeries("redis_errors_total", "Error replies by their code."), {{"err", *code}},
@@ -278,10 +277,9 @@ void AddErrorCodes(const InfoText& info, std::size_t first, std::size_t end, Pro
 }
 
 // "p50=0.001,p99=1.003,p99.9=4.015". As in redis_exporter, the label `quantile` is a percentage.
-void AddLatency(std::string_view command, std::string_view text, const InfoText& info, ProbePage& out) {
+void AddLatency(std::string_view command, std::string_view text, std::string_view statistics, ProbePage& out) {
   constexpr ProbeMetric kLatency{"redis_latency_percentiles_usec", ProbeType::kSummary,
                                  "Execution time of the command in microseconds, since the statistics were reset."};
-  const std::string_view statistics = info["cmdstat_" + std::string(command)];
   const auto calls = ToValue(Subfield(statistics, "calls"));
   const auto microseconds = ToValue(Subfield(statistics, "usec"));
   if (!calls || !microseconds) return;
@@ -343,13 +341,16 @@ void AddUpSeries(const absl::Status& status, ProbePage& out) {
 
 void AddInfoSeries(std::string_view text, double now_unix_seconds, ProbePage& out, bool skips_empty_databases) {
   const InfoText info(text);
+  std::unordered_map<std::string_view, std::string_view> statistics;  // By the command.
+  for (auto& [name, value] : info.fields())
+    if (const auto command = AfterPrefix("cmdstat_", name)) statistics.emplace(*command, value);
   for (auto& [name, value] : info.fields()) {
     if (const InfoField* field = FindInfoField(name)) {
       AddValue({field->series, field->type, field->help}, {}, value, out);
     } else if (const auto command = AfterPrefix("cmdstat_", name)) {
       AddCommand(*command, value, out);
     } else if (const auto timed = AfterPrefix("latency_percentiles_usec_", name)) {
-      AddLatency(*timed, value, info, out);
+      AddLatency(*timed, value, statistics[*timed], out);
     } else if (const auto thread = AfterPrefix("used_active_time_io_thread_", name)) {
       AddValue(
           CounterSeries("redis_active_time_io_thread_seconds_total", "Time that the I/O thread has spent working."),
@@ -369,6 +370,7 @@ void AddInfoSeries(std::string_view text, double now_unix_seconds, ProbePage& ou
 }
 
 void AddFurtherErrorSeries(std::string_view text, ProbePage& out) {
+  if (text.size() < kUsualErrorCodes * kErrorPrefix.size()) return;  // It cannot have that many.
   const InfoText info(text);
   AddErrorCodes(info, kUsualErrorCodes, info.fields().size(), out);
 }
