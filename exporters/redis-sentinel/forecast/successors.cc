@@ -1,5 +1,6 @@
 // Compares the master with the replicas that may replace it.
 #include <algorithm>
+#include <iterator>
 
 #include "common/text/strings.h"
 #include "exporters/redis-sentinel/forecast/failure_scenario.h"
@@ -117,10 +118,10 @@ using Listing = std::shared_ptr<const ServerProperties>;
 // Adds the entries of `own` that `other` has with another value, and with `or_lacks` also those that it lacks.
 void AddDiffering(const Listing& own, const Listing& other, bool or_lacks, ServerProperties& properties) {
   if (!own || !other) return;
-  for (auto& [name, value] : *own) {
-    const auto theirs = other->find(name);
-    if (theirs == other->end() ? or_lacks : theirs->second != value) properties.emplace(name, value);
-  }
+  ServerProperties differing;
+  std::ranges::set_difference(*own, *other, std::inserter(differing, differing.end()));
+  if (!or_lacks) std::erase_if(differing, [&](auto& entry) { return !other->contains(entry.first); });
+  properties.merge(differing);
 }
 
 ServerProperties PropertiesOf(const Info& info, const NodeSettings& own, const NodeSettings& other) {
