@@ -81,12 +81,12 @@ SentinelRights ParseRights(FailoverRequest request, Replies replies, UserNames& 
 }
 
 void ReadSettings(const Reply& reply, NodeSettings& settings) {
-  const std::map<std::string, std::string> all = SettingsIn(reply);
+  const auto all = std::make_shared<const std::map<std::string, std::string>>(SettingsIn(reply));
   auto value_of = [&](const std::string& name) {
-    const auto found = all.find(name);
-    return found == all.end() ? std::nullopt : std::optional(found->second);
+    const auto found = all->find(name);
+    return found == all->end() ? std::nullopt : std::optional(found->second);
   };
-  if (!all.empty()) settings.all = std::make_shared<const std::map<std::string, std::string>>(all);
+  if (!all->empty()) settings.all = all;
   settings.min_replicas_to_write = ToCount(value_of("min-replicas-to-write"));
   if (const auto save = value_of("save")) settings.saves_snapshots = !save->empty();
   if (const auto fsync = value_of("appendfsync"))

@@ -31,7 +31,7 @@ struct NodeSettings {
   std::optional<int> sync_delay_seconds;  // How long the master waits before it sends a full copy.
   std::optional<int> shutdown_timeout_seconds;
   SentinelRights rights = {};
-  // Every setting, or null if they were not read. A password is replaced by its digest.
+  // Every setting, or null without Sentinels or if they were not read. A password is replaced by its digest.
   std::shared_ptr<const std::map<std::string, std::string>> all = nullptr;
   // The commands that are not disabled, and the rules and passwords of each ACL user: "command eval", "user shop".
   std::shared_ptr<const std::map<std::string, std::string>> commands = nullptr, users = nullptr;

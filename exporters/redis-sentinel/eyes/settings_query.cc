@@ -2,16 +2,43 @@
 
 #include <algorithm>
 
+#include "common/text/strings.h"
+
 namespace {
 
 const Command kPromotionCommands[] = {
     {"SLAVEOF", "NO", "ONE"}, {"CONFIG", "REWRITE"}, {"CLIENT", "KILL", "TYPE", "normal"}};
 
+const Command kGetAllSettings = {"CONFIG", "GET", "*"};
+// Without Sentinels, no node is compared with a successor, and only these two settings are used.
+const Command kGetStandaloneSettings = {"CONFIG", "GET", "save", "min-replicas-to-write"};
+
+// An older server would count such a command as an error.
+bool GetsSeveralSettingsByName(const Info& info) { return ParseExact<int>(Split(info.version, '.').front()) >= 7; }
+
+// A node that is loading its data or is busy rejects commands only for the moment.
+bool IsRejectedForGood(const absl::StatusOr<Reply>& reply) {
+  return !reply.ok() && !absl::IsUnavailable(reply.status());
+}
+
+bool LacksStandaloneSettings(const absl::StatusOr<Reply>& reply) {
+  constexpr std::size_t kNamesAndValues = 4;
+  return reply.ok() ? reply->items.size() != kNamesAndValues : IsRejectedForGood(reply);
+}
+
+// The items of a listing are strings, of which some may be passwords.
+Sha256Digest DigestOfListing(const Reply& listing) {
+  std::string text;
+  for (const Reply& item : listing.items) text.append(std::to_string(item.text.size())).append(":").append(item.text);
+  return Sha256(text);
+}
+
 }  // namespace
 
-SettingsQuery::SettingsQuery(bool read_settings, bool has_sentinels, bool is_requested) : check_rights_(has_sentinels) {
+SettingsQuery::SettingsQuery(bool read_settings, bool has_sentinels, bool is_requested)
+    : has_sentinels_(has_sentinels) {
   if (!read_settings) return;
-  listings_.push_back({"its settings", {"CONFIG", "GET", "*"}, ReadSettings, is_requested});
+  listings_.push_back({"its settings", kGetAllSettings, ReadSettings, is_requested});
   if (!has_sentinels) return;
   listings_.push_back({"its commands", {"COMMAND", "LIST"}, ReadCommands});
   listings_.push_back({"its users", {"ACL", "LIST"}, ReadUsers});
@@ -22,11 +49,14 @@ void SettingsQuery::Observe(const Info& info) {
   std::optional<FailoverRequest> request;
   if (info.role == Role::kReplica) request = FailoverRequest::kPromotion;
   if (IsSentinel(info)) request = FailoverRequest::kVote;
-  if (!check_rights_ || info.connected_clients > kMaxListedClients) request.reset();
+  if (!has_sentinels_ || info.connected_clients > kMaxListedClients) request.reset();
   if (request && !request_) next_.reset();
   request_ = request;
   const std::string before = std::exchange(run_id_, info.run_id);
-  if (before.empty() || before == run_id_) return;
+  if (before == run_id_) return;
+  if (!has_sentinels_ && !listings_.empty())
+    listings_.front().command = GetsSeveralSettingsByName(info) ? kGetStandaloneSettings : kGetAllSettings;
+  if (before.empty()) return;
   next_.reset();  // The new process may have other settings.
   rights_rejection_ = {};
   for (Listing& listing : listings_) listing.rejection = {};
@@ -50,17 +80,20 @@ void SettingsQuery::AddTo(Batch& batch, Instant now) {
 std::optional<NodeSettings> SettingsQuery::TakeFrom(const Results& results, Instant now) {
   auto was_requested = [](const Listing& listing) { return listing.position.has_value(); };
   if (!rights_position_ && std::ranges::none_of(listings_, was_requested)) return {};
-  // A node that is loading its data or is busy rejects commands only for the moment.
-  auto is_rejected = [](auto& reply) { return !reply.ok() && !absl::IsUnavailable(reply.status()); };
   next_ = now + kSettingsInterval;
-  NodeSettings settings;
   for (Listing& listing : listings_) {
     if (!listing.position) continue;
     const absl::StatusOr<Reply>& reply = results.at(*listing.position);
-    if (reply.ok()) listing.read(*reply, settings);
+    // A proxy or a provider may not support all that its version implies.
+    if (listing.command == kGetStandaloneSettings && LacksStandaloneSettings(reply)) {
+      listing.command = kGetAllSettings;
+      next_.reset();
+      return {};
+    }
     listing.is_expected |= reply.ok();
-    if (is_rejected(reply)) listing.rejection = reply.status();
+    if (IsRejectedForGood(reply)) listing.rejection = reply.status();
   }
+  NodeSettings settings = ReadListings(results);
   if (rights_position_) {
     const Replies replies = Replies(results).subspan(*rights_position_);
     const UserNames presumed = sentinel_users_;
@@ -69,10 +102,29 @@ std::optional<NodeSettings> SettingsQuery::TakeFrom(const Results& results, Inst
         settings.rights.state == SentinelRights::kGranted || settings.rights.state == SentinelRights::kDenied;
     if (sentinel_users_ != presumed)
       next_.reset();
-    else if (const auto rejected = std::ranges::find_if(replies, is_rejected); rejected != replies.end())
+    else if (const auto rejected = std::ranges::find_if(replies, IsRejectedForGood); rejected != replies.end())
       rights_rejection_ = rejected->status();
   }
   return settings;
+}
+
+// The listings have hundreds of items and rarely change, so they are only indexed anew if they have.
+const NodeSettings& SettingsQuery::ReadListings(const Results& results) {
+  const auto reply_to = [&](const Listing& listing) -> const Reply* {
+    return listing.position && results.at(*listing.position).ok() ? &*results.at(*listing.position) : nullptr;
+  };
+  bool has_changed = false;
+  for (Listing& listing : listings_) {
+    const Reply* reply = reply_to(listing);
+    const auto digest = reply != nullptr ? std::optional(DigestOfListing(*reply)) : std::nullopt;
+    has_changed |= std::exchange(listing.digest, digest) != digest;
+  }
+  if (!has_changed) return listed_;
+  listed_ = {};
+  for (const Listing& listing : listings_)
+    if (const Reply* reply = reply_to(listing)) listing.read(*reply, listed_);
+  if (!has_sentinels_) listed_.all = nullptr;  // It may be incomplete.
+  return listed_;
 }
 
 FailedMeasurements SettingsQuery::Failures() const {

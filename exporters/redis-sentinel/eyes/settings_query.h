@@ -2,6 +2,7 @@
 #include <optional>
 #include <vector>
 
+#include "common/sha256.h"
 #include "exporters/redis-sentinel/evidence.h"
 #include "exporters/redis-sentinel/eyes/connection.h"
 #include "exporters/redis-sentinel/info.h"
@@ -15,7 +16,7 @@ class SettingsQuery {
   // `is_requested`: the operator has asked for the settings, which are otherwise optional.
   SettingsQuery(bool read_settings, bool has_sentinels, bool is_requested = false);
 
-  // Takes the server's latest INFO, because only the rights on a replica or a Sentinel matter.
+  // Takes the server's latest INFO, because the commands depend on its role and its version.
   void Observe(const Info& info);
   void AddTo(Batch& batch, Instant now);
   // Returns the settings if the batch requested any.
@@ -31,10 +32,14 @@ class SettingsQuery {
     bool is_expected = false;
     absl::Status rejection = {};
     std::optional<std::size_t> position = {};  // In the current batch.
+    std::optional<Sha256Digest> digest = {};   // Of the reply that `listed_` holds.
   };
 
+  const NodeSettings& ReadListings(const Results& results);
+
   std::vector<Listing> listings_;
-  const bool check_rights_;
+  NodeSettings listed_;
+  const bool has_sentinels_;
   std::string run_id_;
   bool has_checked_rights_ = false;
   absl::Status rights_rejection_;

@@ -250,6 +250,66 @@ TEST_F(RealServer, ReportsTheSettingsThatAffectAFailover) {
   EXPECT_TRUE(batch.empty());
 }
 
+TEST_F(RealServer, WithoutSentinelsReportsOnlyTheSettingsThatAreUsed) {
+  Server server(Configuration() + "save 60 1\nmin-replicas-to-write 2\n");
+  RedisConnectionOptions admin = Plain();
+  admin.user = "admin";
+  admin.password = {"admin", ""};
+  RedisConnection connection(admin);
+  SettingsQuery query(/*read_settings=*/true, /*has_sentinels=*/false);
+  query.Observe(TakeInfo(Await(connection, {{"INFO"}}).value().at(0)).value());
+  Batch batch;
+  query.AddTo(batch, Clock::now());
+  const Results results = Await(connection, batch).value();
+  EXPECT_EQ(results.at(0).value().items.size(), 4u);
+  const NodeSettings settings = query.TakeFrom(results, Clock::now()).value();
+  EXPECT_EQ(settings.saves_snapshots, true);
+  EXPECT_EQ(settings.min_replicas_to_write, 2);
+}
+
+TEST_F(RealServer, EachChangeOfTheSettingsOrOfTheRightToReadThemShowsAtTheNextInterval) {
+  Server server(Configuration());
+  RedisConnectionOptions admin = Plain();
+  admin.user = "admin";
+  admin.password = {"admin", ""};
+  RedisConnection connection(admin);
+  SettingsQuery query(/*read_settings=*/true, /*has_sentinels=*/true);
+  Instant now = Clock::now();
+  const auto read_after = [&](const Command& change) {
+    Batch batch = {change};
+    query.AddTo(batch, now += kSettingsInterval);
+    return query.TakeFrom(Await(connection, batch).value(), now).value();
+  };
+  EXPECT_EQ(read_after({"PING"}).min_replicas_to_write, 0);
+  EXPECT_EQ(read_after({"PING"}).min_replicas_to_write, 0);
+  EXPECT_EQ(read_after({"CONFIG", "SET", "min-replicas-to-write", "1"}).min_replicas_to_write, 1);
+  EXPECT_TRUE(read_after({"ACL", "SETUSER", "shop"}).users->contains("user shop"));
+  const NodeSettings denied = read_after({"ACL", "SETUSER", "admin", "-config"});
+  EXPECT_FALSE(denied.all || denied.min_replicas_to_write);
+  EXPECT_NE(denied.users, nullptr);
+}
+
+TEST(SettingsQuery, RequestsAllSettingsIfTheServerDoesNotReportThemByName) {
+  const Batch all = {{"CONFIG", "GET", "*"}};
+  const absl::StatusOr<Reply> replies[] = {ErrorOf("ERR wrong number of arguments"), Reply()};
+  for (const absl::StatusOr<Reply>& reply : replies) {
+    SettingsQuery query(/*read_settings=*/true, /*has_sentinels=*/false, /*is_requested=*/true);
+    const auto batch_for = [&](const std::string& version) {
+      Info info;
+      info.run_id = info.version = version;
+      query.Observe(info);
+      Batch batch;
+      query.AddTo(batch, Instant());
+      return batch;
+    };
+    EXPECT_EQ(batch_for("6.2.14"), all);
+    EXPECT_NE(batch_for("7.0.15"), all);
+    EXPECT_FALSE(query.TakeFrom({reply}, Instant()));
+    EXPECT_TRUE(query.Failures().empty());
+    EXPECT_EQ(batch_for("7.0.15"), all) << "the next poll must not wait for the interval";
+  }
+}
+
 TEST_F(RealServer, ChecksTheRightsOfTheUserThatTheSentinelsHave) {
   Server server(Configuration() + "user checker on >hunter2 -@all +info +client|list +acl|dryrun\n" +
                 "user watcher on >hunter2 allchannels -@all +multi +exec +slaveof +subscribe +client +acl\n");
