@@ -46,16 +46,16 @@ def differs(rules_in: Callable[[pathlib.Path], object]) -> bool:
     return rules_in(pathlib.Path(_folder_before().name)) != rules_in(ALERTS)
 
 
-def _alerts_that_differ(describe: Callable[[dict, str], object]) -> set[str]:
-    """`describe` takes an alert and the text of its file."""
+def _rules_that_differ(describe: Callable[[dict, str], object]) -> set[str]:
+    """`describe` takes a rule and the text of its file."""
     def described(text: str) -> dict[str, object]:
-        return {name_of(rule): describe(rule, text) for group in groups_in(text) for rule in group["rules"] if "alert" in rule}
+        return {name_of(rule): describe(rule, text) for group in groups_in(text) for rule in group["rules"]}
 
     found = set()
     for path in rule_files():
         if text_before(path) != path.read_text():
             old, new = described(text_before(path) or NO_RULES), described(path.read_text())
-            found |= {alert for alert in new if new[alert] != old.get(alert)}
+            found |= {name for name in new if new[name] != old.get(name)}
     return found
 
 
@@ -64,16 +64,16 @@ def _is_new(test: RuleTest) -> bool:
 
 
 @functools.cache
-def edited_alerts() -> set[str]:
-    """Those whose own rule has changed, or that have a new or changed test."""
+def edited_rules() -> set[str]:
+    """The alerts and records that have changed themselves, and the alerts that have a new or changed test."""
     retested = (alerts_in(test.text) for test in rule_tests() if _is_new(test))
-    return _alerts_that_differ(lambda rule, _: rule).union(*retested)
+    return _rules_that_differ(lambda rule, _: rule).union(*retested)
 
 
 @functools.cache
-def changed_alerts() -> set[str]:
-    """The edited alerts, and those that read a changed record."""
-    return edited_alerts() | _alerts_that_differ(lambda rule, text: reduced(text, f"alertname: {name_of(rule)}"))
+def changed_rules() -> set[str]:
+    """The edited rules, and the alerts that read a changed record."""
+    return edited_rules() | _rules_that_differ(lambda rule, text: "alert" in rule and reduced(text, f"alertname: {rule['alert']}"))
 
 
 def _changed_tools(inputs: Iterable[pathlib.Path]) -> list[str]:
@@ -105,5 +105,5 @@ def selected(kind: str, cases: Sequence[Case], conditions: Sequence[Callable[[Ca
 
 
 def changed_tests(tests: Sequence[RuleTest], at_most: int) -> list[RuleTest]:
-    conditions = (_is_new, lambda test: alerts_in(test.text) & edited_alerts(), lambda test: alerts_in(test.text) & changed_alerts())
+    conditions = (_is_new, lambda test: alerts_in(test.text) & edited_rules(), lambda test: alerts_in(test.text) & changed_rules())
     return selected("tests", tests, conditions, at_most=at_most)
