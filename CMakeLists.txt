@@ -33,6 +33,7 @@ endif()
 if(CMAKE_BUILD_TYPE STREQUAL "Quick")
   # All users of a precompiled header must agree on these. hiredis asks for the second.
   add_compile_options(-fPIE -D_FILE_OFFSET_BITS=64)
+  add_compile_options($<$<CXX_COMPILER_ID:GNU>:--param=ggc-min-heapsize=1000000>)  # GCC collects its garbage from 1 GB on.
 else()
   set(CMAKE_POSITION_INDEPENDENT_CODE ON)
 endif()
@@ -81,9 +82,11 @@ elseif(SANITIZE STREQUAL "thread")
   add_library(tsan_options OBJECT ${CMAKE_CURRENT_BINARY_DIR}/tsan_options.cc)
   target_link_libraries(flags INTERFACE $<TARGET_OBJECTS:tsan_options>)
 else()
-  target_compile_options(flags INTERFACE -D_GLIBCXX_ASSERTIONS -fstack-protector-strong
-    -fstack-clash-protection $<IF:$<STREQUAL:${CMAKE_SYSTEM_PROCESSOR},aarch64>,-mbranch-protection=standard,-fcf-protection>
-    $<$<CXX_COMPILER_ID:GNU>:-ftrivial-auto-var-init=zero>)
+  target_compile_options(flags INTERFACE -D_GLIBCXX_ASSERTIONS $<$<CXX_COMPILER_ID:GNU>:-ftrivial-auto-var-init=zero>)
+  if(NOT CMAKE_BUILD_TYPE STREQUAL "Quick")
+    target_compile_options(flags INTERFACE -fstack-protector-strong -fstack-clash-protection
+      $<IF:$<STREQUAL:${CMAKE_SYSTEM_PROCESSOR},aarch64>,-mbranch-protection=standard,-fcf-protection>)
+  endif()
   if(CMAKE_BUILD_TYPE STREQUAL "Release")
     target_compile_options(flags INTERFACE -U_FORTIFY_SOURCE -D_FORTIFY_SOURCE=3)
   endif()
