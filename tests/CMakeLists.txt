@@ -12,11 +12,17 @@ endif()
 set(CMAKE_UNITY_BUILD_BATCH_SIZE 40)  # The headers of a test cost as much as its code.
 precompile(test_headers test_flags <regex> <random> <gmock/gmock.h> <gtest/gtest.h>)
 
+add_custom_target(unit)  # It builds the programs of the tests with that label.
+
 # checks(NAME LABEL... COMMAND WORD... [PROPERTIES NAME VALUE...]): a test. README.md explains the labels.
 function(checks name)
   cmake_parse_arguments(PARSE_ARGV 1 the "" "" "COMMAND;PROPERTIES")
   add_test(NAME ${name} COMMAND ${the_COMMAND})
   set_tests_properties(${name} PROPERTIES LABELS "${the_UNPARSED_ARGUMENTS}" ${the_PROPERTIES})
+  if("unit" IN_LIST the_UNPARSED_ARGUMENTS)
+    list(GET the_COMMAND 0 program)
+    add_dependencies(unit ${program})
+  endif()
   # GoogleTest and unittest only print that they skip a case. A script that skips everything exits with 77.
   if(SKIPS_FAIL)
     set_tests_properties(${name} PROPERTIES FAIL_REGULAR_EXPRESSION "\\[  SKIPPED \\];OK \\(skipped=")
@@ -47,8 +53,7 @@ if(NOT SANITIZE)
 endif()
 
 # unit_tests(FOLDER SHARDS): the tests of the library in FOLDER, as the programs NAME_test and NAME_simulation_test. The
-# tests mostly wait, so `ctest -j` runs their shards side by side. The simulations are a program of their own, because the
-# linker would otherwise take functions that other tests did not optimise.
+# tests mostly wait, so `ctest -j` runs their shards side by side. The simulations are optimised, and use the real clock.
 function(unit_tests folder shards)
   cmake_path(GET folder FILENAME name)
   file(GLOB sources CONFIGURE_DEPENDS ${folder}/*_test.cc)
@@ -58,10 +63,13 @@ function(unit_tests folder shards)
     add_executable(${name}_simulation_test ${simulations})
     target_link_libraries(${name}_simulation_test PRIVATE test_kit library::${name})
     set_target_properties(${name}_simulation_test PROPERTIES OPTIMISED 1)
+    precompiled(${name}_simulation_test product_headers)
     checks(${name}_simulation_short unit COMMAND ${name}_simulation_test PROPERTIES ENVIRONMENT SIMULATION_STRIDE=13)
   endif()
-  add_executable(${name}_test ${sources})
+  add_executable(${name}_test ${sources} ${CMAKE_CURRENT_BINARY_DIR}/fuzz/${name}_replay.cc)
   target_link_libraries(${name}_test PRIVATE simulated_clock test_kit library::${name})
+  # Of an inline function, the linker takes the first copy. With those of the tests, the library runs five times as long.
+  target_link_options(${name}_test PRIVATE "LINKER:--whole-archive,$<TARGET_FILE:library::${name}>,--no-whole-archive")
   precompiled(${name}_test test_headers)
   foreach(shard RANGE 1 ${shards})
     math(EXPR index "${shard} - 1")
@@ -80,6 +88,7 @@ unit_tests(exporters/sentinelctl 1)
 
 add_executable(test-exporter common/test_exporter.cc)
 target_link_libraries(test-exporter PRIVATE simulated_clock flags common)
+precompiled(test-exporter product_headers)
 add_dependencies(common_test test-exporter)
 target_compile_definitions(common_test PRIVATE TEST_EXPORTER="$<TARGET_FILE:test-exporter>")
 target_link_libraries(common_test PRIVATE PkgConfig::SECCOMP)

@@ -1,5 +1,5 @@
-# Each tests/fuzz/LIBRARY/NAME_fuzz.cc uses only that library. With FUZZ, each is a libFuzzer program. Otherwise one
-# plain program per library replays their corpora and the recordings in tests/exporters/LIBRARY/fixtures.
+# Each tests/fuzz/LIBRARY/NAME_fuzz.cc uses only that library. With FUZZ, each is a libFuzzer program. Otherwise
+# LIBRARY_replay.cc makes each a unit test, which replays its corpus and the recordings in tests/exporters/LIBRARY/fixtures.
 file(GLOB folders CONFIGURE_DEPENDS LIST_DIRECTORIES ON RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} */)
 foreach(library ${folders})
   file(GLOB sources CONFIGURE_DEPENDS ${library}/*_fuzz.cc)
@@ -8,7 +8,6 @@ foreach(library ${folders})
   endif()
   set(includes "")
   set(targets "")
-  set(table "")
   foreach(source ${sources})
     get_filename_component(name ${source} NAME)
     string(REPLACE "_fuzz.cc" "" name ${name})
@@ -24,8 +23,8 @@ foreach(library ${folders})
     list(APPEND includes ${lines})
     file(RELATIVE_PATH path ${PROJECT_SOURCE_DIR} ${source})
     string(APPEND targets "namespace ${name}_fuzz {\n#define LLVMFuzzerTestOneInput ${name}_input\n"
-      "#include \"${path}\"\n#undef LLVMFuzzerTestOneInput\n}\n")
-    string(APPEND table "{\"${name}\", ${name}_fuzz::${name}_input}, ")
+      "#include \"${path}\"\n#undef LLVMFuzzerTestOneInput\n"
+      "TEST(Fuzz, ${name}) { ReplayFuzzTarget(${name}_input, \"${name}\", \"${library}\"); }\n}\n")
     set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${source})
   endforeach()
   if(FUZZ)
@@ -33,11 +32,5 @@ foreach(library ${folders})
   endif()
   list(REMOVE_DUPLICATES includes)
   list(JOIN includes "\n" includes)
-  file(CONFIGURE OUTPUT ${library}_replay.cc @ONLY CONTENT "@includes@\n#include \"tests/fuzz/replay.h\"\n
-@targets@\nstd::vector<FuzzTarget> FuzzTargets() { return {@table@}; }\n")
-  add_executable(${library}_replay ${CMAKE_CURRENT_BINARY_DIR}/${library}_replay.cc replay_main.cc)
-  target_link_libraries(${library}_replay PRIVATE test_flags library::${library})
-  precompiled(${library}_replay test_headers)
-  checks(${library}_fuzz unit COMMAND ${library}_replay ${CMAKE_CURRENT_SOURCE_DIR}/corpus
-    ${PROJECT_SOURCE_DIR}/tests/exporters/${library}/fixtures)
+  file(CONFIGURE OUTPUT ${library}_replay.cc @ONLY CONTENT "@includes@\n#include \"tests/fuzz/replay.h\"\n\n@targets@")
 endforeach()
