@@ -28,12 +28,17 @@ jobs:
       image: debian:12
       # The labs create their own network and mount namespaces, and need an init process to reap their servers.
       options: --privileged --init --volume /var/lib/containers
-    env: {CI: "true", PART: "${{ matrix.part }}"}
+    env: {CI: "true", PART: "${{ matrix.part }}", CCACHE_DIR: /var/cache/ccache, CCACHE_MAXSIZE: 300M}
     steps:
-      - run: apt-get update && apt-get install -y --no-install-recommends git ca-certificates bzip2
+      - run: apt-get update && apt-get install -y --no-install-recommends git ca-certificates bzip2 ccache zstd
       - uses: actions/checkout@v5
         with: {fetch-depth: 0, persist-credentials: false}
       # Another user owns the checkout. Tests also clone it, for which git checks the folder .git.
       - run: for path in "$GITHUB_WORKSPACE" "$GITHUB_WORKSPACE/.git"; do git config --global --add safe.directory "$path"; done
+      - uses: actions/cache@v4
+        with:
+          path: ${{ env.CCACHE_DIR }}
+          key: ccache-part-${{ matrix.part }}-at-${{ github.sha }}
+          restore-keys: ccache-part-${{ matrix.part }}-at-
       - uses: mamba-org/setup-micromamba@v3
       - run: tests/run "--$LIST" "$PART"

@@ -16,12 +16,18 @@ jobs:
       image: debian:12
       # The labs create their own network and mount namespaces, and need an init process to reap their servers.
       options: --privileged --init
+    env: {CCACHE_DIR: /var/cache/ccache, CCACHE_MAXSIZE: 500M}
     steps:
-      - run: apt-get update && apt-get install -y --no-install-recommends git ca-certificates
+      - run: apt-get update && apt-get install -y --no-install-recommends git ca-certificates ccache zstd
       - uses: actions/checkout@v5
         with: {fetch-depth: 0, persist-credentials: false}
       # Another user owns the checkout. Tests also clone it, for which git checks the folder .git.
       - run: for path in "$GITHUB_WORKSPACE" "$GITHUB_WORKSPACE/.git"; do git config --global --add safe.directory "$path"; done
+      - uses: actions/cache@v4
+        with:
+          path: ${{ env.CCACHE_DIR }}
+          key: ccache-test-${{ github.sha }}
+          restore-keys: ccache-test-
       - run: .ci/run
         env:
           # A push may bring several commits. After the first or a forced one, the clone lacks the previous revision.
