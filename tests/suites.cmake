@@ -9,8 +9,13 @@ if(SANITIZE)
   set(lab_slots 1)
 endif()
 
-# A lab has these subjects beside those of its exporters. CI runs all labs, and `tests/run --changed` those of the changed subjects.
-set(lab lab common CMakeLists.txt tests/suites.cmake tests/lab tests/rig tests/support)
+# A lab has these subjects beside those of its exporters.
+set(lab lab common CMakeLists.txt CMakePresets.json packaging/dependencies.cmake packaging/setup tests/CMakeLists.txt tests/suites.cmake
+  tests/lab tests/rig tests/support)
+# What the basic set runs. lab_tests adds its programs.
+add_custom_target(basic)
+add_dependencies(basic unit postgres-ha-exporter redis-sentinel-exporter pihole-exporter backup-status-exporter site-probe-exporter)
+
 set(drop_ins exporters/postgres-ha exporters/redis-sentinel exporters/pihole)
 
 foreach(name postgres-ha redis-sentinel pihole site-probe)
@@ -43,12 +48,13 @@ function(lab_tests name seconds)
 
   set(labels ${lab} exporters/${name} tests/exporters/${name} ${the_USES})
   list(JOIN the_SLOW ":" slow)
-  set(limits PROPERTIES TIMEOUT ${seconds} COST ${seconds} PROCESSORS ${lab_slots})
+  set(limits PROPERTIES TIMEOUT ${seconds} PROCESSORS ${lab_slots})
   set(run COMMAND ${tests}/lab/retried $<TARGET_FILE:${name}_lab_test> ${limits} ENVIRONMENT)
   checks(${name}_lab ${labels} ${run} GTEST_FILTER=*-${the_APART}:${slow})
   if(the_BASIC)
     list(TRANSFORM the_BASIC PREPEND exporters/${name}/lab/)
     lab_program(${name}_basic_lab_test ${name} ${the_BASIC})
+    add_dependencies(basic ${name}_basic_lab_test)
     checks(${name}_lab_basic basic ${labels} COMMAND ${tests}/lab/retried $<TARGET_FILE:${name}_basic_lab_test> ${limits})
   endif()
   if(the_APART)
@@ -63,7 +69,7 @@ endfunction()
 function(outages name basic_case)
   set(labels ${lab} exporters/${name} tests/scenarios/outages)
   set(run COMMAND ${tests}/scenarios/outages/run --exporter $<TARGET_FILE:${name}-exporter>)
-  set(limits PROPERTIES TIMEOUT 1200 COST 1200 PROCESSORS ${lab_slots})
+  set(limits PROPERTIES TIMEOUT 1200 PROCESSORS ${lab_slots})
   list(TRANSFORM ARGN PREPEND --only= OUTPUT_VARIABLE others)
   checks(${name}_failover basic ${labels} ${run} --checks=basic --only=${basic_case} ${limits})
   checks(${name}_outages ${labels} ${run} --checks=lab --only=${basic_case} ${others} ${limits})
@@ -101,33 +107,35 @@ if(NOT SANITIZE)  # The sanitizers multiply the memory.
 endif()
 checks(site-probe_failover ${lab} exporters/site-probe tests/scenarios/outages
   COMMAND ${tests}/scenarios/outages/run --only sites-once --exporter $<TARGET_FILE:site-probe-exporter>
-  PROPERTIES TIMEOUT 400 COST 400 PROCESSORS ${lab_slots})
+  PROPERTIES TIMEOUT 400 PROCESSORS ${lab_slots})
 
-checks(alerts_behaviour basic COMMAND ${tests}/alerts/test_rules PROPERTIES COST 2000)
-checks(dashboards_queries basic COMMAND ${tests}/dashboards/run --queries PROPERTIES COST 2000)
+checks(alerts_behaviour basic COMMAND ${tests}/alerts/test_rules)
+checks(dashboards_queries basic COMMAND ${tests}/dashboards/run --queries)
 
 # The long tests of the rules read no manual and no runbook, and share only rules.py with the other tests.
 file(GLOB rules RELATIVE ${PROJECT_SOURCE_DIR} ${PROJECT_SOURCE_DIR}/alerts/* ${PROJECT_SOURCE_DIR}/alerts/src/*)
 list(FILTER rules EXCLUDE REGEX "\\.md$|/runbooks$|/src$")
-list(APPEND rules tests/alerts/rules.py)
+list(APPEND rules tests/alerts/rules.py tests/alerts/changes.py)
 
-# Recorded incidents run five times as fast, so they have the machine for themselves.
-set(notifications ${rules} packaging/examples/alertmanager.yml tests/alerts/incidents)
-checks(incidents ${notifications} COMMAND ${tests}/alerts/incidents/run --single)
-checks(incidents_sequences ${notifications} COMMAND ${tests}/alerts/incidents/run --sequences)
+# Recorded incidents run five times as fast, so they have the machine for themselves. Only the routing needs that real time.
+set(routes packaging/examples/alertmanager.yml alerts/src/rule_sources/inhibitions.py tests/alerts/incidents/run)
+checks(incidents ${routes} COMMAND ${tests}/alerts/incidents/run --single)
+checks(incidents_sequences ${routes} COMMAND ${tests}/alerts/incidents/run --sequences)
 set_tests_properties(incidents incidents_sequences PROPERTIES RUN_SERIAL ON)
+set(notifications ${rules} packaging/examples/alertmanager.yml tests/alerts/incidents)
 checks(messages ${notifications} COMMAND ${tests}/alerts/incidents/messages)
 checks(incidents_installed ${notifications}
-  COMMAND ${idle} ${tests}/alerts/incidents/evaluate --quick --installation service-monitor --installation twin)
-checks(incidents_returns ${notifications} COMMAND ${idle} ${tests}/alerts/incidents/returns)
+  COMMAND ${idle} ${tests}/alerts/incidents/evaluate --changed --quick --installation service-monitor --installation twin)
+checks(incidents_returns ${notifications} COMMAND ${idle} ${tests}/alerts/incidents/returns --changed)
 checks(incidents_many_checks ${notifications} COMMAND ${idle} ${tests}/alerts/incidents/many_checks)
-checks(scrape_phases ${notifications} tests/alerts/scrape-phases COMMAND ${idle} ${tests}/alerts/scrape-phases/run)
+checks(scrape_phases_changed ${notifications} tests/alerts/scrape-phases COMMAND ${idle} ${tests}/alerts/scrape-phases/run --changed)
 checks(scrape_phases_judge tests/alerts/incidents tests/alerts/scrape-phases COMMAND ${idle} ${tests}/alerts/scrape-phases/run_test)
-checks(alerts_pairs ${rules} tests/alerts/holds COMMAND ${idle} ${tests}/alerts/holds/pairs)
+checks(alerts_changed_pairs ${rules} tests/alerts/holds COMMAND ${idle} ${tests}/alerts/holds/pairs --changed)
+checks(alerts_selection tests/alerts/changes.py tests/alerts/changes_test tests/tools/changed COMMAND ${idle} ${tests}/alerts/changes_test)
 # The shorter tests also run for a change of a runbook, an example, a test of the rules or an exporter's metrics.
 set(around_rules alerts packaging/examples tests/alerts ${golden})
-checks(alerts_pruning ${around_rules} COMMAND ${idle} ${tests}/alerts/pruning_test)
-checks(alerts_one_event ${around_rules} COMMAND ${idle} ${tests}/alerts/holds/one_event)
+checks(alerts_changed_pruning ${around_rules} COMMAND ${idle} ${tests}/alerts/pruning_test --changed)
+checks(alerts_changed_holds ${around_rules} COMMAND ${idle} ${tests}/alerts/holds/one_event --changed)
 checks(alerts_generator ${around_rules} COMMAND ${idle} ${tests}/alerts/generator_test)
 checks(alerts_wiring ${around_rules} COMMAND ${idle} ${tests}/alerts/wiring_test)
 checks(alerts_portability ${around_rules} COMMAND ${idle} ${tests}/alerts/portability)
@@ -149,14 +157,14 @@ checks(coverage_gaps programs COMMAND ${tests}/common/coverage_test ${PROJECT_BI
 checks(coverage_gaps_servers servers tests/common/coverage_test exporters/postgres-ha/coverage.cc
   exporters/redis-sentinel/coverage.cc COMMAND ${tests}/common/coverage_test ${PROJECT_BINARY_DIR} --servers)
 checks(moved ${lab} exporters/postgres-ha exporters/redis-sentinel tests/common/moved_test
-  COMMAND ${tests}/common/moved_test ${PROJECT_BINARY_DIR} PROPERTIES COST 200 PROCESSORS ${lab_slots})
+  COMMAND ${tests}/common/moved_test ${PROJECT_BINARY_DIR} PROPERTIES PROCESSORS ${lab_slots})
 checks(understood programs COMMAND ${tests}/common/understood_test ${PROJECT_BINARY_DIR})
 checks(typed_values programs COMMAND ${tests}/common/typed_values_test ${PROJECT_BINARY_DIR})
 checks(secrets programs COMMAND ${tests}/common/secrets/configuration_test ${PROJECT_BINARY_DIR})
 checks(secrets_in_outputs ${lab} exporters packaging/sentinel-backup-run tests/common/secrets
-  COMMAND ${tests}/common/secrets/outputs_test ${PROJECT_BINARY_DIR} PROPERTIES COST 200 PROCESSORS ${lab_slots})
+  COMMAND ${tests}/common/secrets/outputs_test ${PROJECT_BINARY_DIR} PROPERTIES PROCESSORS ${lab_slots})
 checks(given_ca ${lab} ${drop_ins} exporters/backup-status exporters/sentinelctl tests/common/given_ca_test
-  COMMAND ${tests}/common/given_ca_test ${PROJECT_BINARY_DIR} PROPERTIES COST 100 PROCESSORS ${lab_slots})
+  COMMAND ${tests}/common/given_ca_test ${PROJECT_BINARY_DIR} PROPERTIES PROCESSORS ${lab_slots})
 checks(month_reports exporters/sentinelctl tests/alerts/month COMMAND ${tests}/alerts/month/reports ${PROJECT_BINARY_DIR})
 checks(month_totals ${rules} exporters/sentinelctl tests/alerts/month COMMAND ${idle} ${tests}/alerts/month/totals ${PROJECT_BINARY_DIR})
 checks(lint always COMMAND ${idle} ${tests}/lint)
@@ -167,19 +175,19 @@ checks(released_exceptions always COMMAND ${tests}/compatibility/exceptions_test
 checks(released_probes ${lab} ${drop_ins} exporters/site-probe tests/compatibility/interfaces tests/compatibility/exceptions.yml
   COMMAND ${tests}/compatibility/interfaces/probes ${PROJECT_BINARY_DIR})
 checks(replacing ${lab} ${drop_ins} alerts tests/compatibility/drop-in
-  COMMAND ${tests}/compatibility/drop-in/run ${PROJECT_BINARY_DIR} PROPERTIES COST 300 PROCESSORS ${lab_slots})
+  COMMAND ${tests}/compatibility/drop-in/run ${PROJECT_BINARY_DIR} PROPERTIES PROCESSORS ${lab_slots})
 checks(replacing_exposure ${lab} ${drop_ins} packaging/healthy packaging/install-commands packaging/sentinel-exporters
   tests/compatibility/drop-in
   COMMAND ${tests}/compatibility/drop-in/exposure ${PROJECT_BINARY_DIR})
 checks(replacing_blackbox ${lab} exporters/site-probe tests/compatibility/drop-in
   COMMAND ${tests}/compatibility/drop-in/blackbox ${PROJECT_BINARY_DIR})
 checks(replacing_queries ${lab} exporters/postgres-ha tests/compatibility/drop-in
-  COMMAND ${tests}/compatibility/drop-in/queries ${PROJECT_BINARY_DIR} PROPERTIES COST 100)
+  COMMAND ${tests}/compatibility/drop-in/queries ${PROJECT_BINARY_DIR})
 checks(replacing_graphs ${lab} exporters/postgres-ha exporters/redis-sentinel tests/compatibility/drop-in
-  COMMAND ${tests}/compatibility/drop-in/graphs ${PROJECT_BINARY_DIR} PROPERTIES COST 100 PROCESSORS ${lab_slots})
+  COMMAND ${tests}/compatibility/drop-in/graphs ${PROJECT_BINARY_DIR} PROPERTIES PROCESSORS ${lab_slots})
 checks(replacing_values ${lab} exporters/postgres-ha exporters/redis-sentinel exporters/site-probe exporters/REPLACING.md
   tests/compatibility/drop-in
-  COMMAND ${tests}/compatibility/drop-in/values ${PROJECT_BINARY_DIR} PROPERTIES COST 100 PROCESSORS ${lab_slots})
+  COMMAND ${tests}/compatibility/drop-in/values ${PROJECT_BINARY_DIR} PROPERTIES PROCESSORS ${lab_slots})
 checks(replacing_flags programs COMMAND ${tests}/compatibility/drop-in/flags ${PROJECT_BINARY_DIR})
 checks(replacing_keys ${lab} exporters/redis-sentinel tests/compatibility/drop-in
   COMMAND ${tests}/compatibility/drop-in/keys ${PROJECT_BINARY_DIR})
@@ -195,6 +203,10 @@ checks(alerts_all all_rules COMMAND ${idle} ${tests}/alerts/test_rules --all)
 checks(alerts_check_mistakes all_rules COMMAND ${idle} ${tests}/alerts/check_test)
 checks(alerts_mistakes all_rules COMMAND ${idle} ${tests}/alerts/mutants --mistakes)
 checks(alerts_clauses all_rules COMMAND ${idle} ${tests}/alerts/mutants --clauses)
+checks(alerts_pruning all_rules COMMAND ${idle} ${tests}/alerts/pruning_test)
+checks(alerts_pairs all_rules COMMAND ${idle} ${tests}/alerts/holds/pairs)
+checks(alerts_one_event all_rules COMMAND ${idle} ${tests}/alerts/holds/one_event)
+checks(scrape_phases all_rules COMMAND ${idle} ${tests}/alerts/scrape-phases/run)
 checks(alerts_holds all_rules COMMAND ${idle} ${tests}/alerts/holds/one_event --deleting)
 checks(alerts_pair_mistakes all_rules COMMAND ${idle} ${tests}/alerts/holds/mistakes)
 checks(incidents_everywhere all_rules COMMAND ${idle} ${tests}/alerts/incidents/evaluate)
@@ -221,7 +233,7 @@ checks(quickstart servers packaging/QUICKSTART.md alerts/src/rule_installer/inse
   alerts/src/rule_installer/wiring.py packaging/README.md tests/packaging/quickstart_test
   COMMAND ${tests}/packaging/quickstart_test ${PROJECT_BINARY_DIR})
 checks(planned_work servers alerts/README.md alerts/src/rule_installer/wiring.py tests/packaging/docs/planned_work
-  COMMAND ${tests}/packaging/docs/planned_work ${PROJECT_BINARY_DIR} PROPERTIES COST 400 PROCESSORS ${lab_slots})
+  COMMAND ${tests}/packaging/docs/planned_work ${PROJECT_BINARY_DIR} PROPERTIES PROCESSORS ${lab_slots})
 checks(demo servers packaging/demo packaging/demo.d COMMAND ${tests}/packaging/demo_test ${PROJECT_BINARY_DIR})
 checks(demo_all release COMMAND ${tests}/packaging/demo_test ${PROJECT_BINARY_DIR} --all)
 set_tests_properties(demo_all PROPERTIES RUN_SERIAL ON TIMEOUT 1800)
@@ -236,13 +248,13 @@ set(distant_exporters postgres-ha redis-sentinel site-probe)
 foreach(setup name IN ZIP_LISTS distant_setups distant_exporters)
   checks(distant_${setup} ${lab} exporters/${name} alerts tests/scenarios/alerts
     COMMAND ${tests}/scenarios/alerts/run --build ${PROJECT_BINARY_DIR} --only distant-${setup} --seconds 20
-    PROPERTIES COST 100 PROCESSORS ${lab_slots})
+    PROPERTIES PROCESSORS ${lab_slots})
 endforeach()
 file(GLOB tables RELATIVE ${tests}/scenarios/lost-data ${tests}/scenarios/lost-data/*_cases.py)
 foreach(table ${tables})
   string(REPLACE _cases.py "" store ${table})
   checks(lost_data_${store} release COMMAND ${tests}/scenarios/lost-data/run --build ${PROJECT_BINARY_DIR} --only ${store}-
-    PROPERTIES COST 500 PROCESSORS ${lab_slots})
+    PROPERTIES PROCESSORS ${lab_slots})
 endforeach()
 set(side_effects ${tests}/scenarios/side-effects/run --build ${PROJECT_BINARY_DIR})
 set(subject_of_backup exporters/backup-status)
@@ -255,10 +267,10 @@ file(GLOB tables RELATIVE ${tests}/scenarios/side-effects ${tests}/scenarios/sid
 foreach(table ${tables})
   string(REPLACE _cases.py "" group ${table})
   checks(side_effects_${group} ${lab} ${subject_of_${group}} tests/scenarios/side-effects
-    COMMAND ${side_effects} --only ${group}- --speed quick --at-once 2 PROPERTIES COST 100 PROCESSORS ${lab_slots})
+    COMMAND ${side_effects} --only ${group}- --speed quick --at-once 2 PROPERTIES PROCESSORS ${lab_slots})
 endforeach()
 checks(side_effects_slow release COMMAND ${side_effects} --speed slow --at-once 4
-  PROPERTIES TIMEOUT 3600 COST 1000 PROCESSORS ${lab_slots})
+  PROPERTIES TIMEOUT 3600 PROCESSORS ${lab_slots})
 checks(side_effects_judge always COMMAND ${tests}/scenarios/side-effects/trial_test.py)
 checks(site-probe_blackbox servers tests/exporters/site-probe/blackbox_setups exporters/site-probe/probe/standard_series.cc
   COMMAND ${tests}/exporters/site-probe/blackbox_setups --build ${PROJECT_BINARY_DIR})
@@ -268,6 +280,11 @@ checks(postgres-ha_trace servers exporters/postgres-ha/eyes exporters/postgres-h
 checks(postgres-ha_logins servers exporters/postgres-ha/eyes exporters/postgres-ha/verdict/login_pace.cc
   tests/exporters/postgres-ha/logins_test
   COMMAND ${tests}/exporters/postgres-ha/logins_test $<TARGET_FILE:postgres-ha-exporter> AnyVersion)
+checks(postgres-ha_shared_login servers exporters/postgres-ha/eyes exporters/postgres-ha/probe
+  tests/exporters/postgres-ha/shared_login_test
+  COMMAND ${tests}/exporters/postgres-ha/shared_login_test $<TARGET_FILE:postgres-ha-exporter>)
+checks(backup-status_wal_server servers common/postgres exporters/backup-status/eyes tests/exporters/backup-status/wal_server_test
+  COMMAND ${tests}/exporters/backup-status/wal_server_test $<TARGET_FILE:backup-status-exporter>)
 checks(postgres-ha_lasting_sessions servers exporters/postgres-ha/eyes exporters/postgres-ha/probe
   tests/exporters/postgres-ha/lasting_sessions_test
   COMMAND ${tests}/exporters/postgres-ha/lasting_sessions_test $<TARGET_FILE:postgres-ha-exporter>)
@@ -290,7 +307,7 @@ checks(fake_pihole_dns tests/lab/fake_pihole COMMAND ${tests}/lab/pihole_dns_tes
 checks(service_page servers common/app common/pages tests/common/service_page
   COMMAND ${tests}/common/service_page ${PROJECT_BINARY_DIR})
 checks(pages_in_browser ${lab} alerts/runbooks tests/common/browser_test
-  COMMAND ${tests}/common/browser_test ${PROJECT_BINARY_DIR} PROPERTIES COST 200 PROCESSORS ${lab_slots})
+  COMMAND ${tests}/common/browser_test ${PROJECT_BINARY_DIR} PROPERTIES PROCESSORS ${lab_slots})
 checks(tests_run always COMMAND ${tests}/tools/run_test)
 checks(tests_changed always COMMAND ${tests}/tools/changed_test ${PROJECT_BINARY_DIR})
 checks(tests_suites always COMMAND ${tests}/tools/suite_test)
@@ -313,10 +330,21 @@ checks(sites_restarts servers packaging/compose alerts/src/rule_installer/wiring
 checks(compose_firewall servers packaging/compose tests/packaging/compose/firewall_test COMMAND ${tests}/packaging/compose/firewall_test)
 checks(compose_example programs COMMAND ${tests}/packaging/compose/reference-design/example_test ${PROJECT_BINARY_DIR})
 
-# The release gate leaves these out, because lint_all, alerts_all, alerts_mistakes, alerts_clauses, incidents_everywhere,
-# incidents_restarts and dashboards_all_versions contain them.
-set_property(TEST lint alerts_behaviour alerts_changed alerts_changed_mistakes incidents_installed incidents_returns
-  dashboards dashboards_queries APPEND PROPERTY LABELS subset)
+# The release gate leaves these out, because one of its tests contains each of them.
+set_property(TEST lint alerts_behaviour alerts_changed alerts_changed_mistakes alerts_changed_pairs alerts_changed_holds
+  alerts_changed_pruning scrape_phases_changed incidents_installed incidents_returns dashboards dashboards_queries
+  APPEND PROPERTY LABELS subset)
+
+# ctest starts the longest tests first, and tools/select adds up their times.
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS tools/seconds.txt)
+file(STRINGS tools/seconds.txt rows REGEX "^[a-z]")
+foreach(row ${rows})
+  separate_arguments(row)
+  list(POP_FRONT row name seconds)
+  if(TEST ${name})
+    set_property(TEST ${name} PROPERTY COST ${seconds})
+  endif()
+endforeach()
 
 add_executable(core_bench bench/core_bench.cc)
 target_link_libraries(core_bench PRIVATE flags common prometheus-cpp::core)

@@ -9,36 +9,20 @@ declare -A build_minutes=([test]='10 to 20' [edit]='20 to 30' [gate]='30 to 45' 
 
 say() { printf '\n== %s (%d s)\n' "$*" "$SECONDS"; }
 
-# compile PRESET: builds everything of that preset, and sets $build to its folder.
+# compile PRESET [TARGET]: builds that target of the preset, or everything, and sets $build to its folder.
 compile() {
   local options=(-DWERROR="${CI:-OFF}" -DSKIPS_FAIL="${SKIPS_FAIL:-${CI:-OFF}}")
-  ! command -v ccache >/dev/null || options+=(-DCMAKE_CXX_COMPILER_LAUNCHER=ccache)
+  # Without these settings, ccache keeps nothing that uses a precompiled header.
+  ! command -v ccache >/dev/null || options+=("-DCMAKE_CXX_COMPILER_LAUNCHER=env;CCACHE_SLOPPINESS=pch_defines,time_macros;ccache")
   build=build-$1
   say "building in $build"
   mkdir -p "$build"
   cmake --preset "$1" "${options[@]}" >"$build/cmake.log" || { cat "$build/cmake.log" && exit 1; }
-  packaging/compile "$build" "${build_minutes[$1]}" -j "$jobs"
+  packaging/compile "$build" "${build_minutes[$1]}" -j "$jobs" "${@:2}"
 }
 
 # any LABEL...: the pattern for these labels.
 any() { (IFS='|' && echo "^($*)\$"); }
-
-# subjects_of <FILES: prints the labels of tests/suites.cmake that are one of these files, or a folder above one.
-subjects_of() {
-  awk -F/ '{ path = $1; print path; for (i = 2; i <= NF; ++i) print path = path "/" $i }' | sort -u |
-    comm -12 - <(ctest --test-dir "$build" --print-labels | sed -n 's/^  //p' | sort)
-}
-
-# names_of OPTION...: prints the tests that these options of ctest select.
-names_of() { ctest --test-dir "$build" --show-only "$@" | sed -n 's/^ *Test *#[0-9]*: //p'; }
-
-# daily_tests SUBJECT...: prints the tests of these subjects, and those that CI always runs, except for labs.
-daily_tests() {
-  {
-    names_of -L "$(any unit basic always programs)" -LE "$(any lab)"
-    (($# == 0)) || names_of -L "$(any "$@")"
-  } | sort -u
-}
 
 # check AT_ONCE OPTION...: runs the tests that these options of ctest select. --part K/N takes the Kth of N parts of them.
 check() {
