@@ -283,8 +283,8 @@ checks(postgres-ha_logins servers exporters/postgres-ha/eyes exporters/postgres-
 checks(postgres-ha_shared_login servers exporters/postgres-ha/eyes exporters/postgres-ha/probe
   tests/exporters/postgres-ha/shared_login_test
   COMMAND ${tests}/exporters/postgres-ha/shared_login_test $<TARGET_FILE:postgres-ha-exporter>)
-checks(backup-status_wal_server servers common/postgres exporters/backup-status/eyes tests/exporters/backup-status/wal_server_test
-  COMMAND ${tests}/exporters/backup-status/wal_server_test $<TARGET_FILE:backup-status-exporter>)
+checks(backup-status_wal_server ${lab} exporters/backup-status tests/exporters/backup-status/wal_server_test
+  COMMAND ${tests}/exporters/backup-status/wal_server_test ${PROJECT_BINARY_DIR} PROPERTIES PROCESSORS ${lab_slots})
 checks(postgres-ha_lasting_sessions servers exporters/postgres-ha/eyes exporters/postgres-ha/probe
   tests/exporters/postgres-ha/lasting_sessions_test
   COMMAND ${tests}/exporters/postgres-ha/lasting_sessions_test $<TARGET_FILE:postgres-ha-exporter>)
