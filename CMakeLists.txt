@@ -33,9 +33,10 @@ endif()
 if(CMAKE_BUILD_TYPE STREQUAL "Quick")
   # All users of a precompiled header must agree on these. hiredis asks for the second.
   add_compile_options(-fPIE -D_FILE_OFFSET_BITS=64)
-  add_compile_options($<$<CXX_COMPILER_ID:GNU>:--param=ggc-min-heapsize=1000000>)  # GCC collects its garbage from 1 GB on.
+  add_compile_options($<$<CXX_COMPILER_ID:GNU>:--param=ggc-min-heapsize=1000000>)  # In kB. GCC collects its garbage at twice that.
 else()
-  set(CMAKE_POSITION_INDEPENDENT_CODE ON)
+  # CMake would compile the libraries with -fPIC, under which GCC inlines no function that another library could replace.
+  add_compile_options(-fPIE)
 endif()
 include(GNUInstallDirs)
 
@@ -88,7 +89,7 @@ else()
       $<IF:$<STREQUAL:${CMAKE_SYSTEM_PROCESSOR},aarch64>,-mbranch-protection=standard,-fcf-protection>)
   endif()
   if(CMAKE_BUILD_TYPE STREQUAL "Release")
-    target_compile_options(flags INTERFACE -U_FORTIFY_SOURCE -D_FORTIFY_SOURCE=3)
+    target_compile_options(flags INTERFACE -U_FORTIFY_SOURCE -D_FORTIFY_SOURCE=3 -fno-plt)
   endif()
   target_link_options(flags INTERFACE -pie -Wl,-z,relro,-z,now,--as-needed)
 endif()
