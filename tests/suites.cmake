@@ -10,8 +10,8 @@ if(SANITIZE)
 endif()
 
 # A lab has these subjects beside those of its exporters.
-set(lab lab common CMakeLists.txt CMakePresets.json packaging/dependencies.cmake packaging/setup tests/CMakeLists.txt tests/suites.cmake
-  tests/lab tests/rig tests/support)
+set(lab lab common CMakeLists.txt CMakePresets.json packaging/dependencies.cmake packaging/setup packaging/tools.cmake
+  tests/CMakeLists.txt tests/suites.cmake tests/lab tests/rig tests/support tests/exporters/pihole/fixtures)
 # What the basic set runs. lab_tests adds its programs.
 add_custom_target(basic)
 add_dependencies(basic unit postgres-ha-exporter redis-sentinel-exporter pihole-exporter backup-status-exporter site-probe-exporter)
@@ -103,6 +103,7 @@ lab_tests(sentinelctl 1200 sentinelctl-library PkgConfig::SECCOMP
 # A failover and a failback, beside the truth of clients.
 if(NOT SANITIZE)  # The sanitizers multiply the memory.
   checks(site-probe_wide_outage ${lab} exporters/site-probe packaging/systemd packaging/helm packaging/compose
+    tests/exporters/site-probe/wide_outage_test
     COMMAND ${tests}/exporters/site-probe/wide_outage_test ${PROJECT_BINARY_DIR} PROPERTIES PROCESSORS ${lab_slots})
 endif()
 checks(site-probe_failover ${lab} exporters/site-probe tests/scenarios/outages
@@ -131,7 +132,8 @@ checks(incidents_many_checks ${notifications} COMMAND ${idle} ${tests}/alerts/in
 checks(scrape_phases_changed ${notifications} tests/alerts/scrape-phases COMMAND ${idle} ${tests}/alerts/scrape-phases/run --changed)
 checks(scrape_phases_judge tests/alerts/incidents tests/alerts/scrape-phases COMMAND ${idle} ${tests}/alerts/scrape-phases/run_test)
 checks(alerts_changed_pairs ${rules} tests/alerts/holds COMMAND ${idle} ${tests}/alerts/holds/pairs --changed)
-checks(alerts_selection tests/alerts/changes.py tests/alerts/changes_test tests/tools/changed COMMAND ${idle} ${tests}/alerts/changes_test)
+checks(alerts_selection tests/alerts/changes.py tests/alerts/changes_test tests/alerts/holds tests/alerts/mutants tests/tools/changed
+  COMMAND ${idle} ${tests}/alerts/changes_test)
 # The shorter tests also run for a change of a runbook, an example, a test of the rules or an exporter's metrics.
 set(around_rules alerts packaging/examples tests/alerts ${golden})
 checks(alerts_changed_pruning ${around_rules} COMMAND ${idle} ${tests}/alerts/pruning_test --changed)
@@ -163,7 +165,7 @@ checks(typed_values programs COMMAND ${tests}/common/typed_values_test ${PROJECT
 checks(secrets programs COMMAND ${tests}/common/secrets/configuration_test ${PROJECT_BINARY_DIR})
 checks(secrets_in_outputs ${lab} exporters packaging/sentinel-backup-run tests/common/secrets
   COMMAND ${tests}/common/secrets/outputs_test ${PROJECT_BINARY_DIR} PROPERTIES PROCESSORS ${lab_slots})
-checks(given_ca ${lab} ${drop_ins} exporters/backup-status exporters/sentinelctl tests/common/given_ca_test
+checks(given_ca ${lab} ${drop_ins} exporters/backup-status exporters/site-probe exporters/sentinelctl tests/common/given_ca_test
   COMMAND ${tests}/common/given_ca_test ${PROJECT_BINARY_DIR} PROPERTIES PROCESSORS ${lab_slots})
 checks(month_reports exporters/sentinelctl tests/alerts/month COMMAND ${tests}/alerts/month/reports ${PROJECT_BINARY_DIR})
 checks(month_totals ${rules} exporters/sentinelctl tests/alerts/month COMMAND ${idle} ${tests}/alerts/month/totals ${PROJECT_BINARY_DIR})
@@ -173,8 +175,9 @@ checks(released_interfaces programs COMMAND ${tests}/compatibility/interfaces/ch
 checks(released_data programs COMMAND ${tests}/compatibility/releases/check ${PROJECT_BINARY_DIR})
 checks(released_exceptions always COMMAND ${tests}/compatibility/exceptions_test)
 checks(released_probes ${lab} ${drop_ins} exporters/site-probe tests/compatibility/interfaces tests/compatibility/exceptions.yml
+  tests/compatibility/exceptions.py
   COMMAND ${tests}/compatibility/interfaces/probes ${PROJECT_BINARY_DIR})
-checks(replacing ${lab} ${drop_ins} alerts tests/compatibility/drop-in
+checks(replacing ${lab} ${drop_ins} tests/compatibility/drop-in
   COMMAND ${tests}/compatibility/drop-in/run ${PROJECT_BINARY_DIR} PROPERTIES PROCESSORS ${lab_slots})
 checks(replacing_exposure ${lab} ${drop_ins} packaging/healthy packaging/install-commands packaging/sentinel-exporters
   tests/compatibility/drop-in
@@ -228,13 +231,14 @@ checks(dashboards_victoria_metrics release COMMAND ${idle} ${tests}/dashboards/r
 checks(dashboards_demo release COMMAND ${tests}/dashboards/demo_test ${PROJECT_BINARY_DIR})
 set_tests_properties(dashboards_demo PROPERTIES RUN_SERIAL ON TIMEOUT 1800)
 checks(entry_point basic COMMAND ${tests}/packaging/entry_point_test)
-checks(install packaging CMakeLists.txt COMMAND ${tests}/packaging/install_test ${PROJECT_BINARY_DIR})
+checks(install packaging CMakeLists.txt tests/packaging/install_test COMMAND ${tests}/packaging/install_test ${PROJECT_BINARY_DIR})
 checks(quickstart servers packaging/QUICKSTART.md alerts/src/rule_installer/insertion.py alerts/src/rule_installer/patching.py
   alerts/src/rule_installer/wiring.py packaging/README.md tests/packaging/quickstart_test
   COMMAND ${tests}/packaging/quickstart_test ${PROJECT_BINARY_DIR})
 checks(planned_work servers alerts/README.md alerts/src/rule_installer/wiring.py tests/packaging/docs/planned_work
   COMMAND ${tests}/packaging/docs/planned_work ${PROJECT_BINARY_DIR} PROPERTIES PROCESSORS ${lab_slots})
-checks(demo servers packaging/demo packaging/demo.d COMMAND ${tests}/packaging/demo_test ${PROJECT_BINARY_DIR})
+checks(demo servers packaging/demo packaging/demo.d tests/packaging/demo_test
+  COMMAND ${tests}/packaging/demo_test ${PROJECT_BINARY_DIR})
 checks(demo_all release COMMAND ${tests}/packaging/demo_test ${PROJECT_BINARY_DIR} --all)
 set_tests_properties(demo_all PROPERTIES RUN_SERIAL ON TIMEOUT 1800)
 checks(scored_drill exporters/sentinelctl packaging/sentinel-backup-run tests/exporters/sentinelctl/scored-drill
@@ -246,7 +250,7 @@ checks(calm servers tests/scenarios/alerts tests/rig COMMAND ${tests}/scenarios/
 set(distant_setups postgres-alone redis-alone checks)
 set(distant_exporters postgres-ha redis-sentinel site-probe)
 foreach(setup name IN ZIP_LISTS distant_setups distant_exporters)
-  checks(distant_${setup} ${lab} exporters/${name} alerts tests/scenarios/alerts
+  checks(distant_${setup} ${lab} exporters/${name} alerts tests/scenarios/alerts tests/scenarios/outages/measured.py
     COMMAND ${tests}/scenarios/alerts/run --build ${PROJECT_BINARY_DIR} --only distant-${setup} --seconds 20
     PROPERTIES PROCESSORS ${lab_slots})
 endforeach()
@@ -257,12 +261,12 @@ foreach(table ${tables})
     PROPERTIES PROCESSORS ${lab_slots})
 endforeach()
 set(side_effects ${tests}/scenarios/side-effects/run --build ${PROJECT_BINARY_DIR})
-set(subject_of_backup exporters/backup-status)
+set(subject_of_backup exporters/backup-status alerts/backup-status.yml packaging/sentinel-backup-run)
 set(subject_of_pihole exporters/pihole)
 set(subject_of_postgres exporters/postgres-ha)
 set(subject_of_redis exporters/redis-sentinel)
-set(subject_of_site exporters/site-probe)
-set(subject_of_wrapper packaging/sentinel-backup-run)
+set(subject_of_site exporters/site-probe exporters/postgres-ha)
+set(subject_of_wrapper exporters/backup-status packaging/sentinel-backup-run)
 file(GLOB tables RELATIVE ${tests}/scenarios/side-effects ${tests}/scenarios/side-effects/*_cases.py)
 foreach(table ${tables})
   string(REPLACE _cases.py "" group ${table})
@@ -274,25 +278,25 @@ checks(side_effects_slow release COMMAND ${side_effects} --speed slow --at-once 
 checks(side_effects_judge always COMMAND ${tests}/scenarios/side-effects/trial_test.py)
 checks(site-probe_blackbox servers tests/exporters/site-probe/blackbox_setups exporters/site-probe/probe/standard_series.cc
   COMMAND ${tests}/exporters/site-probe/blackbox_setups --build ${PROJECT_BINARY_DIR})
-checks(postgres-ha_trace servers exporters/postgres-ha/eyes exporters/postgres-ha/probe
+checks(postgres-ha_trace servers common/postgres exporters/postgres-ha/eyes exporters/postgres-ha/probe
   tests/exporters/postgres-ha/trace_test
   COMMAND ${tests}/exporters/postgres-ha/trace_test $<TARGET_FILE:postgres-ha-exporter>)
-checks(postgres-ha_logins servers exporters/postgres-ha/eyes exporters/postgres-ha/verdict/login_pace.cc
+checks(postgres-ha_logins servers common/postgres exporters/postgres-ha/eyes exporters/postgres-ha/verdict/login_pace.cc
   tests/exporters/postgres-ha/logins_test
   COMMAND ${tests}/exporters/postgres-ha/logins_test $<TARGET_FILE:postgres-ha-exporter> AnyVersion)
-checks(postgres-ha_shared_login servers exporters/postgres-ha/eyes exporters/postgres-ha/probe
+checks(postgres-ha_shared_login servers common/postgres exporters/postgres-ha/eyes exporters/postgres-ha/probe
   tests/exporters/postgres-ha/shared_login_test
   COMMAND ${tests}/exporters/postgres-ha/shared_login_test $<TARGET_FILE:postgres-ha-exporter>)
 checks(backup-status_wal_server ${lab} exporters/backup-status tests/exporters/backup-status/wal_server_test
   COMMAND ${tests}/exporters/backup-status/wal_server_test ${PROJECT_BINARY_DIR} PROPERTIES PROCESSORS ${lab_slots})
-checks(postgres-ha_lasting_sessions servers exporters/postgres-ha/eyes exporters/postgres-ha/probe
+checks(postgres-ha_lasting_sessions servers common/postgres exporters/postgres-ha/eyes exporters/postgres-ha/probe
   tests/exporters/postgres-ha/lasting_sessions_test
   COMMAND ${tests}/exporters/postgres-ha/lasting_sessions_test $<TARGET_FILE:postgres-ha-exporter>)
 checks(postgres-ha_wait_events servers exporters/postgres-ha/eyes/activity.cc tests/exporters/postgres-ha/wait_events_test
   COMMAND ${tests}/exporters/postgres-ha/wait_events_test $<TARGET_FILE:postgres-ha-exporter>)
 checks(postgres-ha_drop_in servers exporters/postgres-ha/probe exporters/postgres-ha/usual_exporter.cc
   tests/exporters/postgres-ha/drop_in_test COMMAND ${tests}/exporters/postgres-ha/drop_in_test ${PROJECT_BINARY_DIR})
-checks(postgres-ha_cost servers exporters/postgres-ha/eyes tests/exporters/postgres-ha/cost_test
+checks(postgres-ha_cost servers common/postgres exporters/postgres-ha/eyes exporters/postgres-ha/probe tests/exporters/postgres-ha/cost_test
   COMMAND ${tests}/exporters/postgres-ha/cost_test $<TARGET_FILE:postgres-ha-exporter>)
 checks(postgres-ha_probe release
   COMMAND ${tests}/exporters/postgres-ha/probe_test $<TARGET_FILE:postgres-ha-exporter>)
@@ -302,11 +306,11 @@ set_tests_properties(postgres-ha_probe_versions PROPERTIES TIMEOUT 3600)
 checks(newest_servers release COMMAND ${tests}/lab/run-newest ${PROJECT_BINARY_DIR})
 set_tests_properties(newest_servers PROPERTIES TIMEOUT 3600)
 checks(maintenance_judge tests/scenarios/maintenance COMMAND ${tests}/scenarios/maintenance/judge_test.py)
-checks(fake_pihole tests/lab/fake_pihole COMMAND ${tests}/lab/pihole_test)
-checks(fake_pihole_dns tests/lab/fake_pihole COMMAND ${tests}/lab/pihole_dns_test)
+checks(fake_pihole tests/lab/fake_pihole tests/lab/pihole_test tests/exporters/pihole/fixtures COMMAND ${tests}/lab/pihole_test)
+checks(fake_pihole_dns tests/lab/fake_pihole tests/lab/pihole_dns_test COMMAND ${tests}/lab/pihole_dns_test)
 checks(service_page servers common/app common/pages tests/common/service_page
   COMMAND ${tests}/common/service_page ${PROJECT_BINARY_DIR})
-checks(pages_in_browser ${lab} alerts/runbooks tests/common/browser_test
+checks(pages_in_browser ${lab} exporters/redis-sentinel alerts/runbooks tests/common/browser_test
   COMMAND ${tests}/common/browser_test ${PROJECT_BINARY_DIR} PROPERTIES PROCESSORS ${lab_slots})
 checks(tests_run always COMMAND ${tests}/tools/run_test)
 checks(tests_changed always COMMAND ${tests}/tools/changed_test ${PROJECT_BINARY_DIR})
