@@ -343,7 +343,7 @@ set_property(TEST lint alerts_behaviour alerts_changed alerts_changed_mistakes a
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS tools/seconds.txt)
 file(STRINGS tools/seconds.txt rows REGEX "^[a-z]")
 foreach(row ${rows})
-  separate_arguments(row)
+  separate_arguments(row UNIX_COMMAND ${row})
   list(POP_FRONT row name seconds)
   if(TEST ${name})
     set_property(TEST ${name} PROPERTY COST ${seconds})
