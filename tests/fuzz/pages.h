@@ -109,7 +109,7 @@ class FuzzedExporter {
   }
 
  private:
-  // Renders everything, and aborts if anything has thrown since the program started.
+  // Renders everything, and aborts if anything has thrown since this exporter was made.
   void Render() {
     const Now now = NowAt(now_);
     Samples samples;
@@ -125,7 +125,7 @@ class FuzzedExporter {
     ServicePage(reports, {}, {}, false, now);
     if (!ReadReportJson(ReportJson(reports, {}, now)).ok()) Abort("a peer could not read /report");
     DeclareMachines({});
-    if (InternalErrorCount() > 0) Abort("an exception was contained");
+    if (InternalErrorCount() > earlier_errors_) Abort("an exception was contained");
   }
 
   // The pages would otherwise query this host's resolver for each name without an address, and wait for the response.
@@ -146,6 +146,7 @@ class FuzzedExporter {
     std::abort();
   }
 
+  const long earlier_errors_ = InternalErrorCount();  // Other unit tests of the same program throw on purpose.
   std::vector<Group> groups_;
   double now_ = 0;
 };
