@@ -1,4 +1,4 @@
-# Each tests/fuzz/LIBRARY/NAME_fuzz.cc uses only that library. With FUZZ, each is a libFuzzer program. Otherwise
+# Each tests/fuzz/LIBRARY/NAME_fuzz.cc uses only that library. With FUZZ, each is a libFuzzer program. In any build,
 # LIBRARY_replay.cc makes each a unit test, which replays its corpus and the recordings in tests/exporters/LIBRARY/fixtures.
 file(GLOB folders CONFIGURE_DEPENDS LIST_DIRECTORIES ON RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} */)
 foreach(library ${folders})
@@ -16,7 +16,6 @@ foreach(library ${folders})
       target_compile_definitions(${name}_fuzz PRIVATE LIBFUZZER)
       target_link_libraries(${name}_fuzz PRIVATE test_flags library::${library})
       target_link_options(${name}_fuzz PRIVATE -fsanitize=fuzzer,address,undefined)
-      continue()
     endif()
     # The targets are compiled together, each in its own namespace, so all headers must be included first.
     file(STRINGS ${source} lines REGEX "^#include ")
@@ -27,9 +26,6 @@ foreach(library ${folders})
       "TEST(Fuzz, ${name}) { ReplayFuzzTarget(${name}_input, \"${name}\", \"${library}\"); }\n}\n")
     set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${source})
   endforeach()
-  if(FUZZ)
-    continue()
-  endif()
   list(REMOVE_DUPLICATES includes)
   list(JOIN includes "\n" includes)
   file(CONFIGURE OUTPUT ${library}_replay.cc @ONLY CONTENT "@includes@\n#include \"tests/fuzz/replay.h\"\n\n@targets@")
