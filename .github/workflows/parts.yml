@@ -28,7 +28,7 @@ jobs:
       image: debian:12
       # The labs create their own network and mount namespaces, and need an init process to reap their servers.
       options: --privileged --init --volume /var/lib/containers
-    env: {CI: "true", PART: "${{ matrix.part }}", CCACHE_DIR: /var/cache/ccache, CCACHE_MAXSIZE: 300M}
+    env: {CI: "true", PART: "${{ matrix.part }}", CCACHE_DIR: /var/cache/ccache}
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends git ca-certificates bzip2 ccache zstd
       - uses: actions/checkout@v5
@@ -42,3 +42,5 @@ jobs:
           restore-keys: ccache-part-${{ matrix.part }}-at-
       - uses: mamba-org/setup-micromamba@v3
       - run: tests/run "--$LIST" "$PART"
+      # A small CCACHE_MAXSIZE would evict the precompiled headers, because no file may exceed a sixteenth of it.
+      - run: ccache --evict-older-than 1d

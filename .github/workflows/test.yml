@@ -16,7 +16,7 @@ jobs:
       image: debian:12
       # The labs create their own network and mount namespaces, and need an init process to reap their servers.
       options: --privileged --init
-    env: {CCACHE_DIR: /var/cache/ccache, CCACHE_MAXSIZE: 500M}
+    env: {CCACHE_DIR: /var/cache/ccache}
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends git ca-certificates ccache zstd
       - uses: actions/checkout@v5
@@ -34,3 +34,5 @@ jobs:
           CHANGED_SINCE: >-
             ${{ github.event.pull_request.base.sha
             || (!github.event.created && !github.event.forced && github.event.before) || '' }}
+      # A small CCACHE_MAXSIZE would evict the precompiled headers, because no file may exceed a sixteenth of it.
+      - run: ccache --evict-older-than 1d
