@@ -4,7 +4,6 @@ Prometheus evaluates all of an expression, and most tests have the series of onl
 """
 import collections
 import dataclasses
-import functools
 import json
 import re
 import sys
@@ -13,16 +12,11 @@ from rules import ALERTS, as_strings, name_of, reduced
 
 sys.path.append(str(ALERTS / "src"))
 from rule_compiler.promql import Aggregation, Binary, Call, Selector, Shifted, one_line, parse  # noqa: E402
+from rule_compiler.settings import accepts  # noqa: E402
 
 # These have a result without series.
 KEPT_WHOLE = ("absent", "absent_over_time", "scalar")
-
-
-@functools.cache
-def accepts(matcher, value):
-    wanted = json.loads(matcher.value)
-    is_equal = bool(re.fullmatch(wanted, value)) if "~" in matcher.operator else wanted == value
-    return is_equal != matcher.operator.startswith("!")
+LABEL = re.compile(r"""(\w+)=(["'])(.*?)\2""")
 
 
 def pruned(node, may_exist):
@@ -54,7 +48,7 @@ class Inputs:
     def __init__(self, input_series):
         self.series = collections.defaultdict(list)
         for one in input_series:
-            self.series[one["series"].partition("{")[0]].append(dict(re.findall(r'(\w+)="([^"]*)"', one["series"])))
+            self.series[one["series"].partition("{")[0]].append({name: value for name, _, value in LABEL.findall(one["series"])})
 
     def may_exist(self, selector, productive):
         if selector.name.startswith("ALERTS"):
