@@ -54,8 +54,11 @@ void SettingsQuery::Observe(const Info& info) {
   request_ = request;
   const std::string before = std::exchange(run_id_, info.run_id);
   if (before == run_id_) return;
-  if (!has_sentinels_ && !listings_.empty())
-    listings_.front().command = GetsSeveralSettingsByName(info) ? kGetStandaloneSettings : kGetAllSettings;
+  if (!has_sentinels_ && !listings_.empty()) {
+    // A server that rejects CONFIG would count an error for each form of the command.
+    const bool asks_by_name = listings_.front().rejection.ok() && GetsSeveralSettingsByName(info);
+    listings_.front().command = asks_by_name ? kGetStandaloneSettings : kGetAllSettings;
+  }
   if (before.empty()) return;
   next_.reset();  // The new process may have other settings.
   rights_rejection_ = {};

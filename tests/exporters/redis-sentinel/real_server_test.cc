@@ -310,6 +310,25 @@ TEST(SettingsQuery, RequestsAllSettingsIfTheServerDoesNotReportThemByName) {
   }
 }
 
+TEST(SettingsQuery, DeniedSettingsCostEachProcessOneError) {
+  SettingsQuery query(/*read_settings=*/true, /*has_sentinels=*/false);
+  Instant now = Clock::now();
+  for (const char* run_id : {"first", "second", "third"}) {
+    Info info;
+    info.run_id = run_id;
+    info.version = "7.0.15";
+    std::size_t errors = 0;
+    for (int poll = 0; poll < 4; ++poll) {
+      Batch batch;
+      query.AddTo(batch, now += kSettingsInterval);
+      errors += batch.size();
+      query.TakeFrom(Results(batch.size(), ErrorOf("ERR unknown command 'CONFIG'")), now);
+      query.Observe(info);
+    }
+    EXPECT_EQ(errors, 1u) << run_id;
+  }
+}
+
 TEST_F(RealServer, ChecksTheRightsOfTheUserThatTheSentinelsHave) {
   Server server(Configuration() + "user checker on >hunter2 -@all +info +client|list +acl|dryrun\n" +
                 "user watcher on >hunter2 allchannels -@all +multi +exec +slaveof +subscribe +client +acl\n");
