@@ -264,6 +264,8 @@ def disk_mounted_for_job(trial: Trial, has_places: bool) -> None:
     if trial.is_watched and not has_places:
         prometheus = Prometheus(trial.host, watching([trial.exporter], ROOT + "/alerts", scrape_seconds=5))
         trial.confirm("Prometheus has the backup", lambda: prometheus.query("backup_last_run_success == 1"))
+        # An evaluation before the first scrape leaves this alert pending until the next one.
+        trial.confirm("the rules have seen the exporter", lambda: "BackupNoExporter" not in alerts())
         assert not happens(alerts, 45), f"{alerts()} while the disk is away"
     trial.host.write("fstab", f"{host.path('absent')} {host.path('disk')} none bind,noauto\n")
     trial.compare("a night without the disk", lambda: (host.attempt(command).returncode, os.listdir(host.path("disk"))))
