@@ -5,7 +5,7 @@ jobs=$(nproc)
 # shellcheck disable=SC2034  # The scripts use it.
 pool=$((4 * jobs + 1))  # Most tests wait.
 
-declare -A build_minutes=([test]='10 to 20' [edit]='20 to 30' [gate]='30 to 45' [address]='40 to 60' [thread]='20 to 40' [fuzz]='15 to 30')
+declare -A build_minutes=([test]='10 to 15' [edit]='20 to 30' [gate]='30 to 45' [address]='40 to 60' [thread]='20 to 40' [fuzz]='15 to 30')
 
 say() { printf '\n== %s (%d s)\n' "$*" "$SECONDS"; }
 
