@@ -76,6 +76,7 @@ void LoginHandover::Take(Connection& connection, const Deadline& deadline) {
     state.is_awaited = false;
     if (state.offered != nullptr) connection.Replace(*std::exchange(state.offered, nullptr));
   });
+  connection.Listen().IgnoreError();  // If the server has ended the idle session, the scrape logs in by itself.
 }
 
 void LoginHandover::AcceptRequestsFrom(Instant from) {
@@ -92,6 +93,7 @@ bool LoginHandover::TakeRequest() {
 }
 
 void LoginHandover::Offer(Connection& connection, const Deadline& deadline) {
+  TakeRequest();  // A scrape that has asked during this login needs no further one.
   const Instant now = Clock::now();
   const bool is_wanted = shared().state.Change([&](HandoverState& state) {
     if (state.is_awaited || state.ExpectsScrape(now)) state.offered = &connection;
@@ -101,5 +103,4 @@ void LoginHandover::Offer(Connection& connection, const Deadline& deadline) {
   shared().state.Await(
       deadline.AtMost(kScrapeJitter).at(), [&](const HandoverState& state) { return state.offered != &connection; },
       [](HandoverState& state) { state.offered = nullptr; });
-  TakeRequest();  // A scrape that has asked during this login needs no further one.
 }
