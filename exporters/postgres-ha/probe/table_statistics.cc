@@ -16,19 +16,21 @@ constexpr Duration kLongestOverdue = std::chrono::minutes(4);
 constexpr Duration kLongestTablesSession = std::chrono::seconds(4);
 
 // The settings are made in each transaction, because a pooler declines them at the login. A database in SQL_ASCII
-// refuses to send names that are not UTF-8, unless the client's encoding is SQL_ASCII, too.
+// refuses to send names that are not UTF-8, unless the client's encoding is SQL_ASCII, too. Both queries must
+// end within kLongestTablesSession.
 constexpr Statement kTablesSetup = {
     "tables_setup",
-    "select set_config('statement_timeout', '1300ms', true), set_config('lock_timeout', '200ms', true),"
+    "select set_config('statement_timeout', '1900ms', true), set_config('lock_timeout', '200ms', true),"
     " set_config('jit', 'off', true),"
     " case when getdatabaseencoding() = 'SQL_ASCII' then set_config('client_encoding', 'SQL_ASCII', true) end"};
 
 // The tables of pg_stat_user_tables, those with the most rows first. The lowest OID of a user's table spares a scan of
-// the catalogs.
+// the catalogs. The view has partitioned tables from version 14 on.
 constexpr char kChosenTables[] =
     "with t as (select oid as relid, (select nspname from pg_namespace where oid = relnamespace) as schemaname,"
     "   relname, relkind, reltoastrelid from pg_class"
     "   where oid >= 16384 and relkind in ('r', 'm', 'p') and relpersistence <> 't'"
+    "   and (relkind <> 'p' or current_setting('server_version_num')::int >= 140000)"
     "   and relnamespace <> 'pg_catalog'::regnamespace"
     "   and relnamespace is distinct from to_regnamespace('information_schema')"
     "   order by pg_stat_get_live_tuples(oid) + pg_stat_get_dead_tuples(oid) desc, oid limit %d)"
