@@ -82,6 +82,8 @@ PostgresSession::PostgresSession(const Parameters& parameters, bool expands_dbna
 PostgresSession::~PostgresSession() { PQfinish(conn_); }
 
 absl::Status PostgresSession::AwaitLogin(const Deadline& deadline) {
+  for (const char* name : {PQuser(conn_), PQdb(conn_)})
+    if (name != nullptr) NotePublicName(name);
   const std::optional<Duration> connect_timeout = ConnectTimeoutOf(conn_);
   if (login_events_ != 0 && connect_timeout && *connect_timeout < deadline.Left()) {
     // Only libpq's blocking login goes on to the next address after that time. It starts over, but unlike PQconnectdb()

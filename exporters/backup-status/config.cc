@@ -14,7 +14,6 @@
 #include "common/config/transient.h"
 #include "common/endpoint/ssl_mode.h"
 #include "common/endpoint/url.h"
-#include "common/text/known_secrets.h"
 #include "common/text/redact.h"
 #include "common/text/strings.h"
 #include "common/text/typed_value.h"
@@ -157,8 +156,6 @@ std::string ReadWalServer(Fields& fields) {
   const std::vector<std::string_view> words = SplitWords(server, " \t\n='");
   std::map<std::string_view, std::string> next_word;
   for (std::size_t i = 1; i < words.size(); ++i) next_word[words[i - 1]] = words[i];
-  for (const std::string_view key : {"user", "dbname"})
-    if (next_word.contains(key)) NotePublicName(next_word[key]);
   const std::string mode = SslModeThatVerifies(next_word["sslmode"], next_word["sslrootcert"]);
   const bool has_service = next_word.contains("service") || std::getenv("PGSERVICE") != nullptr;
   if (has_service && next_word["sslmode"].empty())
