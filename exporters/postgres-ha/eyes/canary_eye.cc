@@ -167,7 +167,7 @@ void CanaryEye::HandOver(const SqlLook& login, const Deadline& deadline) {
   const bool works = login.answer == Answer::kAnswered && connection.answer() == Answer::kAnswered && !refused_;
   const bool suits_scrape = works && connection.owns_session() && !connection.uses_fallback() && !login.has_several_addresses;
   const bool is_quick = Clock::now() - begun_ < LoginHandover::kLongestWait / 2;
-  if (suits_scrape) handover_->Offer(connection, deadline);
+  if (suits_scrape) handover_->Offer(connection, begun_, interval_, deadline);
   if (!suits_scrape || !is_quick) return handover_->AcceptRequestsFrom(Instant::max());
   // Frequent scrapes must not multiply the tests. After one of them, another comes in the second half of the interval.
   const bool was_taken = !connection.open();

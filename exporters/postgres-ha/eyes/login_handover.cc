@@ -2,6 +2,7 @@
 
 #include <sys/eventfd.h>
 
+#include <algorithm>
 #include <deque>
 #include <vector>
 
@@ -18,14 +19,17 @@ constexpr std::size_t kRememberedScrapes = 8;
 struct HandoverState {
   std::deque<Instant> scrapes;
   Instant accepts_from = Instant::max();
-  bool is_awaited = false;
+  Instant awaited_since = Instant::max();
   Connection* offered = nullptr;  // Its owner does not touch it meanwhile.
 
-  // Any two scrapes may be consecutive ones of the same Prometheus.
-  bool ExpectsScrape(Instant now) const {
+  // Any two scrapes may be consecutive ones of the same Prometheus. Those that come more often than the test login
+  // bring it forward, so it need not wait for them.
+  bool ExpectsScrape(Instant now, Duration interval) const {
+    const Duration shortest = std::max(interval - kScrapeJitter, kScrapeJitter);
     for (const Instant last : scrapes)
       for (const Instant previous : scrapes)
-        if (previous < last && std::chrono::abs(last + (last - previous) - now) < kScrapeJitter) return true;
+        if (last - previous >= shortest && std::chrono::abs(last + (last - previous) - now) < kScrapeJitter)
+          return true;
     return false;
   }
 };
@@ -67,13 +71,13 @@ void LoginHandover::Take(Connection& connection, const Deadline& deadline) {
   const bool asks = shared().state.With([&](HandoverState& state) {
     state.scrapes.push_back(now);
     if (state.scrapes.size() > kRememberedScrapes) state.scrapes.pop_front();
-    state.is_awaited = true;
+    state.awaited_since = now;
     return !is_decided(state);
   });
   if (asks && eventfd_write(request_fd(), 1) == 0)
     shared().state.Await(deadline.AtMost(kLongestWait).at(), is_decided, is_decided);
   shared().state.Change([&](HandoverState& state) {
-    state.is_awaited = false;
+    state.awaited_since = Instant::max();
     if (state.offered != nullptr) connection.Replace(*std::exchange(state.offered, nullptr));
   });
   connection.Listen().IgnoreError();  // If the server has ended the idle session, the scrape logs in by itself.
@@ -89,14 +93,14 @@ bool LoginHandover::TakeRequest() {
   eventfd_t ignored = 0;
   eventfd_read(request_fd(), &ignored);
   const Instant now = Clock::now();
-  return shared().state.With([&](const HandoverState& state) { return state.is_awaited && state.accepts_from <= now; });
+  return shared().state.With(
+      [&](const HandoverState& state) { return state.awaited_since <= now && state.accepts_from <= now; });
 }
 
-void LoginHandover::Offer(Connection& connection, const Deadline& deadline) {
-  TakeRequest();  // A scrape that has asked during this login needs no further one.
+void LoginHandover::Offer(Connection& connection, Instant begun, Duration interval, const Deadline& deadline) {
   const Instant now = Clock::now();
   const bool is_wanted = shared().state.Change([&](HandoverState& state) {
-    if (state.is_awaited || state.ExpectsScrape(now)) state.offered = &connection;
+    if (state.awaited_since <= begun || state.ExpectsScrape(now, interval)) state.offered = &connection;
     return state.offered == &connection;
   });
   if (!is_wanted) return;

@@ -29,8 +29,9 @@ class LoginHandover {
   int request_fd();
   // Returns whether a scrape is waiting for a test login now.
   bool TakeRequest();
-  // Passes the open session on, if a scrape is waiting or comes as expected. Otherwise `connection` keeps it.
-  void Offer(Connection& connection, const Deadline& deadline);
+  // Passes the open session on, if a scrape was waiting when the login had `begun`, or comes as expected. Any other
+  // scrape must see whether the database admits a login now, so `connection` then keeps the session.
+  void Offer(Connection& connection, Instant begun, Duration interval, const Deadline& deadline);
 
  private:
   struct Shared;
