@@ -2,7 +2,7 @@
 import json
 import re
 import textwrap
-from typing import Optional
+from typing import NamedTuple, Optional
 
 import yaml  # type: ignore[import]
 
@@ -11,6 +11,31 @@ BEGIN = "# Begin of the entries of sentinel-rules. Its next patch replaces them.
 END = "# End of the entries of sentinel-rules."
 
 Keys = tuple[str, ...]  # The path to a list, such as ("route", "routes").
+
+
+class Block(NamedTuple):
+    """Where and how the two comments and their entries stand in a file."""
+    offset: int  # In the text without them.
+    indent: int
+    is_flow: bool  # The list has brackets instead of dashes.
+
+    def text(self, entries: str) -> str:
+        if self.is_flow:
+            entries = "".join(f"{json.dumps(one, ensure_ascii=False)},\n" for one in yaml.safe_load(entries))
+        return textwrap.indent(f"{BEGIN}\n{entries}{END}\n", " " * self.indent)
+
+
+def without_blocks(text: str) -> tuple[str, list[Block]]:
+    """Removes what an earlier patch has added. A comment that lacks its partner stays."""
+    between = rf"(?:(?!.*(?:{re.escape(BEGIN)}|{re.escape(END)})).*\n)*"
+    pattern = re.compile(rf"(?m)^( *){re.escape(BEGIN)}\n({between}) *{re.escape(END)}\n")
+    blocks: list[Block] = []
+    while found := pattern.search(text, blocks[-1].offset if blocks else 0):
+        first_entry = re.search(r"(?m)^( *)([^#\s])", found[2])
+        indent, start = first_entry.groups() if first_entry else (found[1], "-")
+        blocks.append(Block(found.start(), len(indent), is_flow=start != "-"))
+        text = text[:found.start()] + text[found.end():]
+    return text, blocks
 
 
 def readable(text: str) -> str:
@@ -28,6 +53,10 @@ def _inserted(text: str, index: int, addition: str) -> str:
 
 def _below(text: str, key: yaml.Node, lines: str, indent: int) -> str:
     return _inserted(text, text.index("\n", key.end_mark.index) + 1, textwrap.indent(lines, " " * indent))
+
+
+def with_block(text: str, block: Block, entries: str) -> str:
+    return _inserted(text, block.offset, block.text(entries))
 
 
 def with_entries(text: str, keys: Keys, entries: str) -> str:
@@ -57,9 +86,9 @@ def with_entries(text: str, keys: Keys, entries: str) -> str:
         return with_entries(text, keys, entries)
     if isinstance(value, yaml.SequenceNode) and value.flow_style:
         start = text.index("[", value.start_mark.index) + 1
-        lines = "".join(f"{json.dumps(one, ensure_ascii=False)},\n" for one in yaml.safe_load(entries))
-        indent = " " * (key.start_mark.column + 2)
-        rest = text[start + 1:] if text[start] == "\n" else indent + text[start:]
-        return text[:start] + "\n" + textwrap.indent(f"{BEGIN}\n{lines}{END}\n", indent) + rest
+        indent = key.start_mark.column + 2
+        if text[start] != "\n":
+            text = _inserted(text, start, "\n" + " " * indent)
+        return with_block(text, Block(start + 1, indent, is_flow=True), entries)
     first_dash = re.compile(r"^ *(?=-\s)", re.M).search(text, key.end_mark.index) if value.value else None
     return _below(text, key, f"{BEGIN}\n{entries}{END}\n", len(first_dash[0]) if first_dash else key.start_mark.column + 2)

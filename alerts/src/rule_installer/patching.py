@@ -1,19 +1,19 @@
 """Computes the patch that adds the suite's entries to the user's prometheus.yml or alertmanager.yml.
 
 Neither Alertmanager nor Prometheus 2.42 can include another file. The entries stand between two comments, so a later patch
-replaces them. All other lines stay as they are.
+replaces them where they stand. All other lines stay as they are.
 """
 import difflib
 import pathlib
 import re
 from collections.abc import Sequence
-from typing import Any, Optional
+from typing import Any, Optional, Union
 
 import yaml  # type: ignore[import]
 
 from rule_compiler.settings import Settings, SettingsError
 from rule_installer import suite
-from rule_installer.insertion import BEGIN, END, Keys, readable, with_entries
+from rule_installer.insertion import BEGIN, END, Block, Keys, readable, with_block, with_entries, without_blocks
 from rule_installer.preflight import beside_users_jobs, matched_files, users_jobs, warnings
 from rule_installer.wiring import DISCARD, alertmanagers, route, scrape_jobs
 from rule_sources.inhibitions import inhibit_entries
@@ -21,6 +21,9 @@ from rule_sources.inhibitions import inhibit_entries
 RULES_FOLDER = "sentinel"  # Beside prometheus.yml.
 LARGEST_FILE_BYTES = 16 << 20
 PROMETHEUS_KEYS = {"global", "alerting", "rule_files", "scrape_configs", "scrape_config_files", "remote_write"}
+PLACEHOLDER = "entries-of-sentinel-rules"
+
+Position = tuple[Union[str, int], ...]  # The keys and indexes that lead to an entry of a list, such as ("route", "routes", 2).
 
 
 class CannotPatch(Exception):
@@ -80,27 +83,50 @@ def _alertmanager_entries(config: Any, settings: Settings) -> dict[Keys, str]:
             ("receivers",): "" if DISCARD in receivers else f"- name: {DISCARD}\n"}
 
 
-def _without_entries(text: str) -> str:
-    """Removes what an earlier patch has added."""
-    between = rf"(?:(?!.*(?:{re.escape(BEGIN)}|{re.escape(END)})).*\n)*"
-    text = re.sub(rf"(?m)^ *{re.escape(BEGIN)}\n{between} *{re.escape(END)}\n", "", text)
+def _without_entries(text: str) -> tuple[str, list[Block]]:
+    text, blocks = without_blocks(text)
     if BEGIN in text or END in text:
         raise CannotPatch("one of the comments around the entries of sentinel-rules is missing; remove these entries")
-    return text
+    return text, blocks
 
 
-def _with_first(config: Any, keys: Keys, entries: Sequence[Any]) -> Any:
-    if not keys:
-        return [*entries, *(config or [])]
+def _placeholder_in(config: Any) -> Optional[Position]:
+    children = config.items() if isinstance(config, dict) else enumerate(config) if isinstance(config, list) else ()
+    for key, child in children:
+        if (below := _placeholder_in(child)) is not None:
+            return (key, *below)
+    return () if config == PLACEHOLDER else None
+
+
+def _position(text: str, block: Block) -> Position:
+    """The user may have put entries above the block, or have moved it into a route of their own."""
+    try:
+        position = _placeholder_in(_load(with_block(text, block, f"- {PLACEHOLDER}\n")))
+    except yaml.YAMLError:
+        position = None
+    if not position or not isinstance(position[-1], int):
+        raise CannotPatch("two comments of sentinel-rules do not enclose entries of one list; indent them as its other entries")
+    return position
+
+
+def _with_values(config: Any, position: Position, values: Sequence[Any]) -> Any:
+    step, rest = position[0], position[1:]
+    if isinstance(step, int):
+        entries = list(config or [])
+        if rest:
+            entries[step] = _with_values(entries[step], rest, values)
+        else:
+            entries[step:step] = values
+        return entries
     config = config or {}
     if not isinstance(config, dict):
-        raise CannotPatch(f"the key above {keys[0]} must have keys with values")
-    return config | {keys[0]: _with_first(config.get(keys[0]), keys[1:], entries)}
+        raise CannotPatch(f"the key above {step} must have keys with values")
+    return config | {step: _with_values(config.get(step), rest, values)}
 
 
 def patched(text: str, folder: pathlib.Path, settings: Settings) -> str:
     """Returns the configuration with the suite's entries. `folder` is where it lies."""
-    text = _without_entries(text if text.endswith("\n") else text + "\n")
+    text, blocks = _without_entries(text if text.endswith("\n") else text + "\n")
     config = _load(text)
     if isinstance(config, dict) and isinstance(config.get("route"), dict):
         additions = _alertmanager_entries(config, settings)
@@ -108,14 +134,18 @@ def patched(text: str, folder: pathlib.Path, settings: Settings) -> str:
         additions = _prometheus_entries(config, folder, settings)
     else:
         raise CannotPatch("is a configuration neither of Prometheus nor of Alertmanager")
-    for keys, entries in additions.items():
+    positions = {block: _position(text, block) for block in blocks}
+    earlier = {keys: block for block in reversed(blocks) for keys in additions if positions[block][:len(keys)] == keys}
+    # The blocks return from the last to the first, so that their offsets stay valid. New ones follow.
+    for keys in sorted(additions, key=lambda keys: -earlier[keys].offset if keys in earlier else 1):
+        entries, block = additions[keys], earlier.get(keys)
         if not entries:
             continue
         _at(config, keys)
-        config = _with_first(config, keys, yaml.safe_load(entries))
+        config = _with_values(config, positions[block] if block else (*keys, 0), yaml.safe_load(entries))
         # An alias or a merge key can give an inserted line another meaning, so the result is read back.
         try:
-            text = with_entries(text, keys, entries)
+            text = with_block(text, block, entries) if block else with_entries(text, keys, entries)
             is_right = _load(text) == config
         except (yaml.YAMLError, ValueError, RecursionError):
             is_right = False
@@ -150,7 +180,7 @@ def _read(path: pathlib.Path) -> str:
 def _prometheus_config(path: pathlib.Path) -> Optional[dict[str, Any]]:
     """A prometheus.yml without the suite's entries, or None for any other file. `patch_for` reports one that cannot be read."""
     try:
-        config = _load(_without_entries(_read(path).replace("\r\n", "\n"))) if path.is_file() else None
+        config = _load(_without_entries(_read(path).replace("\r\n", "\n"))[0]) if path.is_file() else None
     except (OSError, CannotPatch, yaml.YAMLError, ValueError, RecursionError):
         return None
     return config if isinstance(config, dict) and "route" not in config else None

@@ -4,6 +4,9 @@ route:
   receiver: ticket    # for the alerts of your own rules
   group_by: [alertname]
   routes:
+    # To send some of the suite's alerts elsewhere, put your routes here: see "Route the alerts" in alerts/README.md.
+    # Begin of the entries of sentinel-rules. Its next patch replaces them.
+    # End of the entries of sentinel-rules.
     - matchers: ['alertname="Watchdog"']
       receiver: heartbeat
       group_wait: 0s
