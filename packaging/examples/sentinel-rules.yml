@@ -57,7 +57,7 @@ links:
   # status: https://status.example.org/service    # default: the status page of the alert's exporter in `targets`
   dashboards: https://grafana.example.org
 
-# `sentinel-rules thresholds` lists them all. Objectives such as RTO and RPO belong in the exporters' configuration.
+# `sentinel-rules thresholds` lists them. Objectives such as RTO and RPO belong in the exporters' configuration.
 thresholds:
   "postgres:promotion_margin_seconds": 30
   "month:target_ratio": 0.9995

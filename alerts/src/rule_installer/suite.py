@@ -41,8 +41,8 @@ def sources(settings: Settings) -> list[tuple[RuleFile, Sequence[Rule]]]:
             for file, rules in files if file.group in settings.exporters or file.group not in EXPORTERS]
 
 
-def thresholds() -> list[Threshold]:
-    return list(dict.fromkeys(rule for _, rules in sources(Settings()) for rule in rules if isinstance(rule, Threshold)))
+def thresholds(settings: Settings = Settings()) -> list[Threshold]:
+    return list(dict.fromkeys(rule for _, rules in sources(settings) for rule in rules if isinstance(rule, Threshold)))
 
 
 def alert_labels(settings: Settings) -> list[dict[str, str]]:
