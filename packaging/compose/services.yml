@@ -105,17 +105,28 @@ services:
     depends_on: {setup: {condition: service_completed_successfully}}
     network_mode: host
     env_file: .env    # so that `up` restarts it after a change
-    # A restart makes Alertmanager forget its alerts. If Prometheus has forgotten them too, the log of notifications would pass the
-    # next such outage for the old one, so it is deleted. Otherwise it stays, because no end is sent without it. Your own Prometheus
-    # counts as started at the last boot. A running peer hands its log over, so the peer's alerts are copied, too.
+    # A restart makes Alertmanager forget its alerts. If Prometheus forgets them too, the log of notifications would pass the next
+    # such outage for the old one. But no end is sent without the log. So it stays only if Prometheus has run from well before the stop
+    # until it has sent its alerts again; alerts/guard-nflog explains the times. If Prometheus stops sooner, this container ends, and
+    # Docker starts it again. A running peer hands its log over, so the peer's alerts are copied, too.
     entrypoint:
       - sh
       - -c
       - |
-        request="timeout 3 wget -q -Y off" api=9093/api/v2/alerts copy=/alertmanager/peer-alerts.json
-        started=$$($$request -O - http://${LISTEN_ADDRESS}:10060/metrics 2>/dev/null | awk '/^process_start_time_seconds/ {printf "%.0f", $$2}')
-        [ -z "${PROMETHEUS_DIRECTORY:+own}" ] || started=$$(awk '/^btime/ {print $$2}' /proc/stat)
-        { [ "$$started" -lt $$(($$(date -r /alertmanager/nflog +%s) - 30)) ]; } 2>/dev/null || rm -f /alertmanager/nflog
+        request="timeout 3 wget -q -Y off" api=9093/api/v2/alerts copy=/alertmanager/peer-alerts.json log=/alertmanager/nflog
+        prometheus_started_before() {
+          $$request -O - http://${LISTEN_ADDRESS}:10060/metrics 2>/dev/null |
+            awk -v limit="$$1" '/^process_start_time_seconds/ {is_older = $$2 < limit} END {exit !is_older}'
+        }
+        stopped=$$(date -r $$log +%s 2>/dev/null || echo 0)
+        if [ $$(($$(date +%s) - stopped)) -lt 600 ] && prometheus_started_before $$((stopped - 300)); then
+          for attempt in $$(seq 50); do
+            sleep 3
+            prometheus_started_before $$((stopped - 300)) || { kill $$$$; break; }
+          done &
+        else
+          rm -f $$log
+        fi
         for host in ${ON_PREMISE_ADDRESS} ${CLOUD_ADDRESS:-}; do
           $$request -O $$copy http://$$host:$$api 2>/dev/null || continue
           for attempt in $$(seq 60); do
