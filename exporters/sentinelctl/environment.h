@@ -30,6 +30,11 @@ std::vector<Labels> SeparateEnvironments(const std::vector<Series>& inventory, c
 // Returns `a="b",c="d"`.
 std::string Matchers(const Labels& labels);
 
+// Returns the matchers for the series of the exporter that has these labels.
+inline std::string ExporterMatchers(const Labels& labels) {
+  return Matchers({{"job", LabelOf(labels, "job")}, {"instance", LabelOf(labels, "instance")}});
+}
+
 // Adds matchers to every selector in one of sentinelctl's own queries. It recognizes the suite's metric names by their
 // prefixes, so it does not suit arbitrary PromQL. The matchers `of_exporters` are added too, except to the series of
 // rules.

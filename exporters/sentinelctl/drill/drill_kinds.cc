@@ -25,19 +25,15 @@ std::string SinceStart(const std::string& metric, const std::string& when, const
   return "max(" + Selector(metric, labels) + " and " + AfterStart(when, labels) + ")";
 }
 
-std::string WorstOutage(const std::string& labels) {
-  return SinceStart("ha_last_outage_high_seconds", "ha_last_outage_end_timestamp_seconds", labels);
+std::string Unmeasured(const std::string& events) {
+  return "label_replace(" + events + R"(, "unmeasured", "yes", "", ""))";
 }
 
-std::string MostLost(const std::string& labels) {
-  return SinceStart("ha_last_failover_lost_high_seconds", "ha_last_failover_timestamp_seconds", labels);
-}
-
-// Has a result if no exporter could bound the loss of a failover during this drill.
-std::string UnboundedLoss(const std::string& labels) {
-  const std::string failover = AfterStart("ha_last_failover_timestamp_seconds", labels);
-  return "group by (scope) (" + failover + ") unless on (scope) (" +
-         Selector("ha_last_failover_lost_high_seconds", labels) + " and " + failover + ")";
+// An event is measured if any exporter has an upper bound for it.
+std::string Events(const std::string& bound, const std::string& when, const std::string& labels) {
+  const std::string event = AfterStart(when, labels);
+  return "max by (scope) (" + event + " and " + Selector(bound, labels) + ") or on (scope) " +
+         Unmeasured("max by (scope) (" + event + ")");
 }
 
 std::string OutageBegan(const std::string& labels) {
@@ -55,6 +51,27 @@ std::string AsMany(const std::string& metric) { return "sum(" + metric + ") >= s
 
 std::string Objective(const std::string& metric, const std::string& labels) {
   return "min(" + Selector(metric, labels) + ")";
+}
+
+Criterion Rto(const std::string& name, const std::string& labels) {
+  constexpr char kBound[] = "ha_last_outage_high_seconds";
+  return {.name = name + " (RTO)",
+          .measured = SinceStart(kBound, "ha_last_outage_end_timestamp_seconds", labels),
+          .limit = Objective("ha_rto_objective_seconds", labels),
+          .events = Events(kBound, "ha_last_outage_start_timestamp_seconds", labels)};
+}
+
+Criterion Rpo(const std::string& labels) {
+  constexpr char kBound[] = "ha_last_failover_lost_high_seconds";
+  return {.name = "writes lost (RPO)",
+          .measured = SinceStart(kBound, "ha_last_failover_timestamp_seconds", labels),
+          .limit = Objective("ha_rpo_objective_seconds", labels),
+          .events = Events(kBound, "ha_last_failover_timestamp_seconds", labels)};
+}
+
+Criterion Optional(Criterion criterion) {
+  criterion.is_optional = true;
+  return criterion;
 }
 
 std::string Restored(const std::string& aggregate, const std::string& metric) {
@@ -75,9 +92,9 @@ DrillKind DatabaseFailover() {
            {"failover is paused", "max(postgres_ha_patroni_paused{pg_cluster=$scope}) == 0"}},
           OutageBegan(kPostgres),
           {{"failover to another member", Failover(kPostgres)},
-           {"database down (RTO)", WorstOutage(kPostgres), Objective("ha_rto_objective_seconds", kPostgres)},
-           {"write port down (RTO)", WorstOutage(kWritePort), Objective("ha_rto_objective_seconds", kWritePort)},
-           {"writes lost (RPO)", MostLost(kPostgres), Objective("ha_rpo_objective_seconds", kPostgres)}}};
+           Rto("database down", kPostgres),
+           Optional(Rto("write port down", kWritePort)),
+           Rpo(kPostgres)}};
 }
 
 DrillKind RedisFailover() {
@@ -92,13 +109,14 @@ DrillKind RedisFailover() {
            {"no failover is possible", "min(redis_sentinel_failover_possible{master_name=$scope}) == 1"},
            {"a replica is missing", AsMany("redis_sentinel_eligible_replicas{master_name=$scope}")}},
           OutageBegan(kRedis),
-          {{"failover to a replica", Failover(kRedis)},
-           {"Redis down (RTO)", WorstOutage(kRedis), Objective("ha_rto_objective_seconds", kRedis)}}};
+          {{"failover to a replica", Failover(kRedis)}, Rto("Redis down", kRedis)}};
 }
 
 DrillKind SiteFailover() {
-  // A database without a failover has lost nothing, provided that it is up.
-  const std::string lost = MostLost(kDatabases) + " or max(" + Selector("ha_service_up", kDatabases) + " == 1) * 0";
+  // A database without a failover has lost nothing, provided that it is up in the end.
+  const std::string state = Selector("ha_service_up", kDatabases);
+  Criterion lost = Optional(Rpo(kDatabases));
+  lost.measured += " or max(" + state + " == 1) * 0";
   return {"site-failover",
           "Disconnect the preferred site, as in step 5 of test-2-site-failover.md",
           "Check that no standby has replaced a leader of that site, then reconnect it, as in step 7",
@@ -107,14 +125,11 @@ DrillKind SiteFailover() {
           "SiteDown|SiteFailoverAwaited",
           "",
           {{"a site is down", R"(min(ha_service_up{service="site"}) == 1)"},
-           {"clients are not all sent to the preferred site", R"(max(site_mode{mode="normal"}) == 1)"}},
+           {"clients are not all sent to the preferred site", R"(max(site_mode{mode="normal"}) == 1)"},
+           {"a database is down, or its state is unknown",
+            "absent(last_over_time(" + state + "[10m] @ $start) unless on (scope) " + state + " == 1)"}},
           OutageBegan(kAnySite),
-          {{"failover to the other site", Failover(kAnySite)},
-           {"clients without the site (RTO)", WorstOutage(kUsers), Objective("ha_rto_objective_seconds", kUsers)},
-           {.name = "writes lost (RPO)",
-            .measured = lost,
-            .limit = Objective("ha_rpo_objective_seconds", kDatabases),
-            .unknown = UnboundedLoss(kDatabases)}}};
+          {{"failover to the other site", Failover(kAnySite)}, Rto("clients without the site", kUsers), lost}};
 }
 
 DrillKind BackupRestore() {
@@ -130,13 +145,16 @@ DrillKind BackupRestore() {
           {{"restore verified", Restored("min", "backup_drill_success") + " == 1"},
            {"tables restored", Restored("min", "backup_drill_tables"), "vector(1)", "", true},
            {"rows restored", Restored("min", "backup_drill_rows"), "vector(1)", "", true},
-           {"time to restore (RTO)", Restored("max", "backup_drill_restore_seconds"),
-            Objective("backup_drill_restore_objective_seconds", "drill=$scope")},
-           {"age of the newest data (RPO)", Restored("max", "backup_drill_lost_seconds"),
-            Objective("backup_drill_lost_objective_seconds", "drill=$scope")}}};
+           Optional({"time to restore (RTO)", Restored("max", "backup_drill_restore_seconds"),
+                     Objective("backup_drill_restore_objective_seconds", "drill=$scope")}),
+           Optional({"age of the newest data (RPO)", Restored("max", "backup_drill_lost_seconds"),
+                     Objective("backup_drill_lost_objective_seconds", "drill=$scope")})}};
 }
 
 DrillKind DnsAutonomy() {
+  // An exporter that restarts has missed some time, and counts from 0 again.
+  const std::string all_restarted =
+      "min(changes(sentinel_exporter_start_time_seconds[$elapsed]) and on (job, instance) pihole_configured) > 0";
   return {"dns-autonomy",
           "Stop everything else, then all Pi-holes but one, as in steps 4 to 6 of test-4-dns-autonomy.md",
           "Check that no other site was promoted meanwhile, then start everything again, as in step 7",
@@ -149,10 +167,11 @@ DrillKind DnsAutonomy() {
           "min(pihole_filtering) < max(pihole_configured)",
           {{"everything else was down", R"((count(ha_service_up{service!~"dns|dns_route"} == 1) or vector(0)) == 0)"},
            {"one Pi-hole alone served for a minute", "max(max_over_time(pihole_filtering[1m])) == 1"},
-           {"time without a resolving and blocking Pi-hole",
-            R"(max(ha_unavailable_seconds_total{service="dns",scope="all"} - )"
-            R"(ha_unavailable_seconds_total{service="dns",scope="all"} @ $start))",
-            "vector(0)"},
+           {.name = "time without a resolving and blocking Pi-hole",
+            .measured = R"(max(ha_unavailable_seconds_total{service="dns",scope="all"} - )"
+                        R"(ha_unavailable_seconds_total{service="dns",scope="all"} @ $start))",
+            .limit = "vector(0)",
+            .events = Unmeasured(all_restarted)},
            {"fewest resolving and blocking Pi-holes", "min(min_over_time(pihole_filtering[$elapsed]))", "vector(1)", "",
             true}}};
 }

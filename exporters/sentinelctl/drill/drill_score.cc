@@ -9,7 +9,8 @@
 namespace sentinelctl {
 namespace {
 
-constexpr double kSettledSeconds = 30;  // By then Prometheus has scraped what the exporters measured.
+constexpr double kSettledSeconds = 30;    // By then Prometheus has scraped what the exporters measured.
+constexpr double kSameEventSeconds = 15;  // Two exporters date one event up to this far apart.
 constexpr double kSpokenInMinutesSeconds = 120;
 
 std::string WithUnit(double value, const Criterion& criterion) {
@@ -26,24 +27,28 @@ void KeepWorst(const Series& series, Measurement& measurement) {
   if (series.labels.contains("from")) measurement.text = series.Label("from") + " to " + series.Label("to");
 }
 
+// An exporter may measure an event late. The measurement of a later event, such as the failback, does not replace that.
+void NoteEvent(const Series& event, Measurement& measurement) {
+  const auto first = measurement.unmeasured.try_emplace(event.Label("scope"), event.last()).first;
+  const bool is_measured = !event.labels.contains("unmeasured") && event.last() < first->second + kSameEventSeconds;
+  if (is_measured) measurement.unmeasured.erase(first);
+}
+
 }  // namespace
 
 bool Measurement::Passed() const {
-  if (!value || !limit) return value.has_value();
+  if (!Known() || !limit) return Known();
   return criterion->at_least ? *value >= *limit : *value <= *limit;
 }
 
 std::string Measurement::Describe() const {
-  if (!value) return criterion->name + ": not observed";
+  if (!Known()) return criterion->name + ": not observed";
   if (!limit) return criterion->name + ": " + text;
   return criterion->name + ": " + WithUnit(*value, *criterion) + (criterion->at_least ? ", at least " : ", at most ") +
          WithUnit(*limit, *criterion);
 }
 
-bool DrillScore::Complete() const {
-  return fault_seen &&
-         std::all_of(measurements.begin(), measurements.end(), [](auto& one) { return one.value.has_value(); });
-}
+bool DrillScore::Complete() const { return fault_seen && std::ranges::all_of(measurements, &Measurement::Known); }
 
 bool DrillScore::Over(double now) const {
   return fault_seen && healthy_since && now - *healthy_since >= kSettledSeconds;
@@ -82,10 +87,13 @@ absl::StatusOr<DrillScore> BeginScore(const DrillKind& kind, const DrillQueries&
     }
     const auto limit = queries.Run(criterion.limit);
     if (!limit.ok()) return limit.status();
-    if (limit->empty())
+    if (!limit->empty())
+      score.measurements.push_back({&criterion, limit->front().last()});
+    else if (criterion.is_optional)
       score.skipped.push_back(criterion.name);
     else
-      score.measurements.push_back({&criterion, limit->front().last()});
+      return absl::NotFoundError("Prometheus has no objective for '" + criterion.name +
+                                 "'. Check the exporter's scrape");
   }
   return score;
 }
@@ -101,10 +109,10 @@ absl::Status UpdateScore(const DrillKind& kind, DrillQueries& queries, DrillScor
     const auto measured = queries.Run(measurement.criterion->measured);
     if (!measured.ok()) return measured.status();
     for (const Series& series : *measured) KeepWorst(series, measurement);
-    if (measurement.criterion->unknown.empty()) continue;
-    const auto unknown = queries.Run(measurement.criterion->unknown);
-    if (!unknown.ok()) return unknown.status();
-    if (!unknown->empty()) measurement.value.reset();
+    if (measurement.criterion->events.empty()) continue;
+    const auto events = queries.Run(measurement.criterion->events);
+    if (!events.ok()) return events.status();
+    for (const Series& event : *events) NoteEvent(event, measurement);
   }
   auto problem = FindProblem(kind, queries);
   if (!problem.ok()) return problem.status();

@@ -1,5 +1,6 @@
 #pragma once
 #include <csignal>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -20,7 +21,9 @@ struct Criterion {
   std::string limit = {};  // A query for the objective. Without one, any result passes.
   std::string unit = " s";
   bool at_least = false;
-  std::string unknown = {};  // A query that has a result while `measured` leaves something out.
+  // A query for the time of each scope's newest event. One that `measured` leaves out has the label `unmeasured`.
+  std::string events = {};
+  bool is_optional = false;  // It is skipped if `limit` has no result.
 };
 
 struct HealthCheck {
@@ -104,7 +107,10 @@ struct Measurement {
   std::optional<double> limit = {};
   std::optional<double> value = {};
   std::string text = "yes";  // For a criterion without a limit: "pg1 to pg2".
+  // The time of each scope's first event that `value` leaves out.
+  std::map<std::string, double> unmeasured = {};
 
+  bool Known() const { return value && unmeasured.empty(); }
   bool Passed() const;
   std::string Describe() const;
 };
@@ -127,7 +133,7 @@ struct DrillScore {
 // Returns why the service is not healthy, or "". A paging alert counts, because it would page once its silence ends.
 absl::StatusOr<std::string> FindProblem(const DrillKind& kind, const DrillQueries& queries);
 
-// Reads the objectives.
+// Reads the objectives. Fails if one is missing that every such service has.
 absl::StatusOr<DrillScore> BeginScore(const DrillKind& kind, const DrillQueries& queries);
 // Runs each query once.
 absl::Status UpdateScore(const DrillKind& kind, DrillQueries& queries, DrillScore& score);

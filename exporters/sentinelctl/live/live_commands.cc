@@ -129,7 +129,7 @@ WhatIfAnswer EvaluateWhatIf(const CommandLine& command, const WhatIfOptions& opt
     AddServicesOfPeers(snapshot);
     if (command.prometheus.empty() && !command.Has("part"))
       for (const std::string& url : snapshot.silent_peers)
-        answer.gaps.push_back("the peer " + url + " has not responded yet, so its services may run anywhere");
+        answer.gaps.push_back("the peer " + url + " does not respond, so its services may run anywhere");
     const PlacedSnapshot placed(std::move(snapshot));
     const Deadline resolving = Deadline::In(kResolveTimeout);
     const Resolver resolve = [&](const std::string& host) { return NamesOf(host, resolving); };

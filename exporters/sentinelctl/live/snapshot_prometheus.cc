@@ -89,6 +89,11 @@ ReportedForecast FailureOf(const Series& series, const LabelNames& named) {
           EnvironmentText(EnvironmentOf(series, named))};
 }
 
+Tri MeetsObjective(std::optional<double> seconds, std::optional<double> objective_seconds) {
+  if (seconds == 0) return true;
+  return seconds && objective_seconds ? Tri(*seconds <= *objective_seconds) : Tri();
+}
+
 void ReadOutcome(const Series& series, const LastScrape& scrape, Forecast& forecast) {
   const auto value = [&](const ScrapeKey& key) {
     const auto found = scrape.find(key);
@@ -97,14 +102,12 @@ void ReadOutcome(const Series& series, const LastScrape& scrape, Forecast& forec
   forecast.after = AfterNamed(series.Label("after"));
   forecast.seconds = value(FailureKey("ha_without_seconds", series));
   forecast.lost_seconds = value(FailureKey("ha_without_lost_seconds", series));
-  const auto rto = value(ServiceKey("ha_rto_objective_seconds", series));
-  const auto rpo = value(ServiceKey("ha_rpo_objective_seconds", series));
-  const bool misses_objective = (rto && forecast.seconds > *rto) || (rpo && forecast.lost_seconds > *rpo);
-  if (misses_objective)
-    forecast.within_objectives = false;
-  else if (forecast.after == After::kWorks || (forecast.seconds && forecast.lost_seconds))
-    forecast.within_objectives = true;
-  else if (forecast.after == After::kUnknown || forecast.after == After::kTakesOver)
+  if (forecast.after == After::kWorks) forecast.lost_seconds = 0;  // Only a failover loses writes.
+  const Tri within = Both(MeetsObjective(forecast.seconds, value(ServiceKey("ha_rto_objective_seconds", series))),
+                          MeetsObjective(forecast.lost_seconds, value(ServiceKey("ha_rpo_objective_seconds", series))));
+  if (!within.IsUnknown())
+    forecast.within_objectives = within.IsYes();
+  else if (forecast.after != After::kByHand && forecast.after != After::kDown)
     forecast.remedy = "The exporter has the reason: use --exporter and --explain.";
   if (scrape.contains({"ha_cause_level_info", forecast.service, forecast.scope, "outage"})) DoubtDuringOutage(forecast);
 }

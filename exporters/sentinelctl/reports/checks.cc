@@ -29,13 +29,27 @@ constexpr char kLostOutage[] =
     "(ha_open_outage_start_timestamp_seconds offset 1m unless ha_open_outage_start_timestamp_seconds unless "
     "ha_last_outage_end_timestamp_seconds > ha_open_outage_start_timestamp_seconds offset 1m)";
 
-// Appends the outages that the exporters first show, or no longer show, at the steps from `from` to `to`.
+// An outage stays open while the result of its check is unknown. If one is like that at `to`, this returns a costlier
+// form of kLostOutage that also finds it.
+absl::StatusOr<std::string> LostOutageQuery(const Prometheus& prometheus, double to) {
+  constexpr char kOpen[] = R"(ha_open_outage_start_timestamp_seconds{scope=~".+/.+"})";
+  const auto unknown = prometheus.At(
+      to, absl::StrFormat("%s and on (job, instance) site_down_objective_seconds unless on (job, instance, scope) %s",
+                          kOpen, WithScope("site_check_up")));
+  if (!unknown.ok()) return unknown.status();
+  if (unknown->empty()) return kLostOutage;
+  return absl::StrFormat("(%s or %s offset 1m and on (job, instance, scope) %s)", kLostOutage, kOpen,
+                         WithScope("site_check_up offset 1m == 0 and last_over_time(site_check_up[90s] offset 1m)"
+                                   " unless (site_check_up and last_over_time(site_check_up[90s]))"));
+}
+
+// Appends the outages that the exporters first show, or that are `lost`, at the steps from `from` to `to`.
 absl::Status ReadCheckOutages(const Prometheus& prometheus, double from, double to, double step,
-                              std::vector<Outage>& outages) {
+                              const std::string& lost, std::vector<Outage>& outages) {
   // A short outage may lie between two scrapes, so an exporter that has had one itself contradicts nothing.
   const std::string contradicted =
       WithScope(
-          "min_over_time(site_check_up[3m]) == 1 and site_check_up offset 1m and site_check_up offset 2m"
+          "min_over_time(site_check_up[3m]) == 1 and last_over_time(site_check_up[90s]) and site_check_up offset 2m"
           " and site_check_up offset 3m") +
       " unless on (job, instance, scope) " + NewOutage(300);
   const auto all = prometheus.Between(
@@ -43,7 +57,7 @@ absl::Status ReadCheckOutages(const Prometheus& prometheus, double from, double 
       absl::StrFormat(R"(({__name__=~"ha_last_outage_.+"} and on (job, instance, scope) %1$s)"
                       R"( or {__name__=~"ha_open_outage_.+"} offset 1m and on (job, instance, scope) %2$s))"
                       " unless on (scope) (%3$s) or %4$s and on (job, instance) %1$s",
-                      NewOutage(step), kLostOutage, contradicted, kClockOffsetQuery));
+                      NewOutage(step), lost, contradicted, kClockOffsetQuery));
   if (!all.ok()) return all.status();
   std::map<double, std::vector<std::pair<const Labels*, double>>> steps;
   for (const Series& series : *all)
@@ -63,6 +77,8 @@ absl::Status ReadCheckOutages(const Prometheus& prometheus, double from, double 
 
 absl::StatusOr<std::vector<Outage>> CheckOutagesBetween(const Prometheus& prometheus, double from, double to,
                                                         const std::vector<Outage>& current) {
+  const auto lost = LostOutageQuery(prometheus, to);
+  if (!lost.ok()) return lost.status();
   std::vector<Outage> reported;
   // The last step must be the end, or a recent outage would be missed.
   for (double last = to; last > from; last -= kCheckChunkSeconds) {
@@ -74,13 +90,14 @@ absl::StatusOr<std::vector<Outage>> CheckOutagesBetween(const Prometheus& promet
         first, last, kCheckStepSeconds,
         absl::StrFormat("max(((1 + changes(%1$s[2m]) unless %1$s offset 2m or changes(%1$s[2m])) and %2$s or 0 * %3$s)"
                         " and on (job, instance) last_over_time(site_down_objective_seconds[7m]))",
-                        "ha_last_outage_end_timestamp_seconds", NewOutage(60), kLostOutage));
+                        "ha_last_outage_end_timestamp_seconds", NewOutage(60), *lost));
     if (!steps.ok()) return steps.status();
     if (steps->empty()) continue;
     const auto& counts = steps->front().values;
     const bool is_crowded = std::ranges::any_of(counts, [](auto& count) { return count.second > 1; });
-    const absl::Status status = ReadCheckOutages(prometheus, counts.front().first - kCheckStepSeconds,
-                                                 counts.back().first, is_crowded ? 15 : kCheckStepSeconds, reported);
+    const absl::Status status =
+        ReadCheckOutages(prometheus, counts.front().first - kCheckStepSeconds, counts.back().first,
+                         is_crowded ? 15 : kCheckStepSeconds, *lost, reported);
     if (!status.ok()) return status;
   }
   std::erase_if(reported, [&](auto& outage) { return outage.end < from || outage.start >= to; });
@@ -99,7 +116,8 @@ absl::StatusOr<std::vector<Outage>> OngoingCheckOutages(const Prometheus& promet
       prometheus, time,
       absl::StrFormat(R"({__name__=~"ha_open_outage_.+"} and on (job, instance, scope) (%s and on (job, )"
                       "instance, scope) %s) unless on (scope) (%s == 1 unless on (job, instance, scope) %s) or %s",
-                      kOpen, up, up, kOpen, kClockOffsetQuery));
+                      kOpen, up, WithScope("site_check_up and last_over_time(site_check_up[90s])"), kOpen,
+                      kClockOffsetQuery));
   if (!open.ok()) return open.status();
   std::vector<Outage> outages;
   std::ranges::copy_if(*open, std::back_inserter(outages), IsOfCheck);
@@ -136,7 +154,11 @@ std::string SampledMinutesQuery(const std::string& series, const std::string& by
 
 absl::StatusOr<std::map<std::string, double>> MonitoredSecondsOfChecks(const Prometheus& prometheus, double from,
                                                                        double to) {
+  // A check whose result was never known has only this series.
+  const auto configured = prometheus.At(to, R"(group by (scope) (site_target_info{check!=""}))");
+  if (!configured.ok()) return configured.status();
   std::map<std::string, double> seconds;
+  for (const Series& series : *configured) seconds[series.Label("scope")] = 0;
   for (double last = to; last > from; last -= kCheckChunkSeconds) {
     const auto minutes = prometheus.At(
         last, WithScope(SampledMinutesQuery(R"(site_check_up{check!~"public|provider"})", "target_site, check",

@@ -20,7 +20,10 @@ constexpr std::size_t kMaxEventMinutes = 1000;
 absl::StatusOr<std::set<double>> EventMinutes(const Prometheus& prometheus, double from, double to, bool whole_only) {
   std::vector<std::string> queries = {
       absl::StrFormat("last_over_time(%1$s{%2$s}[1m] offset 1m) unless last_over_time(%1$s[1m])",
-                      "ha_open_outage_seconds", kWithoutChecks)};
+                      "ha_open_outage_seconds", kWithoutChecks),
+      // An outage stays open while its exporter does not know the state.
+      "ha_open_outage_start_timestamp_seconds and last_over_time(ha_service_up[1m] offset 1m) == 0"
+      " unless last_over_time(ha_service_up[1m])"};
   for (const char* metric : {"ha_last_outage_end_timestamp_seconds", "ha_last_failover_timestamp_seconds",
                              "ha_last_failover_lost_high_seconds", "ha_last_failover_lost_low_seconds",
                              "postgres_ha_last_incident_timestamp_seconds"})
@@ -102,6 +105,8 @@ absl::StatusOr<std::vector<Outage>> ReportsAround(const Prometheus& prometheus, 
         UpdateReport(report, events.try_emplace(key, report).first->second);
       }
   }
+  // Only the last report of a switchover counts, because its loss may be measured later.
+  std::erase_if(events, [](auto& event) { return IsRoutine(event.second); });
   // An estimated start moves while the outage lasts, so the earlier reports of an outage may have another key.
   std::map<std::pair<Labels, std::string>, std::vector<Outage>> sources;
   for (auto& [key, report] : events) sources[{report.target, report.Name()}].push_back(std::move(report));

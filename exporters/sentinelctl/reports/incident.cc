@@ -59,18 +59,19 @@ absl::StatusOr<std::vector<Outage>> LastReportedOutages(const Prometheus& promet
 }
 
 // Appends the last outage of each service that its exporter no longer shows, because that was removed or has lost its
-// state. Only the service and the end are set.
+// state, and each open one of a service whose state is unknown. Only the service and an approximate end are set.
 absl::Status AddVanishedOutages(const Prometheus& prometheus, double from, double to, std::vector<Outage>& outages) {
   const auto last = [](const char* metric) {
     return absl::StrFormat("last_over_time(%s{%s}[1d])", metric, kWithoutChecks);
   };
   constexpr char kStart[] = "ha_open_outage_start_timestamp_seconds";
   constexpr char kEnd[] = "ha_last_outage_end_timestamp_seconds";
-  const auto ends =
-      prometheus.Between(from, to, kDay,
-                         absl::StrFormat("max by (service, exported_service, scope) ("
-                                         "(%1$s + %2$s unless %3$s unless %4$s > %1$s) or (%4$s unless %5$s))",
-                                         last(kStart), last("ha_open_outage_seconds"), kStart, last(kEnd), kEnd));
+  const auto ends = prometheus.Between(
+      from, to, kDay,
+      absl::StrFormat("max by (service, exported_service, scope) ("
+                      "(%1$s + %2$s unless %3$s unless %4$s > %1$s) or (%4$s unless %5$s)"
+                      " or (%3$s{%6$s} unless ha_service_up))",
+                      last(kStart), last("ha_open_outage_seconds"), kStart, last(kEnd), kEnd, kWithoutChecks));
   if (!ends.ok()) return ends.status();
   for (const Series& series : *ends)
     outages.push_back({.service = series.Label("service"),

@@ -128,22 +128,33 @@ std::vector<std::string> CausesOf(const Outage& outage, const std::vector<Series
   return {causes.begin(), causes.end()};
 }
 
+// Selects the causes that another one of the same server has outlasted, such as a brief "is stopping".
+std::string OutlastedCauses(const std::string& matchers, int seconds) {
+  return absl::StrFormat(
+      "%1$s < ignoring (cause, is, cause_alert) group_left () max without (cause, is, cause_alert) (%1$s)",
+      absl::StrFormat(R"(count_over_time(ha_cause_level_info{cause_level="outage",%s}[%ds]))", matchers, seconds));
+}
+
 // A blocked application and a failed leader may follow each other, and each has its own causes.
 std::string CausesQuery(const Outage& outage, int seconds) {
   const auto during = [&](const std::string& series) {
     return absl::StrFormat("max_over_time(%s[%ds])", series, seconds);
   };
-  std::string of_application = during(R"(ha_cause_level_info{cause_alert="PostgresClientsBlocked"})");
-  if (outage.service == "postgres_clients") return of_application;
+  const std::string of_application = during(R"(ha_cause_level_info{cause_alert="PostgresClientsBlocked"})");
+  if (outage.service == "postgres_clients")
+    return of_application + " unless " + OutlastedCauses(R"(cause_alert="PostgresClientsBlocked")", seconds);
   // Findings about failover candidates, about the ports and about repetition are consequences, not causes.
-  constexpr char kCauses[] =
-      R"(ha_cause_info{cause!~"about_to_take_over|alone_afterwards|not_taken_over|only_by_hand|nobody_takes_over|)"
-      R"(successor_unknown|etcd_not_watched|former_leader_site|often_down|writes_lost|.+_port_astray"})";
+  const std::string is_cause =
+      R"(cause!~"about_to_take_over|alone_afterwards|not_taken_over|only_by_hand|nobody_takes_over|)"
+      R"(successor_unknown|etcd_not_watched|former_leader_site|often_down|writes_lost|.+_port_astray")";
   const std::string repetitions = absl::StrFormat(R"(ha_cause_level_info{cause_alert=~"%s"})", kRepeatedOutageAlerts);
-  std::string unrelated = of_application + " or " + during(repetitions);
+  const std::string rivals =
+      absl::StrFormat(R"(%s,cause_alert!~"PostgresClientsBlocked|%s")", is_cause, kRepeatedOutageAlerts);
+  std::string unrelated = of_application + " or " + during(repetitions) + " or " + OutlastedCauses(rivals, seconds);
   // The cause of a change without an outage is a note.
   if (outage.was_down) unrelated += " or " + during(R"(ha_cause_level_info{cause_level="note"})");
-  return absl::StrFormat("%s unless ignoring (cause_level, cause_alert) (%s)", during(kCauses), unrelated);
+  return absl::StrFormat("%s unless ignoring (cause_level, cause_alert) (%s)",
+                         during("ha_cause_info{" + is_cause + "}"), unrelated);
 }
 
 absl::Status AddCauses(const Prometheus& prometheus, Incident& incident) {
@@ -156,8 +167,11 @@ absl::Status AddCauses(const Prometheus& prometheus, Incident& incident) {
     // The cause that the exporter kept comes first, because no scrape may have fallen into the outage.
     if (outage.causes.empty()) outage.causes = CausesOf(outage, *causes);
     if (!IsAllPiholes(outage)) continue;
-    const auto resolving =
-        prometheus.At(outage.end, absl::StrFormat("min_over_time(max(pihole_resolving)[%ds:15s]) > 0", seconds));
+    // Only the exporter that measured the outage can tell, and only if a scrape fell into it.
+    const auto resolving = prometheus.At(
+        outage.end, absl::StrFormat(R"(min_over_time(pihole_resolving{%1$s}[%2$ds]) > 0 and on (job, instance) )"
+                                    R"(min_over_time(ha_service_up{scope="all",%1$s}[%2$ds]) == 0)",
+                                    ExporterMatchers(outage.target), seconds));
     if (!resolving.ok()) return resolving.status();
     outage.only_filtering = !resolving->empty();
   }
@@ -268,7 +282,9 @@ std::set<std::string> RecoveredServices(const Incident& incident) {
 }
 
 absl::Status AddStateNow(const Prometheus& prometheus, Incident& incident) {
-  const auto states = prometheus.At(incident.reported, "max by (service, exported_service, scope) (ha_service_up)");
+  const auto states =
+      prometheus.At(incident.reported,
+                    absl::StrFormat("max by (service, exported_service, scope) (ha_service_up%s)", kUnlessFormerlyUp));
   if (!states.ok()) return states.status();
   const std::set<std::string> recovered = RecoveredServices(incident);
   incident.unknown_now.insert(incident.unwatched.begin(), incident.unwatched.end());

@@ -58,9 +58,12 @@ std::string SubjectOf(const Outage& outage) {
 }
 
 // A lower bound of zero without an upper bound says nothing.
+bool IsLossKnown(const Change& change) {
+  return change.lost && (change.lost->high_seconds || change.lost->low_seconds > 0);
+}
+
 std::string LossText(const Change& change) {
-  const Loss lost = change.lost.value_or(Loss());
-  return InWords(lost.high_seconds || lost.low_seconds > 0 ? lost : Loss());
+  return InWords(IsLossKnown(change) ? change.lost.value_or(Loss()) : Loss());
 }
 
 std::optional<double> DemotionSeconds(const Change& change) {
@@ -247,7 +250,8 @@ std::vector<std::string> UnknownFacts(const std::vector<Outage>& outages) {
                         (outages.size() > 1 ? UtcText(outage.start, " at %T") : ""));
     if (outage.was_down && !outage.ongoing && !outage.high_seconds)
       unknown.push_back("the upper bound of the downtime of " + outage.Name());
-    if (MayHaveLostWrites(outage) && !outage.change.lost) unknown.push_back("the data loss of " + outage.Name());
+    if (MayHaveLostWrites(outage) && !IsLossKnown(outage.change))
+      unknown.push_back("the data loss of " + outage.Name());
   }
   return unknown;
 }

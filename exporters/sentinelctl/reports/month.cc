@@ -9,6 +9,7 @@
 #include "absl/strings/str_format.h"
 
 #include "common/text/json_writer.h"
+#include "exporters/sentinelctl/environment.h"
 #include "exporters/sentinelctl/reports/checks.h"
 #include "exporters/sentinelctl/reports/incident.h"
 #include "exporters/sentinelctl/reports/month_sums.h"
@@ -240,16 +241,18 @@ absl::Status AddRepetitions(const Prometheus& prometheus, Month& month) {
   return absl::OkStatus();
 }
 
-absl::Status ReadDrillResult(const Prometheus& prometheus, double shown_at, DrillResult& drill) {
-  const auto figures = prometheus.At(
-      shown_at,
-      "{__name__=~\"backup_drill_(success|restore_seconds|lost_seconds)\",drill=" + JsonQuote(drill.name) + "}");
+// Reads the first samples from `shown_at` on, because an instant query could return a figure of the previous drill.
+absl::Status ReadDrillResult(const Prometheus& prometheus, const Labels& exporter, double shown_at,
+                             DrillResult& drill) {
+  const auto figures = prometheus.At(shown_at + 30, absl::StrFormat(R"({__name__=~"backup_drill_.+",drill=%s,%s}[31s])",
+                                                                    JsonQuote(drill.name), ExporterMatchers(exporter)));
   if (!figures.ok()) return figures.status();
   for (const Series& series : *figures) {
     const std::string metric = series.Label("__name__");
-    if (metric == "backup_drill_success") drill.success = series.last() == 1;
-    if (metric == "backup_drill_restore_seconds") drill.restore_seconds = series.last();
-    if (metric == "backup_drill_lost_seconds") drill.lost_seconds = series.last();
+    const double value = series.values.front().second;
+    if (metric == "backup_drill_success") drill.success = value == 1;
+    if (metric == "backup_drill_restore_seconds") drill.restore_seconds = value;
+    if (metric == "backup_drill_lost_seconds") drill.lost_seconds = value;
   }
   return absl::OkStatus();
 }
@@ -278,7 +281,7 @@ absl::Status AddDrills(const Prometheus& prometheus, Month& month) {
       const std::string name = LabelOf(labels, "drill");
       if (time < period.from || time > period.to || !known.insert({name, time}).second) continue;
       const absl::Status status =
-          ReadDrillResult(prometheus, shown_at, month.drills.emplace_back(DrillResult{name, time}));
+          ReadDrillResult(prometheus, labels, shown_at, month.drills.emplace_back(DrillResult{name, time}));
       if (!status.ok()) return status;
     }
   std::stable_sort(month.drills.begin(), month.drills.end(), [](auto& a, auto& b) { return a.time < b.time; });

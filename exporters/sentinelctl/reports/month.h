@@ -30,7 +30,7 @@ struct ServiceMonth {
 struct DrillResult {
   std::string name;
   double time = 0;
-  bool success = false;
+  std::optional<bool> success = {};
   std::optional<double> restore_seconds = {};
   std::optional<double> lost_seconds = {};
 };

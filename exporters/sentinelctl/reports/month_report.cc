@@ -160,6 +160,11 @@ void AddOutageTable(const Month& month, Document& document) {
   document.Table({"start (UTC)", "service", "duration", "change", "data loss", "cause"}, rows);
 }
 
+const char* ResultText(const DrillResult& drill, const char* if_unknown) {
+  if (!drill.success) return if_unknown;
+  return *drill.success ? "passed" : "failed";
+}
+
 void AddDrillTable(const Month& month, Document& document) {
   document.Heading(WithEnvironment("Drills and restores", month));
   if (month.drills.empty()) return document.Paragraph({"Prometheus has no record of one."});
@@ -167,7 +172,7 @@ void AddDrillTable(const Month& month, Document& document) {
   for (const DrillResult& drill : month.drills)
     rows.push_back({{UtcText(drill.time, "%-d %B %H:%M")},
                     {drill.name},
-                    {drill.success ? Span("passed") : Span("failed", "", true)},
+                    {Span(ResultText(drill, "unknown"), "", drill.success == false)},
                     {drill.restore_seconds ? InWords(*drill.restore_seconds) : "unknown"},
                     {drill.lost_seconds ? InWords(*drill.lost_seconds) : "unknown"}});
   document.Table({"time (UTC)", "drill", "result", "recovery time", "data loss"}, rows);
@@ -215,16 +220,18 @@ std::vector<CsvRow> CsvRows(const Month& month, double target) {
   for (const ServiceMonth& service : month.services) {
     const auto [unmonitored, budget, is_best_case, ratio] = AvailabilityOf(month, index, service, target);
     const std::string name = service.service + " " + service.scope;
+    const bool is_bound = is_best_case || !ratio;
     rows.push_back({.kind = "down",
                     .name = name,
                     .start = from,
                     .seconds = service.down_seconds,
-                    .result = is_best_case ? "at least" : ""});
+                    .result = is_bound ? "at least" : ""});
     rows.push_back({"planned", name, from, service.planned_seconds});
     if (const double seconds = SecondsLeftOut(month, index, service); seconds > 0)
       rows.push_back({"not_listed", name, from, seconds});
     rows.push_back({"not_watched", name, from, unmonitored});
-    rows.push_back({"budget_left", name, from, budget});
+    rows.push_back(
+        {.kind = "budget_left", .name = name, .start = from, .seconds = budget, .result = is_bound ? "at most" : ""});
     rows.push_back({.kind = "available",
                     .name = name,
                     .start = from,
@@ -239,7 +246,7 @@ std::vector<CsvRow> CsvRows(const Month& month, double target) {
                     .name = drill.name,
                     .start = drill.time,
                     .seconds = drill.restore_seconds,
-                    .result = drill.success ? "passed" : "failed",
+                    .result = ResultText(drill, "not known"),
                     .lost_seconds = drill.lost_seconds});
   return rows;
 }

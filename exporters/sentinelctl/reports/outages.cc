@@ -99,13 +99,17 @@ std::pair<std::string, std::string> ServiceAndScope(const Series& series) {
   return {series.Label("service"), series.Label("scope")};
 }
 
-// Turns `change` into an entry without downtime. Returns nothing if it was planned and lost no writes.
+bool HasProvenLoss(const Change& change) {
+  return change.lost && (change.lost->low_seconds > 0 || change.lost->low_bytes > 0);
+}
+
+bool IsOrdinaryIncident(const Change& change) {
+  return change.kind == "restart" || change.kind == "demotion" || change.kind == "in_place_recovery";
+}
+
+// Turns `change` into an entry without downtime. Returns nothing if there was no change.
 std::optional<Outage> WithoutDowntime(Outage outage, const Change& change) {
-  const Loss lost = change.lost.value_or(Loss());
-  const bool lost_writes = lost.low_seconds > 0 || lost.low_bytes > 0;
-  const bool planned = change.kind == "switchover" || change.kind == "restart" || change.kind == "demotion" ||
-                       change.kind == "in_place_recovery";
-  if (change.time == 0 || change.kind.empty() || (planned && !lost_writes)) return std::nullopt;
+  if (change.time == 0 || change.kind.empty()) return std::nullopt;
   outage.change = change;
   outage.was_down = false;
   outage.causes.clear();
@@ -150,7 +154,8 @@ std::vector<Outage> PastEventsOf(const ServiceView& view) {
     if (auto event = WithoutDowntime(last, change)) events.push_back(*std::move(event));
   };
   if (!changed_then && !view.changed_in_outage && !view.open_seconds && !view.open_start) add(last.change);
-  for (auto& [kind, incident] : view.incidents) add(incident);
+  for (auto& [kind, incident] : view.incidents)
+    if (!IsOrdinaryIncident(incident) || HasProvenLoss(incident)) add(incident);
   return events;
 }
 
@@ -239,6 +244,12 @@ bool MayHaveLostWrites(const Outage& outage) {
   return !outage.change.kind.empty() && (outage.service == "postgres" || outage.service == "redis");
 }
 
+bool IsRoutine(const Outage& outage) {
+  const Change& change = outage.change;
+  if (outage.was_down || change.kind != "switchover" || HasProvenLoss(change)) return false;
+  return !MayHaveLostWrites(outage) || (change.lost && change.lost->high_seconds);
+}
+
 double Outage::High() const { return high_seconds.value_or(std::numeric_limits<double>::infinity()); }
 
 std::string Outage::DurationText() const {
@@ -280,7 +291,7 @@ std::vector<Outage> OutagesIn(const std::vector<Series>& all) {
   std::map<std::pair<std::string, std::string>, Outage> ongoing;  // The shortest report for each service.
   for (const Outage& outage : OutagesByExporter(all)) {
     if (!outage.ongoing) {
-      finished.push_back(outage);
+      if (!IsRoutine(outage)) finished.push_back(outage);
       continue;
     }
     Outage& shortest = ongoing.try_emplace({outage.service, outage.scope}, outage).first->second;
@@ -369,7 +380,7 @@ absl::Status DropContradicted(const Prometheus& prometheus, std::vector<Outage>&
     if (!counted.ok()) return counted.status();
     if (counted->empty() || counted->front().last() > 0)
       kept.push_back(outage);
-    else if (auto change = WithoutDowntime(outage, outage.change))
+    else if (auto change = WithoutDowntime(outage, outage.change); change && !IsRoutine(*change))
       kept.push_back(*std::move(change));
   }
   outages = std::move(kept);

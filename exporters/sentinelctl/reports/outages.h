@@ -57,6 +57,9 @@ struct Outage {
 // Whether the active server of a database changed, or its data went back.
 bool MayHaveLostWrites(const Outage& outage);
 
+// Whether it is a switchover without an outage, whose loss of writes is bounded and may be 0.
+bool IsRoutine(const Outage& outage);
+
 // The label `service` of site-probe's checks. Their scope is "SITE/CHECK".
 inline constexpr char kServiceOfChecks[] = "site_check";
 inline bool IsOfCheck(const Outage& outage) { return outage.service == kServiceOfChecks; }
@@ -76,12 +79,17 @@ inline std::string OutageSeries(const std::string& more) {
          "postgres_ha_last_incident_.+|ha_open_outage_.+|ha_change_.+|ha_service_up|redis_sentinel_has_rto" +
          more + "\"," + kWithoutChecks + "}";
 }
-inline const std::string kOutageQuery = OutageSeries("") + " or " + kClockOffsetQuery;
+// Follows a query, and leaves out an old sample of a service that was up. After federation, those of a lost site remain
+// for five minutes. As in the rules, a sample counts for 90 s.
+inline constexpr char kUnlessFormerlyUp[] =
+    " unless on (__name__, job, instance, service, exported_service, scope)"
+    " (ha_service_up == 1 unless timestamp(ha_service_up) > scalar(max(timestamp(ha_service_up))) - 90)";
+inline const std::string kOutageQuery = OutageSeries("") + kUnlessFormerlyUp + " or " + kClockOffsetQuery;
 
-// Returns what each exporter reports of each service: its last outage, an ongoing one, and changes without an outage
-// that lost writes or were not planned.
+// Returns what each exporter reports of each service: its last outage, an ongoing one, and changes without an outage.
 std::vector<Outage> OutagesByExporter(const std::vector<Series>& all);
-// The same, merged across exporters. An outage is ongoing only if no exporter sees the service up.
+// The same, merged across exporters, and without routine changes. An outage is ongoing only if no exporter sees the
+// service up.
 std::vector<Outage> OutagesIn(const std::vector<Series>& all);
 // Runs such a query. An ongoing outage has the earliest reported start since which no exporter saw the service up.
 absl::StatusOr<std::vector<Outage>> OutagesAt(const Prometheus& prometheus, double time, const std::string& query);

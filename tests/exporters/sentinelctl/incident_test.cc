@@ -154,12 +154,16 @@ TEST(Incident, IncludesDataLossWithoutAnOutage) {
   EXPECT_EQ(one[0].change.to, "pg2");
 }
 
-TEST(Incident, ExcludesASwitchoverWithoutDataLoss) {
+TEST(Incident, ExcludesASwitchoverOnlyIfItsLossIsKnown) {
   auto all = Failover("a:1", 27.4);
   std::erase_if(all, [](auto& series) { return series.Label("__name__").starts_with("ha_last_outage_"); });
   for (auto& series : all)
     if (series.labels.count("kind")) series.labels["kind"] = "switchover";
   EXPECT_TRUE(OutagesIn(all).empty());
+  std::erase_if(all, [](auto& series) { return series.Label("__name__") == "ha_last_failover_lost_high_seconds"; });
+  const auto outages = OutagesIn(all);
+  ASSERT_EQ(outages.size(), 1u);
+  EXPECT_THAT(MarkdownOf({outages}), HasSubstr("Unknown: the data loss of PostgreSQL orders."));
 }
 
 TEST(Incident, IncludesATimelineRegression) {

@@ -130,6 +130,14 @@ TEST(Month, ClaimsNothingForAnApplicationThatIsNotChecked) {
 TEST(Month, ServiceThatWasNeverWatchedHasNoFigures) {
   EXPECT_THAT(ReportOf({December({}, 0)}, 0.999).markdown(),
               HasSubstr("| PostgreSQL orders | unknown | unknown | unknown | unknown | 31 d |"));
+  EXPECT_THAT(ToCsv({December({}, 0)}, 0.999), testing::ContainsRegex(",0.000,,,,at least,.*,2678.400,,,,at most,"));
+}
+
+TEST(Month, DrillWithoutAResultHasNeitherPassedNorFailed) {
+  Month month = December({});
+  month.drills = {{"restore", kFirst}};
+  EXPECT_THAT(ReportOf({month}, 0.999).markdown(), HasSubstr("| restore | unknown |"));
+  EXPECT_THAT(ToCsv({month}, 0.999), testing::EndsWith(",not known,,\n"));
 }
 
 TEST(Month, DowntimeIsNeverRoundedToAHundredPercent) {
