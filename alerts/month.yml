@@ -357,10 +357,33 @@ groups:
 
       # All downtime since these rules were loaded. The lowest count applies. If every exporter missed a part of an outage,
       # the highest count applies. A service that is no longer exported remains until the end of the month. An unsettled
-      # count from before a restart of Prometheus is ignored, because the settled sum may include it by now.
+      # count from before a restart of Prometheus is ignored, because the settled sum may include it by now. If exporters
+      # watch different Pi-holes, the lowest count for each set applies, and the worst set.
       - record: month:down_seconds
         expr: >-
           (
+            max by (namespace, env, environment, team, service, scope) (
+              min by (namespace, env, environment, team, service, scope, fingerprint) (
+                (month:candidate_seconds and month:unsettled_seconds)
+                * on (namespace, env, environment, team, job, instance, scope) group_left (fingerprint)
+                  topk by (namespace, env, environment, team, job, instance, scope) (1, pihole_target_info)
+              )
+              or max by (namespace, env, environment, team, service, scope, fingerprint) (
+                month:candidate_seconds
+                * on (namespace, env, environment, team, job, instance, scope) group_left (fingerprint)
+                  topk by (namespace, env, environment, team, job, instance, scope) (1, pihole_target_info)
+              )
+              or last_over_time(month:down_seconds{service="dns"}[1d] offset 1s)
+            )
+            and on (namespace, env, environment, team) (
+              count by (namespace, env, environment, team) (
+                group by (namespace, env, environment, team, fingerprint) (
+                  last_over_time(pihole_target_info{scope="all"}[10m])
+                )
+              ) > 1
+            )
+          )
+          or (
             month:settled_seconds
             + min by (namespace, env, environment, team, service, scope) (
               month:unsettled_seconds

@@ -38,8 +38,8 @@ struct QueryResult {
 // record corrected copies. This function restores the label and drops the copies.
 absl::StatusOr<QueryResult> ParseQueryResult(std::string_view json);
 
-// Returns the labels that Prometheus attached to an ha_* or failover series. They identify one exporter as seen by one
-// Prometheus. `instance` alone does not: replicas repeat it, and so can two sites.
+// Returns the labels that Prometheus attached to an ha_*, failover or *_target_info series. They identify one exporter
+// as seen by one Prometheus. `instance` alone does not: replicas repeat it, and so can two sites.
 Labels TargetLabels(const Series& series);
 
 }  // namespace sentinelctl

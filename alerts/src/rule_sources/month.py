@@ -57,6 +57,10 @@ def burnt(window: str, seconds: int) -> str:
     return f"(\n  sum {BY} (\n    {down}\n    - {then} > 0\n  ) / {seconds} * scalar(month:rest_seconds)\n)"
 
 
+def of_piholes(series: str) -> str:
+    return f"({series}) * on (job, instance, scope) group_left (fingerprint) pihole_target_info"
+
+
 RULES: list[Rule] = [
     freshness("month", recorded=True),
     threshold("month:step_seconds", 60, "How often month.yml is evaluated. Change it only with that interval.", recorded=True),
@@ -178,9 +182,15 @@ RULES: list[Rule] = [
         why="""
             All downtime since these rules were loaded. The lowest count applies. If every exporter missed a part of an
             outage, the highest count applies. A service that is no longer exported remains until the end of the month.
-            An unsettled count from before a restart of Prometheus is ignored, because the settled sum may include it by now.""",
+            An unsettled count from before a restart of Prometheus is ignored, because the settled sum may include it by now.
+            If exporters watch different Pi-holes, the lowest count for each set applies, and the worst set.""",
         expr=f"""
-            (month:settled_seconds + min {BY} (
+            max {BY} (
+              min by (service, scope, fingerprint) ({of_piholes("month:candidate_seconds and month:unsettled_seconds")})
+              or max by (service, scope, fingerprint) ({of_piholes("month:candidate_seconds")})
+              or {before('month:down_seconds{service="dns"}')}
+            ) and on () count(group by (fingerprint) (last_over_time(pihole_target_info{{scope="all"}}[10m]))) > 1
+            or (month:settled_seconds + min {BY} (
               month:unsettled_seconds
               and timestamp(month:unsettled_seconds) >= {SAME} group_left () timestamp(month:settled_seconds)))
             or max {BY} (month:candidate_seconds or {before("month:down_seconds")} and {SAME} month:candidate_seconds)

@@ -7,6 +7,8 @@
 
 #include "absl/strings/str_format.h"
 
+#include "exporters/sentinelctl/reports/namesakes.h"
+
 namespace sentinelctl {
 namespace {
 
@@ -17,6 +19,15 @@ constexpr std::size_t kMaxCheckOutages = 100'000;
 // Gives the series of a check the label by which those on its outages name it.
 std::string WithScope(const std::string& series) {
   return "label_join(" + series + R"(, "scope", "/", "target_site", "check"))";
+}
+
+// Returns what DropOverruled() needs for the checks that `failing` names: the fingerprints, also of a check that has
+// just been removed, and `passing` in the form of ha_service_up.
+std::string Observers(const std::string& failing, const std::string& passing) {
+  return absl::StrFormat(
+      R"(last_over_time(site_target_info[7m]) and on (scope) (%1$s) or label_replace(label_replace((%2$s) and on (scope) (%1$s),)"
+      R"( "service", "%3$s", "", ""), "__name__", "ha_service_up", "", ""))",
+      failing, passing, kServiceOfChecks);
 }
 
 // Has a result if an exporter shows an outage that it did not show so long ago.
@@ -47,17 +58,18 @@ absl::StatusOr<std::string> LostOutageQuery(const Prometheus& prometheus, double
 absl::Status ReadCheckOutages(const Prometheus& prometheus, double from, double to, double step,
                               const std::string& lost, std::vector<Outage>& outages) {
   // A short outage may lie between two scrapes, so an exporter that has had one itself contradicts nothing.
-  const std::string contradicted =
+  const std::string passing =
       WithScope(
           "min_over_time(site_check_up[3m]) == 1 and last_over_time(site_check_up[90s]) and site_check_up offset 2m"
           " and site_check_up offset 3m") +
       " unless on (job, instance, scope) " + NewOutage(300);
-  const auto all = prometheus.Between(
-      from, to, step,
-      absl::StrFormat(R"(({__name__=~"ha_last_outage_.+"} and on (job, instance, scope) %1$s)"
-                      R"( or {__name__=~"ha_open_outage_.+"} offset 1m and on (job, instance, scope) %2$s))"
-                      " unless on (scope) (%3$s) or %4$s and on (job, instance) %1$s",
-                      NewOutage(step), lost, contradicted, kClockOffsetQuery));
+  const std::string reports =
+      absl::StrFormat(R"({__name__=~"ha_last_outage_.+"} and on (job, instance, scope) %s)"
+                      R"( or {__name__=~"ha_open_outage_.+"} offset 1m and on (job, instance, scope) %s)"
+                      " or %s and on (job, instance) %s",
+                      NewOutage(step), lost, kClockOffsetQuery, NewOutage(step));
+  const auto all =
+      prometheus.Between(from, to, step, reports + " or " + Observers(NewOutage(step) + " or " + lost, passing));
   if (!all.ok()) return all.status();
   std::map<double, std::vector<std::pair<const Labels*, double>>> steps;
   for (const Series& series : *all)
@@ -65,7 +77,9 @@ absl::Status ReadCheckOutages(const Prometheus& prometheus, double from, double 
   for (auto& [time, samples] : steps) {
     std::vector<Series> shown;
     for (auto& [labels, value] : samples) shown.push_back({*labels, {{time, value}}});
-    std::ranges::copy_if(OutagesByExporter(shown), std::back_inserter(outages), IsOfCheck);
+    std::vector<Outage> of_step = OutagesByExporter(shown);
+    DropOverruled(shown, of_step);
+    std::ranges::copy_if(of_step, std::back_inserter(outages), IsOfCheck);
     if (outages.size() > kMaxCheckOutages)
       return absl::ResourceExhaustedError(
           absl::StrFormat("more than %d outages of checks; choose a shorter period", kMaxCheckOutages));
@@ -107,17 +121,17 @@ absl::StatusOr<std::vector<Outage>> CheckOutagesBetween(const Prometheus& promet
 }
 
 absl::StatusOr<std::vector<Outage>> OngoingCheckOutages(const Prometheus& prometheus, double time) {
-  const std::string up = WithScope("site_check_up");
   // After federation, the series of an outage that has ended remain for minutes.
   constexpr char kOpen[] =
       "(ha_open_outage_start_timestamp_seconds unless "
       "ha_last_outage_end_timestamp_seconds > ha_open_outage_start_timestamp_seconds)";
-  const auto open = OutagesAt(
-      prometheus, time,
-      absl::StrFormat(R"({__name__=~"ha_open_outage_.+"} and on (job, instance, scope) (%s and on (job, )"
-                      "instance, scope) %s) unless on (scope) (%s == 1 unless on (job, instance, scope) %s) or %s",
-                      kOpen, up, WithScope("site_check_up and last_over_time(site_check_up[90s])"), kOpen,
-                      kClockOffsetQuery));
+  const std::string passing = WithScope("site_check_up == 1 and last_over_time(site_check_up[90s])") +
+                              " unless on (job, instance, scope) " + kOpen;
+  const auto open =
+      OutagesAt(prometheus, time,
+                absl::StrFormat(R"({__name__=~"ha_open_outage_.+"} and on (job, instance, scope) (%s and on (job, )"
+                                "instance, scope) %s) or %s or %s",
+                                kOpen, WithScope("site_check_up"), kClockOffsetQuery, Observers(kOpen, passing)));
   if (!open.ok()) return open.status();
   std::vector<Outage> outages;
   std::ranges::copy_if(*open, std::back_inserter(outages), IsOfCheck);

@@ -11,11 +11,11 @@
 
 namespace sentinelctl {
 
-// Returns the outages of the period, in order, unless another exporter saw the check pass meanwhile. It includes the
-// ongoing ones among `current`.
+// Returns the outages of the period, in order, unless another exporter saw the same target pass meanwhile. It includes
+// the ongoing ones among `current`.
 absl::StatusOr<std::vector<Outage>> CheckOutagesBetween(const Prometheus& prometheus, double from, double to,
                                                         const std::vector<Outage>& current);
-// Returns the outages that last at `time` for every exporter that can judge the check.
+// Returns the outages that last at `time` for every exporter that can judge their target.
 absl::StatusOr<std::vector<Outage>> OngoingCheckOutages(const Prometheus& prometheus, double time);
 // The period must be a number of whole days.
 absl::StatusOr<std::optional<double>> EndOfLastCheckOutage(const Prometheus& prometheus, double from, double to);

@@ -7,6 +7,7 @@
 #include "absl/strings/str_replace.h"
 
 #include "exporters/sentinelctl/reports/incident.h"
+#include "exporters/sentinelctl/reports/namesakes.h"
 #include "exporters/sentinelctl/reports/outage_index.h"
 #include "exporters/sentinelctl/reports/watched.h"
 
@@ -283,19 +284,27 @@ std::set<std::string> RecoveredServices(const Incident& incident) {
 
 absl::Status AddStateNow(const Prometheus& prometheus, Incident& incident) {
   const auto states =
-      prometheus.At(incident.reported,
-                    absl::StrFormat("max by (service, exported_service, scope) (ha_service_up%s)", kUnlessFormerlyUp));
+      prometheus.At(incident.reported, absl::StrFormat(R"({__name__=~"ha_service_up|(site|pihole)_target_info",%s}%s)",
+                                                       kWithoutChecks, kUnlessFormerlyUp));
   if (!states.ok()) return states.status();
   const std::set<std::string> recovered = RecoveredServices(incident);
   incident.unknown_now.insert(incident.unwatched.begin(), incident.unwatched.end());
   incident.unknown_now.insert(incident.also_down.begin(), incident.also_down.end());
   for (const Outage& outage : incident.outages)
     if (!IsOfCheck(outage)) incident.unknown_now.insert(outage.Name());  // A check has no ha_service_up.
+  const Fingerprints fingerprints(*states);
+  std::vector<Outage> down;
   for (const Series& series : *states) {
-    const std::string name = ServiceNameOf(series);
-    incident.unknown_now.erase(name);
-    if (series.last() == 0) incident.down_now.insert(name);
-    if (series.last() == 0 && recovered.contains(name)) incident.down_again.insert(name);
+    if (IsTargetInfo(series)) continue;
+    incident.unknown_now.erase(ServiceNameOf(series));
+    if (series.last() == 0)
+      down.push_back(
+          {.service = series.Label("service"), .scope = series.Label("scope"), .fingerprint = fingerprints.Of(series)});
+  }
+  DropOverruled(*states, down);
+  for (const Outage& outage : down) {
+    incident.down_now.insert(outage.Name());
+    if (recovered.contains(outage.Name())) incident.down_again.insert(outage.Name());
   }
   const auto scraped = prometheus.At(incident.reported, kAnyExporterQuery);
   if (scraped.ok()) incident.monitored_now = !scraped->empty();

@@ -308,6 +308,7 @@ double SecondsOf(const std::vector<Outage>& outages, const ServiceMonth& service
     const bool is_within = outage.start >= from && outage.end <= to;
     const double overlap = std::min(outage.end, to) - std::max(outage.start, from);
     sum += is_within ? outage.Seconds() : std::max(0.0, overlap);
+    if (!outage.fingerprint.empty()) from = std::max(from, outage.end);
   }
   return sum;
 }

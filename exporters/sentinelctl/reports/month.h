@@ -51,7 +51,8 @@ struct Month {
 // The result has no services if Prometheus has no data for the period.
 absl::StatusOr<Month> ReadMonth(const Prometheus& prometheus, const Period& period);
 
-// Returns how long the outages of a service lasted between two times.
+// Returns how long the outages of a service lasted between two times. They must be in order. Time in which several
+// targets of its name were down counts once.
 double SecondsOf(const std::vector<Outage>& outages, const ServiceMonth& service, double from, double to);
 
 // `months` has one entry for each environment, and at least one. `target` is an availability such as 0.999.

@@ -5,6 +5,7 @@
 #include <iterator>
 #include <limits>
 #include <map>
+#include <set>
 #include <tuple>
 #include <utility>
 
@@ -12,6 +13,7 @@
 
 #include "common/verdict/words.h"
 #include "exporters/sentinelctl/environment.h"
+#include "exporters/sentinelctl/reports/namesakes.h"
 #include "exporters/sentinelctl/reports/outage_index.h"
 
 namespace sentinelctl {
@@ -171,6 +173,7 @@ std::optional<Outage> OngoingOutageOf(const ServiceView& view, double clock_offs
   open.rto_seconds = view.last.rto_seconds;
   open.rpo_seconds = view.last.rpo_seconds;
   open.ongoing = true;
+  open.fingerprint = view.last.fingerprint;
   return open;
 }
 
@@ -180,10 +183,15 @@ bool IsSameEvent(const Outage& outage, const Outage& known) {
     margin = known.target == outage.target ? 0 : std::min(margin, outage.High() - outage.low_seconds);
   const bool overlaps = outage.start - margin <= known.end && known.start <= outage.end + margin;
   if (known.service != outage.service || known.scope != outage.scope || !overlaps) return false;
+  if (!IsSameTarget(outage, known)) return false;
   if (outage.was_down) return true;
   const Change& change = outage.change;
   if (change.to.empty() && known.change.kind != change.kind) return false;
   return known.was_down || change.kind == "unseen" || known.change.to == change.to;
+}
+
+std::pair<std::string, std::string> NameAndFingerprint(const Outage& outage) {
+  return {outage.Name(), outage.fingerprint};
 }
 
 void SortByStart(std::vector<Outage>& outages) { std::ranges::stable_sort(outages, {}, &Outage::start); }
@@ -194,7 +202,8 @@ absl::StatusOr<std::vector<Series>> LeastCountedDowntime(const Prometheus& prome
   const std::string match = "{" + Matchers({{service_label, outage.service}, {"scope", outage.scope}}) + "}";
   const int seconds = static_cast<int>(outage.end - outage.start) + 240;  // Two scrapes a minute apart on each side.
   const std::string counter = "ha_unavailable_seconds_total" + match;
-  const std::string scrapes = absl::StrFormat("count_over_time(ha_service_up%s[%ds])", match, seconds);
+  const std::string scrapes =
+      OfSameTarget(absl::StrFormat("count_over_time(ha_service_up%s[%ds])", match, seconds), outage, seconds);
   return prometheus.At(
       outage.end + 120,
       absl::StrFormat(
@@ -207,7 +216,8 @@ absl::StatusOr<std::vector<Series>> LeastCountedDowntime(const Prometheus& prome
 std::string SeenUpQuery(const Outage& outage) {
   const double seconds = outage.end - outage.start - kNoticedSeconds;
   const auto seen_up = [&](const char* metric, const Labels& labels) {
-    return absl::StrFormat("max_over_time(%s{%s}[%.0fs]) == 1", metric, Matchers(labels), seconds);
+    return OfSameTarget(absl::StrFormat("max_over_time(%s{%s}[%.0fs]) == 1", metric, Matchers(labels), seconds), outage,
+                        seconds);
   };
   const std::size_t slash = outage.scope.find('/');
   if (IsOfCheck(outage))
@@ -260,15 +270,19 @@ std::string Outage::DurationText() const {
 std::vector<Outage> OutagesByExporter(const std::vector<Series>& all) {
   std::map<std::tuple<Labels, std::string, std::string>, ServiceView> views;
   std::map<Labels, double> clock_offsets;
+  const Fingerprints fingerprints(all);
   for (const Series& series : all) {
+    if (IsTargetInfo(series)) continue;
     const Labels target = TargetLabels(series);
     if (series.Label("__name__") == "ahead_seconds") {
       if (std::abs(series.last()) > kClockToleranceSeconds) clock_offsets[target] = series.last();
       continue;
     }
     const auto [service, scope] = ServiceAndScope(series);
-    ReadIntoView(series,
-                 views.try_emplace({target, service, scope}, ServiceView{{service, scope, target}}).first->second);
+    ServiceView& view =
+        views.try_emplace({target, service, scope}, ServiceView{{service, scope, target}}).first->second;
+    view.last.fingerprint = fingerprints.Of(series);
+    ReadIntoView(series, view);
   }
   std::vector<Outage> outages;
   for (auto& [key, view] : views) {
@@ -288,19 +302,15 @@ std::vector<Outage> OutagesByExporter(const std::vector<Series>& all) {
 
 std::vector<Outage> OutagesIn(const std::vector<Series>& all) {
   std::vector<Outage> finished;
-  std::map<std::pair<std::string, std::string>, Outage> ongoing;  // The shortest report for each service.
-  for (const Outage& outage : OutagesByExporter(all)) {
-    if (!outage.ongoing) {
-      if (!IsRoutine(outage)) finished.push_back(outage);
-      continue;
-    }
-    Outage& shortest = ongoing.try_emplace({outage.service, outage.scope}, outage).first->second;
-    if (outage.low_seconds < shortest.low_seconds) shortest = outage;
-  }
-  for (const Series& series : all)
-    if (series.Label("__name__") == "ha_service_up" && series.last() == 1) ongoing.erase(ServiceAndScope(series));
+  std::vector<Outage> ongoing;
+  for (const Outage& outage : OutagesByExporter(all))
+    if (!IsRoutine(outage)) (outage.ongoing ? ongoing : finished).push_back(outage);
+  DropOverruled(all, ongoing);
+  std::ranges::stable_sort(ongoing, {}, &Outage::low_seconds);
   std::vector<Outage> outages = MergeOutages(std::move(finished));
-  for (auto& [service, outage] : ongoing) outages.push_back(outage);
+  std::set<std::pair<std::string, std::string>> listed;  // The shortest report on each target counts.
+  for (const Outage& outage : ongoing)
+    if (listed.insert(NameAndFingerprint(outage)).second) outages.push_back(outage);
   SortByStart(outages);
   return outages;
 }
@@ -309,12 +319,12 @@ absl::StatusOr<std::vector<Outage>> OutagesAt(const Prometheus& prometheus, doub
   const auto series = prometheus.At(time, query);
   if (!series.ok()) return series.status();
   std::vector<Outage> outages = OutagesIn(*series);
-  std::map<std::string, Outage*> ongoing;
+  std::map<std::pair<std::string, std::string>, Outage*> ongoing;
   for (Outage& outage : outages)
-    if (outage.ongoing) ongoing[outage.Name()] = &outage;
+    if (outage.ongoing) ongoing[NameAndFingerprint(outage)] = &outage;
   for (const Outage& report : OutagesByExporter(*series)) {
-    if (!report.ongoing || !ongoing.contains(report.Name())) continue;
-    Outage& outage = *ongoing.at(report.Name());
+    if (!report.ongoing || !ongoing.contains(NameAndFingerprint(report))) continue;
+    Outage& outage = *ongoing.at(NameAndFingerprint(report));
     if (report.start >= outage.start - kNoticedSeconds) continue;
     const auto seen_up = prometheus.At(time, SeenUpQuery(report));
     if (!seen_up.ok()) return seen_up.status();
@@ -354,7 +364,7 @@ std::vector<Outage> MergeWithOngoing(std::vector<Outage> reports, const std::vec
   std::ranges::copy_if(current, std::back_inserter(ongoing), &Outage::ongoing);
   const OutageIndex index(ongoing);
   std::erase_if(reports, [&](const Outage& report) {
-    const auto contains = [&](const Outage& open) { return open.start <= report.end; };
+    const auto contains = [&](const Outage& open) { return IsSameTarget(open, report) && open.start <= report.end; };
     return report.was_down && !report.high_seconds &&
            std::ranges::any_of(index.Of(report.service, report.scope), contains);
   });

@@ -47,6 +47,7 @@ struct Outage {
   double reported = 0;                     // A time at which Prometheus had this report.
   double stated_start = 0;                 // By the exporter's clock. It identifies the event in later scrapes.
   bool is_end_unknown = false;             // No scrape showed its end. `end` is the last time that one showed it.
+  std::string fingerprint = {};            // See namesakes.h.
 
   std::string Name() const { return ServiceName(service, scope); }
   double Seconds() const { return mid_seconds.value_or(low_seconds); }  // The best estimate.
@@ -76,7 +77,8 @@ inline std::string ChangesOf(const std::string& series) {
 // Selects the series that the functions below read, and those of `more`, such as "|up".
 inline std::string OutageSeries(const std::string& more) {
   return R"({__name__=~"ha_last_outage_.*|ha_last_failover_.*|ha_r[tp]o_objective_seconds|.+_last_failover_phase_seconds|)"
-         "postgres_ha_last_incident_.+|ha_open_outage_.+|ha_change_.+|ha_service_up|redis_sentinel_has_rto" +
+         "postgres_ha_last_incident_.+|ha_open_outage_.+|ha_change_.+|ha_service_up|redis_sentinel_has_rto|"
+         "(site|pihole)_target_info" +
          more + "\"," + kWithoutChecks + "}";
 }
 // Follows a query, and leaves out an old sample of a service that was up. After federation, those of a lost site remain
@@ -88,8 +90,8 @@ inline const std::string kOutageQuery = OutageSeries("") + kUnlessFormerlyUp + "
 
 // Returns what each exporter reports of each service: its last outage, an ongoing one, and changes without an outage.
 std::vector<Outage> OutagesByExporter(const std::vector<Series>& all);
-// The same, merged across exporters, and without routine changes. An outage is ongoing only if no exporter sees the
-// service up.
+// The same, merged across exporters, and without routine changes. An outage is ongoing only if no exporter of its
+// target sees the service up.
 std::vector<Outage> OutagesIn(const std::vector<Series>& all);
 // Runs such a query. An ongoing outage has the earliest reported start since which no exporter saw the service up.
 absl::StatusOr<std::vector<Outage>> OutagesAt(const Prometheus& prometheus, double time, const std::string& query);
@@ -99,8 +101,8 @@ std::vector<Outage> MergeOutages(std::vector<Outage> outages);
 // showed, as when its check was removed: it ends with its last scrape.
 std::vector<Outage> MergeWithOngoing(std::vector<Outage> reports, const std::vector<Outage>& current);
 
-// Drops the outages that only an exporter with a broken network path saw: another one watched throughout and counted no
-// downtime.
+// Drops the outages that only an exporter with a broken network path saw: another one watched the target throughout and
+// counted no downtime.
 absl::Status DropContradicted(const Prometheus& prometheus, std::vector<Outage>& outages);
 
 // The error message for a period without any of the suite's series.
