@@ -4,8 +4,8 @@ from collections.abc import Callable
 from grafana import (BROKEN, CALM, DURATION, EVENT, GRAPH_STEPS, LEADS, ORANGE, RED, TINY, UNKNOWN, WORKS, YELLOW, Column, Json, Query,
                      dashboard, days, duration, graph, limits, row, table, timeline, with_steps, words)
 from layout import BACKUP_STATUS, OF_DATABASES, PIHOLE_EXPORTER, POSTGRES_HA, REDIS_SENTINEL, SITE_PROBE, Exporters, needing
-from queries import (CLUSTER, MASTER, SCOPE, ago, firing, fresh, last_backup_run, last_seen, now_or_unknown, once, pace,
-                     pihole_states, rate_in_graph, watched, what)
+from queries import (CLUSTER, MASTER, SCOPE, ago, firing, fresh, last_backup_run, last_seen, least, now_or_unknown,
+                     of_worst_namesake, once, pace, pihole_states, rate_in_graph, watched, what)
 from rule_compiler.rule import with_own
 from server_load import by_redis_node, dns_load, redis_load, sessions, usual_series
 from shared import ANNOTATIONS, LINKS, PIHOLE, STATE, VARIABLES, WIDE_SERVICE
@@ -193,7 +193,7 @@ def dns() -> list[Json]:
     fewest = "15 / ($__interval_ms / 1000 + 45)"
     latency = " or ".join(fresh(f'pihole_probe_duration_seconds{{{label}="resolve", transport="udp"}}')
                           for label in ("probe", "exported_probe"))
-    age = f"(time() - max by (pihole) ({fresh('pihole_gravity_last_update_timestamp_seconds')}))"
+    age = f"(time() - {of_worst_namesake('pihole_gravity_last_update_timestamp_seconds', 'pihole', 'pihole')})"
     return [
         row("DNS"),
         table("Pi-holes", """The state of each Pi-hole, determined primarily by DNS queries. Red: see the runbook under
@@ -248,7 +248,8 @@ def certificates() -> list[Json]:
 
 def backups() -> list[Json]:
     def point(source: str) -> str:
-        return once(f'backup_recovery_point_timestamp_seconds{{from="{source}"}}', "backup")
+        oldest = least(f'backup_recovery_point_timestamp_seconds{{from="{source}"}}', "backup")
+        return f"({oldest} unless on (backup) backup_restorable == 0)"
 
     # If the WAL archive is older than the backup, the backup's recovery point still applies.
     with_wal = f"{point('wal')} > {point('backup')} or {point('backup')} and {point('wal')}"
@@ -259,7 +260,7 @@ def backups() -> list[Json]:
               [Query("max by (backup) (backup_runs_expected)"), Query("max by (backup) (backup_runs_missed)"),
                Query("max by (backup) (backup_runs_late)"), Query("max by (backup) (backup_newest_file_bytes)"),
                Query("max by (backup) (backup_last_run_duration_seconds)"),
-               Query("1 - max by (backup) (backup_runs_missed) / (max by (backup) (backup_runs_expected) > 0)")],
+               Query("1 - max by (backup) (backup_runs_missed / (backup_runs_expected > 0))")],
               [Column("backup", "Backup"), Column("Value #F", "Success", 80, unit="percentunit", decimals=0),
                Column("Value #A", "Runs", 60, decimals=0),
                Column("Value #B", "Missed", 70, decimals=0, thresholds=limits("text", (1, BROKEN)), solid=False),

@@ -5,8 +5,8 @@ from budget import this_month
 from layout import BACKUP_STATUS, OF_DATABASES, OF_SERVICES, POSTGRES_HA, REDIS_SENTINEL, SITE_PROBE, Exporters, is_small, needing
 from past import (changes, counted_despite_broken_link, downtime, elapsed, highest, just_ended, lost_in_failovers, monitored,
                   of_changes, open_before_future)
-from queries import (DATABASES, DNS_ROUTES, PUBLIC, SCOPE, active, down_for, fresh, history, notable, once, rules_run, up, watched,
-                     what)
+from queries import (DATABASES, DNS_ROUTES, PUBLIC, SCOPE, active, down_for, fresh, history, least, notable, of_worst_namesake, once,
+                     rules_run, up, watched, what)
 from rule_compiler.rule import with_own
 from shared import ANNOTATIONS, HISTORY, LINKS, NOT_DOWN, SERVICE_NAMES, STATE, TO_COMPONENTS, UP_DOWN, VARIABLES
 
@@ -159,7 +159,7 @@ def availability_history(exporters: Exporters) -> list[Json]:
 
 
 def details() -> list[Json]:
-    drill = once(fresh("backup_drill_success"), "drill")
+    drill = least(fresh("backup_drill_success"), "drill")
     configured = once(fresh("backup_drill_age_objective_seconds"), "drill")
     # A resolver that has not followed the last change must not keep its delay from an earlier one.
     delay = "site_failover_propagation_seconds"
@@ -168,7 +168,7 @@ def details() -> list[Json]:
         with_steps(540, timeline(
                  "Health check history", """Each check of each site. If only one check of a site fails, the server responds
                  and something behind it is down. See that check on the status page of site-probe.""", (24, 6),
-                 [Query(once(fresh("site_check_up"), "target_site, check"), "{{target_site}} {{check}}")],
+                 [Query(of_worst_namesake("site_check_up", "target_site, check", "site"), "{{target_site}} {{check}}")],
                  UP_DOWN, NOT_MONITORED, legend=False)),
         table("DNS propagation", """How long each resolver took to follow the last change of the record. A late resolver
               caches for longer than the TTL allows. Ask its operator, or lower the TTL.""", (6, 6),
@@ -180,7 +180,7 @@ def details() -> list[Json]:
         table("Drills", """Tests of failover and restore. FAILED: fix the cause, then run the drill again. Overdue: run it
               this week.""", (10, 6),
               [Query(f"{drill} or {configured} * 0 - 1 or {watched('backup_drill_age_objective_seconds', 'drill', -2)}"),
-               Query(f"(time() - {once('backup_drill_last_success_timestamp_seconds', 'drill')}) / 86400"),
+               Query(f"(time() - {least('backup_drill_last_success_timestamp_seconds', 'drill')}) / 86400"),
                Query(f"({overdue()}) * 0 + 1 or max by (drill) (backup_drill_age_objective_seconds) * 0")],
               [Column("drill", "Drill"),
                Column("Value #A", "Last result", 100, mappings=words(
@@ -192,9 +192,8 @@ def details() -> list[Json]:
 
 def overdue() -> str:
     """Returns the drills whose last success is too old, or that never succeeded."""
-    allowed = "max by (drill) (backup_drill_age_objective_seconds)"
-    last = once("backup_drill_last_success_timestamp_seconds", "drill")
-    return f"{allowed} < time() - {last} or {allowed} unless {last}"
+    allowed, last = "backup_drill_age_objective_seconds", "backup_drill_last_success_timestamp_seconds"
+    return once(f"{allowed} < time() - {last} or {allowed} unless {last}", "drill")
 
 
 def failover(exporters: Exporters) -> Json:

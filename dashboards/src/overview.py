@@ -3,10 +3,10 @@ from grafana import (BROKEN, CALM, GRAPH_STEPS, ORANGE, RED, UNKNOWN, WORKS, YEL
                      duration, graph, highest_of, link, table, tiles, time_left, timeline, with_steps, words, worst_of_each)
 from budget import down_in_month, left_of_month
 from layout import BACKUP_STATUS, OF_DATABASES, OF_SERVICES, PIHOLE_EXPORTER, POSTGRES_HA, SITE_PROBE, Exporters, is_small, needing
-from queries import (CLUSTER, DATABASES, DNS_ROUTES, PUBLIC, SCOPE, SERVICE, active, ago, awaiting_promotion, down_for, firing, fresh,
-                     judged, last_backup_run, last_seen, leader_failures, leaderless, leaders, lost_in, newest, of_ours, once, outcome,
-                     overall, pihole_states, rules_run, split_brain, up, watched, what, without_forecast, without_standby, works,
-                     worst_history)
+from queries import (CLUSTER, DATABASES, DNS_ROUTES, PUBLIC, SCOPE, SERVICE, active, ago, awaiting_promotion, down_for, earliest, firing,
+                     fresh, judged, last_backup_run, last_seen, leader_failures, leaderless, leaders, lost_in, of_ours, of_worst_namesake,
+                     once, outcome, overall, pihole_states, rules_run, split_brain, up, watched, what, without_forecast,
+                     without_standby, works, worst_history)
 from server_load import load_of_services
 from shared import (ANNOTATIONS, HISTORY, LINKS, NOT_DOWN, PIHOLE, PRIORITY, RUNBOOKS, SERVICE_NAMES, STATE, TO_COMPONENTS, TO_FAILOVER,
                     VARIABLES)
@@ -38,7 +38,7 @@ def cause_rank(match: str, outage: int) -> str:
 
 def resolving_routes() -> str:
     """Returns the DNS routes that resolve names. One that does so without blocking is down for its exporter, but not for clients."""
-    return once(f'''label_replace({fresh("pihole_route_dns_up")} == 1, "scope", "$1", "route", "(.+)")''', "scope")
+    return f'''label_replace({of_worst_namesake("pihole_route_dns_up", "route", "pihole")} == 1, "scope", "$1", "route", "(.+)")'''
 
 
 def dns_route_rank() -> str:
@@ -214,8 +214,8 @@ def events() -> list[Json]:
 
 
 def parts() -> list[Json]:
-    deadline = newest("backup_deadline_timestamp_seconds", "backup")
-    success = newest("backup_last_success_timestamp_seconds", "backup")
+    deadline = earliest("backup_deadline_timestamp_seconds", "backup")
+    success = earliest("backup_last_success_timestamp_seconds", "backup")
     return needing(
         PIHOLE_EXPORTER,
         table("DNS health", """The state of each Pi-hole, and how long it has lasted. Red: its clients cannot resolve names,

@@ -3,7 +3,7 @@
 The range may end in the future, where Prometheus has no samples. It may also be years long, so subqueries take steps of
 $__interval, which grows with the range, and each step reads all samples since the previous one.
 """
-from queries import EXPORTER, SCOPE, SERVICE, fresh, once, rules_run
+from queries import EXPORTER, PUBLIC, SCOPE, SERVICE, fresh, merged, once, rules_run
 from rule_compiler.rule import with_own
 
 STEPS = "[$__range:$__interval]"
@@ -32,21 +32,25 @@ def just_ended(match: str) -> str:
     counted no downtime for two steps measures 0. One that was absent in that time, or missed the beginning and has no upper
     bound, counts only as a last resort.
     """
-    state, counter, seconds = (f"ha_{name}{{{match}}}" for name in ("service_up", "unavailable_seconds_total", "last_outage_seconds"))
-    end, upper_bound = f"ha_last_outage_end_timestamp_seconds{{{match}}}", "ha_last_outage_high_seconds"
+    short = 'scope="all"' if match == PUBLIC else match  # It selects hardly more, and keeps the query short.
+    state, upper_bound = f"ha_service_up{{{match}}}", "ha_last_outage_high_seconds"
+    counter, seconds, end = (f"ha_{name}{{{short}}}" for name in (
+        "unavailable_seconds_total", "last_outage_seconds", "last_outage_end_timestamp_seconds"))
     saw_none = f"0 * ({counter} == min_over_time({counter}[$__interval] offset $__interval))"
     # The first samples of a step still have the outage that ended before it.
     longest = f"max_over_time({seconds}[$__interval]) != ({seconds} offset $__interval or 0 * {state}) or {seconds}"
     complete = f"({longest}) and {end} {IN_RANGE} and {upper_bound} and {state} == 1"
     has_no_gap = f"abs(count_over_time({state}[$__interval]) - count_over_time({state}[$__interval] offset $__interval)) <= 1"
     is_new = f"{_latest(end)} {IN_RANGE} unless {_latest(end)} == {end} offset $__interval"
-    return f"min by ({SERVICE}) (({saw_none} or {complete}) and {has_no_gap}) or {once(f'{_latest(seconds)} and ({is_new})', SERVICE)}"
+    last = _latest(f"ha_last_outage_seconds{{{match}}}")
+    measured = merged(f"({saw_none} or {complete}) and {has_no_gap}", SERVICE, match, "min")
+    return f"{measured} or {once(f'{last} and ({is_new})', SERVICE)}"
 
 
 def open_before_future(match: str) -> str:
     """Takes the place of `down_for` if the range ends in the future."""
     seconds, state = (_latest(f"ha_{name}{{{match}}}") for name in ("open_outage_seconds", "service_up"))
-    return in_future(highest(f"min by ({SERVICE}) ({seconds}) and {once(state, SERVICE)} == 0"))
+    return in_future(highest(f"min by ({SERVICE}) ({seconds}) and {merged(state, SERVICE, match, 'max', '$__interval')} == 0"))
 
 
 def counted_despite_broken_link() -> str:
@@ -62,7 +66,8 @@ def downtime(match: str) -> str:
     highest count."""
     counted, reported = f"increase(ha_unavailable_seconds_total{{{match}}}[$__range])", f"present_over_time(ha_service_up{{{match}}}[89s])"
     own, together = (f"count_over_time({one}{STEPS})" for one in (reported, once(reported, SERVICE)))
-    return f"(min by ({SERVICE}) ({counted} and {own} >= on ({SERVICE}) group_left () {together}) or {once(counted, SERVICE)})"
+    complete = merged(f"{counted} and {own} >= on ({SERVICE}) group_left () {together}", SERVICE, match, "min", "$__range")
+    return f"({complete} or {once(counted, SERVICE)})"
 
 
 def _seconds_with(series: str) -> str:

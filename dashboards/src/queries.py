@@ -2,12 +2,15 @@
 
 A value of -1 means unknown. A target that was monitored within the last day is never omitted: if its exporter is gone,
 its state is unknown. Two exporters that monitor the same target count once: `max by (labels of the legend)`.
+As in the alerts, a healthy target hides no other of its name: see `merged`, and take the worst result for a backup or drill.
 
 Write each expression for one environment. boards.py adds the user's selector and the chosen environments, and adds the kept
 labels to each aggregation and join that does not list ANY_ENVIRONMENT.
 
 Use timestamp() only at a single moment. In a subquery or a graph, Prometheus 2 reads the series anew for each step.
 """
+import re
+
 SCOPE = 'scope=~"$scope"'
 CLUSTER = 'pg_cluster=~"$scope"'
 MASTER = 'master_name=~"$scope"'
@@ -17,6 +20,8 @@ DNS_ROUTES = 'service="dns_route"'
 # An installation's own alerts may have the suite's labels, or one of its names.
 OURS = 'alertname=~"$alerts", component=~"postgres|redis|dns|backup|site|node"'
 SERVICE, EXPORTER = "service, scope", "service, scope, job, instance"
+# The services of which two exporters watch the same target only if their fingerprints are equal.
+FINGERPRINTS = {"dns": "pihole_target_info", "dns_route": "pihole_target_info", "site_path": 'site_target_info{check="", scope!="all"}'}
 ROWS = 4  # A panel that shows several kinds of service has this many rows for each kind.
 
 
@@ -58,9 +63,9 @@ def now_or_unknown(series: str, by: str) -> str:
     return f"{once(fresh(series), by)} or {watched(series, by)}"
 
 
-def newest(series: str, by: str) -> str:
-    """Returns the current value, or else the last one within a day."""
-    return f"({once(fresh(series), by)} or {once(f'last_over_time({series}[1d:1m])', by)})"
+def earliest(series: str, by: str) -> str:
+    """Returns the lowest current value, or else the lowest last one within a day."""
+    return f"({least(fresh(series), by)} or {least(f'last_over_time({series}[1d:1m])', by)})"
 
 
 def pace(counter: str) -> str:
@@ -78,6 +83,41 @@ def once(series: str, by: str) -> str:
     return f"max by ({by}) ({series})"
 
 
+def least(series: str, by: str) -> str:
+    return f"min by ({by}) ({series})"
+
+
+def _apart(series: str, name: str, infos: list[str], all_targets: str) -> str:
+    """Gives a series that is not negative the fingerprint of the target which the labels `name` identify in its exporter. The comparison
+    is always true, and only copies that label. A target without one is found in `all_targets`, whose values rank lower."""
+    ranked = " or ".join((*(f"0 * {info}" for info in infos), f"-1 - {all_targets}"))
+    return f"({series}) >= on (job, instance, {name}) group_left (fingerprint) ({ranked})"
+
+
+def of_worst_namesake(series: str, by: str, exporter: str) -> str:
+    """For a series of checks or Pi-holes whose lower values are worse: the best value for each target, and the worst of those."""
+    return least(once(_apart(fresh(series), by, [f"{exporter}_target_info"], series), f"{by}, fingerprint"), by)
+
+
+def _fingerprints(match: str) -> list[str]:
+    (operator, pattern), = re.findall(r'service(=~|!~|!=|=)"(.*?)"', match)
+    return sorted({info for service, info in FINGERPRINTS.items() if bool(re.fullmatch(pattern, service)) != operator.startswith("!")})
+
+
+def _of_each_target(series: str, by: str, match: str, mildest: str, window: str = "") -> str:
+    if not _fingerprints(match):
+        return f"{mildest} by ({by}) ({series})"
+    *infos, monitored = (f"last_over_time({one}[{window}])" if window else one for one in (*_fingerprints(match), "ha_look_interval_seconds"))
+    return f"{mildest} by ({by}, fingerprint) ({_apart(series, 'scope', infos, monitored)})"
+
+
+def merged(series: str, by: str, match: str, mildest: str, window: str = "") -> str:
+    """Merges what the exporters report on the services that `match` selects. An exporter behind a broken link sees faults that do
+    not affect users, so the mildest report on each target counts, and the worst target. `window` includes exporters that have gone."""
+    targets = _of_each_target(series, by, match, mildest, window)
+    return f"{'min' if mildest == 'max' else 'max'} by ({by}) ({targets})" if _fingerprints(match) else targets
+
+
 def overall(operator: str, series: str) -> str:
     """Aggregates the series of all chosen environments into one."""
     return f"{operator} by (ANY_ENVIRONMENT) ({series})"
@@ -86,12 +126,12 @@ def overall(operator: str, series: str) -> str:
 def last_backup_run() -> str:
     """Returns whether the last run of each backup succeeded. Scripts often write a series of the same name, which is left out."""
     own = "backup_retention_objective_seconds or backup_deadline_timestamp_seconds"
-    return once(f"{fresh('backup_last_run_success')} and on (job, instance) ({own})", "backup")
+    return least(f"{fresh('backup_last_run_success')} and on (job, instance) ({own})", "backup")
 
 
 def up(match: str, by: str) -> str:
     """A service is up if one of its exporters sees it up."""
-    return once(fresh(f"ha_service_up{{{match}}}"), by)
+    return merged(fresh(f"ha_service_up{{{match}}}"), by, match, "max")
 
 
 def works(match: str, by: str) -> str:
@@ -133,7 +173,7 @@ def down_for(match: str) -> str:
 
     The duration runs until the last scrape. The exporter measures it, because its clock may differ from Prometheus'.
     """
-    return f"(min by ({SERVICE}) ({fresh(f'ha_open_outage_seconds{{{match}}}')}) and {up(match, SERVICE)} == 0)"
+    return f"({least(fresh(f'ha_open_outage_seconds{{{match}}}'), SERVICE)} and {up(match, SERVICE)} == 0)"
 
 
 def history(match: str) -> str:
@@ -142,11 +182,12 @@ def history(match: str) -> str:
     An outage is new if it began after the end of the last one that was known a step ago, so that a second exporter's report
     does not show it again. A long outage that no step shows was that of one exporter's link.
     """
-    state, end, seconds = (f"ha_{name}{{{match}}}" for name in ("service_up", "last_outage_end_timestamp_seconds", "last_outage_seconds"))
+    state, end = (f"ha_{name}{{{match}}}" for name in ("service_up", "last_outage_end_timestamp_seconds"))
     was_up = f"{once(f'last_over_time({state}[89s] offset $__interval)', SERVICE)} == 1"
-    start = once(f"{end} - ({seconds} < $__interval_ms / 1000 + 90)", SERVICE)
+    start = once(f"{end} - (ha_last_outage_seconds < $__interval_ms / 1000 + 90)", SERVICE)
     is_new = f"{start} > {once(f'{end} offset $__interval or {state}', SERVICE)}"
-    return once(f'2 - 2 * {up(match, SERVICE)} or label_replace({was_up} and {is_new}, "outage", "brief", "", "")', SERVICE)
+    is_up = _of_each_target(fresh(state), SERVICE, match, "max")
+    return once(f'2 - 2 * {is_up} or label_replace({was_up} and {is_new}, "outage", "brief", "", "")', SERVICE)
 
 
 def notable(series: str, match: str) -> str:
@@ -156,8 +197,9 @@ def notable(series: str, match: str) -> str:
         return f"ha_{name}{{{match}}} @ end()"
 
     by, monitored = "service, scope", at_end("look_interval_seconds")
-    away = f"""{at_end('split_brain')} * 1e10 > 0
-      or {at_end('open_outage_start_timestamp_seconds')} or {at_end('last_outage_end_timestamp_seconds')}"""
+    away = f"{at_end('open_outage_start_timestamp_seconds')} or {at_end('last_outage_end_timestamp_seconds')}"
+    if not match.startswith('service="dns",'):  # Pi-holes have no leader.
+        away = f"{at_end('split_brain')} * 1e10 > 0 or {away}"
     chosen = f"topk by (service) ({ROWS}, max by ({by}) ({away} or {monitored}))"
     return f"({series}) unless on ({by}) ({monitored} unless on ({by}) {chosen})"
 
@@ -245,12 +287,11 @@ def judged(match: str, *, outage: int, recurring: int, danger: int, defect: int)
     """Returns the rank of each service's worst cause, or 0 if it has none. `recurring` is for outages that keep coming back,
     between which the service is up.
 
-    An exporter behind a broken link sees faults that do not affect users, so the mildest judgement counts. An exporter that
-    does not know the state of the service counts only if no other does."""
+    An exporter that does not know the state of the service counts only if no other does."""
     ranked = " or ".join(f'ha_cause_level_info{{cause_level="{level}"}} * {rank}'
                          for level, rank in (("outage", outage), ("danger", danger), ("defect", defect)))
     if recurring != outage:
         ranked = f'ha_cause_level_info{{cause_level="outage", cause_alert=~".+OftenDown"}} * {recurring} or {ranked}'
     causes = f"({ranked}) and {_reported(f'ha_cause_level_info{{{match}}}')}"
     of_exporters = f"{once(f'{causes} or ha_service_up * 0', EXPORTER)} and on ({EXPORTER}) {fresh(f'ha_service_up{{{match}}}')}"
-    return f"min by ({SERVICE}) ({of_exporters}) or {once(causes, SERVICE)}"
+    return f"{merged(of_exporters, SERVICE, match, 'min')} or {once(causes, SERVICE)}"

@@ -74,6 +74,7 @@ OVERVIEW = {
         only("", "often down, disputed", "* | OK<green>"), only("", "failing often", "* | P2<yellow>"),
         only("", "sent to the standby", "* | DOWN<red>"), only("", "blind peer", "* | DOWN<red>"),
         only("", FAULTS, "* | P2<yellow>", **TODAY), only("", "no rules"),
+        only("", "DNS of a namesake", "* | DOWN<red>"), only("", "DNS for one observer", "* | OK<green>"),
         only("UNKNOWN: an exporter is down", "dead exporter", "* | UNKNOWN<purple>"),
         only("", "environments", "* | DOWN<red>"), only("", "environments", "* | OK<green>", chosen={"namespace": ["staging"]})],
     "Active alerts": [
@@ -83,6 +84,7 @@ OVERVIEW = {
         only("Soon: the alert is pending", FAILED_OVER, "P1 soon<orange> | PostgresNoFailoverCandidate | billing north | *"),
         has("", "dead routes", "DOWN<red> | RedisWriteRouteDown | sessions | 2 minutes", "DOWN<red> | PiholesDown | vip | 2 minutes"),
         only("", "route without blocking"),
+        only("", "DNS of a namesake", "DOWN<red> | PiholesDown | dns | 2 minutes"), only("", "DNS for one observer"),
         has("", "early outages", *(f"DOWN<red> | {alert} | {about} | 1 minute" for alert, about in (
             ("PostgresWriteRouteDown", "billing"), ("RedisNoMaster", "sessions"), ("SiteDown", "users"), ("PiholesDown", "dns")))),
         only("", "no data", "UNKNOWN<purple> | The rules are not loaded..."),
@@ -108,6 +110,8 @@ OVERVIEW = {
         has("", "routes often down", "Users | UP<green>", "DNS | UNSTABLE<red>", "PostgreSQL | UP<green>", "Redis | UNSTABLE<red>"),
         has("", "often down, disputed", "Users | UP<green>", "DNS | UP<green>", "PostgreSQL | UP<green>"),
         has("", "failing often", *(f"{name} | ATTENTION<yellow>" for name in ("Users", "DNS", "PostgreSQL", "Redis"))),
+        has("", "namesakes", "DNS | ATTENTION<yellow>", "Backups | DEGRADED<orange>"),
+        has("", "DNS of a namesake", "DNS | DOWN<red>"), has("", "DNS for one observer", "DNS | UP<green>"),
         has("UNKNOWN: its exporter is down", BLIND, "DNS | UNKNOWN<purple>"),
         only("", LAG, "Users | *", "Sites | *", "DNS | *", "Redis | UP<green>", "Backups | *", chosen={"scope": ["sessions"]})],
     "Site status": [only("Whether each site serves", LOST_SITE, "north | DOWN<red> | active | 2 minutes", "south | UP | standby | -")],
@@ -130,6 +134,7 @@ OVERVIEW = {
     "Availability history": [
         has("Red: at least one service", FAILED_OVER, f"PostgreSQL | {UP}, DOWN<red> 120s, {UP}", f"Redis | {UP}"),
         has("", "environments", "Redis | DOWN<red> *"),
+        has("", "namesakes", f"DNS | {UP}, DOWN<red> *, {UP}", span=1200), has("", "two observers", f"DNS | {UP}", span=1200),
         has("one of them was not monitored", "unseen parts", f"PostgreSQL | {UP}, gap *", f"Redis | {UP}", span=900),
         has("A gap", LOST_SITE, f"DNS | {UP}, gap *, {UP}"), *outages_appear_once("PostgreSQL", "Redis")],
     "DNS health": [
@@ -143,6 +148,7 @@ OVERVIEW = {
     "Backup status": [
         only("Red: the last run failed / The age", NO_BACKUP, "ledger | FAILED<red> | 12 hours, 7 minutes | *", "photos | OK | 11 hours, 7 minutes | *"),
         has("", "fractions of a second", "ledger | OK | less than a minute | *"),
+        has("", "namesakes", "ledger | FAILED<red> | 2 days* | overdue<red>"),
         has("overdue", FAULTS, "photos | OK | * | overdue<red>"),
         has("", "environments", "ledger | FAILED<red> | * | * | production", "ledger | OK | * | * | staging qa"),
         only("", "environments", "ledger | OK ...", "photos | OK ...", chosen={"namespace": ["staging"]})],
@@ -180,6 +186,8 @@ FAILOVER = {
         only("", "one Redis", "Redis sessions | UP | - | - | - | - | 100.000% | *"),
         only("", "one PostgreSQL restarted", "PostgreSQL billing | UP | 00:01:40 | 83% | ..."),
         has("", "fractions of a second", "PostgreSQL billing | UP | less than a second | 0% | 0.0300 s | ...", "Redis sessions | UP | 00:00:27 | ..."),
+        has("", "namesakes", "DNS | UP | 00:05:00 | * | - | - | 7*% | *"), has("", "two observers", "DNS | UP | - | - | - | - | 100.000% | *"),
+        has("", "DNS of a namesake", "DNS | DOWN<red> | ..."),
         has("", "rebooted witness", "PostgreSQL billing | UP | 00:01:00 | 50% | ..."),
         has("", "two outages in a step", "PostgreSQL billing | UP | 00:00:40 | 33% | ..."),
         has("", "early outages", "Redis sessions | DOWN<red> | 00:01:00 | 600%<red> | ...", "Users | DOWN<red> | 00:01:00 | 20% | ..."),
@@ -225,6 +233,7 @@ FAILOVER = {
         has("", "dead routes", f"Redis write port sessions | {UP}, DOWN<red> *", f"DNS route vip | {UP}, DOWN<red> *", f"Pi-hole ns1 | {UP}"),
         only("Blocked clients have a bar only", "one PostgreSQL restarted", f"PostgreSQL billing | {UP}, DOWN<red> *, {UP}", span=1200),
         has("", "clients were blocked", "Blocked clients of billing | DOWN<red> 150s, gap *", span=1200),
+        has("", "namesakes", f"Pi-hole ns1 | {UP}, DOWN<red> *"), has("", "two observers", f"Pi-hole ns1 | {UP}"),
         has("A gap", BLIND, f"DNS | {UP}, gap *"),
         has("", "environments", "Redis sessions (production) | DOWN<red> *", f"Redis sessions (staging qa) | {UP}"),
         *outages_appear_once("PostgreSQL billing", "Redis sessions")],
@@ -237,12 +246,14 @@ FAILOVER = {
         has("budget is red", FAULTS, "PostgreSQL billing | * | * | used up<red> | ..."),
         has("", WELL, "Users | ...", "Redis sessions | ...", chosen={"scope": ["sessions"]})],
     "Health check history": [
-        has("Each check of each site / If only one check", FAULTS, "north api | DOWN<red> *", f"north public | {UP}")],
+        has("Each check of each site / If only one check", FAULTS, "north api | DOWN<red> *", f"north public | {UP}"),
+        has("", "namesakes", "north api | DOWN<red> *"), has("", "two observers", f"north api | {UP}")],
     "DNS propagation": [only("How long each resolver / A late resolver", MOVED, "office | 20 s", "phones | 95 s"),
                         only("the last change", "unseen parts", "office | 30 s")],
     "Drills": [
         only("Tests of failover / FAILED / Overdue", WELL, "database-failover | FAILED<red> | 10* | no", "ledger-restore | passed | 10* | no",
              "site-failover | never | - | yes<orange>"),
+        has("", "namesakes", "ledger-restore | FAILED<red> | * | yes<orange>"),
         has("", "unseen parts", "ledger-restore | UNKNOWN<purple> | less than a day | *"),
         has("", "environments", "ledger-restore | FAILED<red> | * | no | production", "ledger-restore | passed | * | no | staging qa")],
 }
@@ -294,6 +305,7 @@ COMPONENT_HEALTH = {
     "Redis clients": [has("Connected clients", WELL, f"{R1} | 30"), only("", "one Redis", f"sessions {R1} | 30")],
     "Pi-holes": [
         has("The state of each Pi-hole / Red:", NO_FILTER, "ns2 | blocking broken<red> | 2.0 ms | ..."),
+        has("", "namesakes", "ns1 | up | * | * | 125%<red>"), has("", "two observers", "ns1 | up | * | * | 3*%"),
         has("too old", FAULTS, "ns3 | up | * | * | 125%<red>")],
     "DNS load": DNS_LOAD,
     "Blocked queries": [has("The blocked share / If it falls to 0", NO_BACKUP, "ns1 | 14.3%", "ns2 | 0%"),
@@ -312,8 +324,10 @@ COMPONENT_HEALTH = {
         has("", "unseen parts", "photos | - | 0 | ...")],
     "Recovery points": [
         only("The age of the data / A dash", FAULTS, "ledger | 11 hours | 1 minute | 11 hours | 1<red>", "photos | - | - | - | -"),
+        has("", "namesakes", "ledger | 2 days | 2 days | 2 days | 0", "photos | - | - | - | *"),
         has("", "unseen parts", "ledger | * | * | * | 0", "photos | * | * | * | -")],
-    "Backup history": [only("The result of the latest run / Red:", NO_BACKUP, "ledger | OK<green> *, FAILED<red> 120s", "photos | OK<green> *")],
+    "Backup history": [only("The result of the latest run / Red:", NO_BACKUP, "ledger | OK<green> *, FAILED<red> 120s", "photos | OK<green> *"),
+                       has("", "namesakes", "ledger | FAILED<red> *")],
     "Exporters": [
         has("Whether Prometheus can scrape / DOWN", BLIND, "pihole south-mon:10063 | DOWN<red> | - | - | -"),
         has("Config: / State dir:", FAULTS, "pihole * | UP | FAILED<red> | OK | 9 MiB", "site-probe * | UP | OK | FAILED<red> | *")],

@@ -323,6 +323,32 @@ def same_names():
     return [one]
 
 
+def namesakes(fingerprint):
+    """Everything has failed for the north exporters. Their targets are those of the south ones if the fingerprint is SOUTH."""
+    south, north = Situation(), Situation(NORTH)
+    for one, own in ((south, SOUTH), (north, fingerprint)):
+        for scope, pihole in (("all", ""), ("ns1", "ns1")):
+            one.add("pihole_target_info", 1, scope=scope, pihole=pihole, fingerprint=own)
+        one.add("site_target_info", 1, scope="north/api", target_site=NORTH, check="api", fingerprint=own)
+    north.outage(-900, 300, **ALL_DNS)
+    north.down(120, service="dns", scope="ns1")
+    north.set("pihole_gravity_last_update_timestamp_seconds", -10 * DAY, pihole="ns1")
+    north.set("site_check_up", 0, target_site=NORTH, check="api")
+    north.set("backup_last_run_success", 0, backup="ledger")
+    north.set("backup_drill_success", 0, drill="ledger-restore")
+    north.set("backup_drill_last_success_timestamp_seconds", None, drill="ledger-restore")
+    for name in ("last_success", "deadline", "recovery_point"):
+        north.set(f"backup_{name}_timestamp_seconds", -2 * DAY, backup="ledger")
+    north.add("backup_restorable", 0, backup="photos")
+    return [south, north]
+
+
+def dns_down_beside(fingerprint):
+    south, north = namesakes(fingerprint)
+    north.down(120, **ALL_DNS)
+    return [south, north]
+
+
 def many_clusters():
     """Cluster c1 failed first, but has two leaders. c6 failed last, and the exporter of c7 has stopped."""
     one = Situation()
@@ -524,6 +550,8 @@ SITUATIONS = {
     "clients were blocked": lambda: postgres_restarted(150), "one Redis restarted": redis_restarted, "dead servers": dead_servers,
     "lost site in a store": lost_site_in_a_store, "unseen parts": unseen_parts, "rate-limited": rate_limited, "late probes": late_probes,
     "fractions of a second": fractions_of_a_second,
+    "namesakes": lambda: namesakes(NORTH), "two observers": lambda: namesakes(SOUTH),
+    "DNS of a namesake": lambda: dns_down_beside(NORTH), "DNS for one observer": lambda: dns_down_beside(SOUTH),
 }
 # The queries look back one day, so the situations lie two days apart.
 TIMES = {name: scenario.BASE + (4 + 2 * index) * DAY + 12 * HOUR + 600 for index, name in enumerate(SITUATIONS)}
