@@ -1,5 +1,6 @@
 # The downtime of each service in this month (UTC), and an alert if its budget will not last. Load this file beside those of the
-# exporters. It records about 60 samples a minute. README.md explains the conventions, and runbooks/ALERT.md what to do.
+# exporters. It records about 60 samples a minute, and one or two for each check.
+# README.md explains the conventions, and runbooks/ALERT.md what to do.
 #
 # - Each sum is carried from one evaluation to the next. A month therefore needs no month of stored samples. Prometheus may be
 #   down for up to a day without loss, because the exporters keep counting.
@@ -595,3 +596,146 @@ groups:
             {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover{{ if match "postgres|redis" $labels.service }}?var-scope={{ $labels.scope }}{{ end }}{{ end }}
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+  - name: month-3
+    interval: 1m
+    rules:
+      # Until when the recent downtime of each check has been counted. A target is down only while every exporter that knows
+      # its result says so. An exporter shows downtime within ten minutes. Anything older has been counted, or another
+      # exporter has overruled it.
+      - record: month:check_counted_timestamp_seconds
+        expr: >-
+          max by (namespace, env, environment, team, scope) (
+            min by (namespace, env, environment, team, scope, fingerprint) (
+              (
+                site_target_info{check!=""}
+                * on (namespace, env, environment, team, job, instance, scope) group_left ()
+                  max by (namespace, env, environment, team, job, instance, scope) (
+                    (
+                      (
+                        (
+                          ha_open_outage_start_timestamp_seconds{exported_service=~"|site_check"}
+                          + ha_open_outage_seconds{exported_service=~"|site_check"}
+                        )
+                        or ha_last_outage_end_timestamp_seconds{exported_service=~"|site_check"}
+                      )
+                      - on (namespace, env, environment, team, job, instance) group_left ()
+                        max by (namespace, env, environment, team, job, instance) (
+                          sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
+                        )
+                    )
+                    or (
+                      ha_open_outage_start_timestamp_seconds{exported_service=~"|site_check"}
+                      + ha_open_outage_seconds{exported_service=~"|site_check"}
+                    )
+                    or ha_last_outage_end_timestamp_seconds{exported_service=~"|site_check"}
+                    or 0 * site_target_info
+                  )
+              )
+              and on (namespace, env, environment, team, job, instance, target_site, check) (
+                site_check_up and present_over_time(site_check_up[89s])
+              )
+            )
+          )
+          > on (namespace, env, environment, team) group_left () (
+            last_over_time(month:check_timestamp_seconds[1d] offset 1s) - 600
+          )
+
+      # The downtime and the monitored time of each check in this month. An old month's sum ends with a 0, so that it is not
+      # read again. Time in which several targets of one name were down counts once. A target is down only while every
+      # exporter that knows its result says so. An exporter shows downtime within ten minutes. Anything older has been
+      # counted, or another exporter has overruled it. Thresholds: month:step_seconds = 60.
+      - record: month:check_seconds
+        expr: >-
+          sum by (namespace, env, environment, team, scope, is) (
+            (
+              (last_over_time(month:check_seconds[1d] offset 1s) > 0)
+              * on (namespace, env, environment, team) group_left () (
+                month(last_over_time(month:check_timestamp_seconds[1d] offset 1s)) == bool scalar(month())
+              )
+            )
+            or label_replace(
+              label_replace(
+                max by (namespace, env, environment, team, scope) (
+                  min by (namespace, env, environment, team, scope, fingerprint) (
+                    (
+                      site_target_info{check!=""}
+                      * on (namespace, env, environment, team, job, instance, scope) group_left ()
+                        max by (namespace, env, environment, team, job, instance, scope) (
+                          (
+                            (
+                              (
+                                ha_open_outage_start_timestamp_seconds{exported_service=~"|site_check"}
+                                + ha_open_outage_seconds{exported_service=~"|site_check"}
+                              )
+                              or ha_last_outage_end_timestamp_seconds{exported_service=~"|site_check"}
+                            )
+                            - on (namespace, env, environment, team, job, instance) group_left ()
+                              max by (namespace, env, environment, team, job, instance) (
+                                sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
+                              )
+                          )
+                          or (
+                            ha_open_outage_start_timestamp_seconds{exported_service=~"|site_check"}
+                            + ha_open_outage_seconds{exported_service=~"|site_check"}
+                          )
+                          or ha_last_outage_end_timestamp_seconds{exported_service=~"|site_check"}
+                          or 0 * site_target_info
+                        )
+                    )
+                    and on (namespace, env, environment, team, job, instance, target_site, check) (
+                      site_check_up and present_over_time(site_check_up[89s])
+                    )
+                  )
+                  - max by (namespace, env, environment, team, scope, fingerprint) (
+                    (
+                      site_target_info{check!=""}
+                      * on (namespace, env, environment, team, job, instance, scope) group_left ()
+                        max by (namespace, env, environment, team, job, instance, scope) (
+                          (
+                            (
+                              ha_open_outage_start_timestamp_seconds{exported_service=~"|site_check"}
+                              or ha_last_outage_start_timestamp_seconds{exported_service=~"|site_check"}
+                            )
+                            - on (namespace, env, environment, team, job, instance) group_left ()
+                              max by (namespace, env, environment, team, job, instance) (
+                                sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
+                              )
+                          )
+                          or ha_open_outage_start_timestamp_seconds{exported_service=~"|site_check"}
+                          or ha_last_outage_start_timestamp_seconds{exported_service=~"|site_check"}
+                        )
+                    )
+                    or label_replace(
+                      site_target_info
+                      * on (namespace, env, environment, team, scope) group_left ()
+                        max_over_time(month:check_counted_timestamp_seconds[1d] offset 1s),
+                      "is", "counted", "", ""
+                    )
+                    or label_replace(
+                      site_target_info
+                      * on (namespace, env, environment, team) group_left () (
+                        last_over_time(month:check_timestamp_seconds[1d] offset 1s) - 600
+                      ),
+                      "is", "old", "", ""
+                    )
+                  )
+                ) > 0,
+                "is", "down", "", ""
+              )
+              or label_replace(
+                60
+                * group by (namespace, env, environment, team, scope) (
+                  label_join(
+                    site_check_up{check!~"public|provider"} and present_over_time(site_check_up[89s]),
+                    "scope", "/", "target_site", "check"
+                  )
+                ),
+                "is", "watched", "", ""
+              ),
+              "part", "new", "", ""
+            )
+          )
+
+      - record: month:check_timestamp_seconds
+        expr: time() + 0 * group by (namespace, env, environment, team) (month:check_seconds)

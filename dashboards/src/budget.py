@@ -67,6 +67,6 @@ def this_month() -> list[Json]:
          Query(what(_observed(of_services("month:budget_seconds")), operator="min")), Query(what(_observed(seconds("planned")))),
          Query(f"clamp_min({elapsed} - {watched}, 0)")],
         [WIDE_SERVICE, Column("Value #A", "Availability", 110, unit="percentunit", decimals=3),
-         measured("Value #B", "Downtime"), time_left("Value #C", "Budget left", "used up"), duration("Value #D", "Planned"),
+         measured("Value #B", "Downtime"), time_left("Value #C", "Budget left", "used up"), duration("Value #D", "Switchovers"),
          duration("Value #E", "Not monitored")],
         NO_SUMS, sort="Budget left, Service"))

@@ -6,7 +6,8 @@ from rule_sources.common import freshness
 FILE = RuleFile(
     "month.yml", group="month", interval="1m", prefix="month", component="site", about="""
 The downtime of each service in this month (UTC), and an alert if its budget will not last. Load this file beside those of the
-exporters. It records about 60 samples a minute. README.md explains the conventions, and runbooks/ALERT.md what to do.
+exporters. It records about 60 samples a minute, and one or two for each check.
+README.md explains the conventions, and runbooks/ALERT.md what to do.
 
 - Each sum is carried from one evaluation to the next. A month therefore needs no month of stored samples. Prometheus may be
   down for up to a day without loss, because the exporters keep counting.
@@ -21,6 +22,11 @@ SAME = "on (service, scope)"
 # own, so that the sum of `postgres` remains the time without a leader.
 WHOLE = ('{service=~"postgres|postgres_clients|redis"}', '{service=~"site|dns",scope="all"}')
 OWN_CHECKS = 'check!="public",check!="provider"'
+OF_CHECKS = '{exported_service=~"|site_check"}'  # Only some of these series have corrected copies.
+OPEN_START, LAST_START, LAST_END = (
+    f"ha_{name}_timestamp_seconds{OF_CHECKS}" for name in ("open_outage_start", "last_outage_start", "last_outage_end"))
+LAST_CHECKED = "last_over_time(month:check_timestamp_seconds[1d] offset 1s)"
+COUNTED_UNTIL = "max_over_time(month:check_counted_timestamp_seconds[1d] offset 1s)"
 SITE_OUTAGE = 'ha_open_outage_start_timestamp_seconds{service="site"}'
 
 
@@ -59,6 +65,11 @@ def burnt(window: str, seconds: int) -> str:
 
 def of_piholes(series: str) -> str:
     return f"({series}) * on (job, instance, scope) group_left (fingerprint) pihole_target_info"
+
+
+def of_observers(timestamps: str) -> str:
+    """Gives the timestamps of each exporter the fingerprint of their check."""
+    return f'site_target_info{{check!=""}} * on (job, instance, scope) group_left () ({timestamps})'
 
 
 RULES: list[Rule] = [
@@ -252,6 +263,42 @@ RULES: list[Rule] = [
             month:labelled_seconds + on (ANY_ENVIRONMENT, service, scope, is) group_left () month:unlabelled_seconds
             or month:own_seconds
               unless (month:unlabelled_seconds and on (ANY_ENVIRONMENT, service, scope) month:labelled_seconds)"""),
+
+    # The checks have no counter and no budget, and may be thousands. Their sums serve only `sentinelctl month`.
+
+    define("month:check_uncounted_since", f"{LAST_CHECKED} - 600",
+           why="An exporter shows downtime within ten minutes. Anything older has been counted, or another exporter has overruled it."),
+    define(
+        "month:check_down_until",
+        why="A target is down only while every exporter that knows its result says so.",
+        expr=f"""
+            min by (scope, fingerprint) (
+              {of_observers(f"true_time({OPEN_START} + ha_open_outage_seconds{OF_CHECKS} or {LAST_END}) or 0 * site_target_info")}
+              and on (job, instance, target_site, check) fresh(site_check_up))"""),
+    record(
+        "month:check_counted_timestamp_seconds", "max by (scope) (month:check_down_until) > on () group_left () month:check_uncounted_since",
+        why="Until when the recent downtime of each check has been counted."),
+    define(
+        "month:check_growth_seconds",
+        why="Time in which several targets of one name were down counts once.",
+        expr=f"""
+            max by (scope) (
+              month:check_down_until - max by (scope, fingerprint) (
+                {of_observers(f"true_time({OPEN_START} or {LAST_START})")}
+                or {called("counted", f"site_target_info * on (scope) group_left () {COUNTED_UNTIL}")}
+                or {called("old", "site_target_info * on () group_left () month:check_uncounted_since")})) > 0"""),
+    record(
+        "month:check_seconds",
+        why="The downtime and the monitored time of each check in this month. An old month's sum ends with a 0, so that it is not read again.",
+        expr=f"""
+            sum by (scope, is) (
+              ({before("month:check_seconds")} > 0) * on () group_left () (month({LAST_CHECKED}) == bool scalar(month()))
+              or label_replace(
+                {called("down", "month:check_growth_seconds")}
+                or {called("watched", "scalar(month:step_seconds) * month:known_checks")}, "part", "new", "", ""))"""),
+    define("month:known_checks", """
+        group by (scope) (label_join(fresh(site_check_up{check!~"public|provider"}), "scope", "/", "target_site", "check"))"""),
+    record("month:check_timestamp_seconds", "time() + 0 * group(month:check_seconds)"),
 
     # The budget.
 

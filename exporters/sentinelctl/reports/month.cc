@@ -29,10 +29,6 @@ ServiceMonth& ServiceIn(Month& month, const std::string& service, const std::str
   return month.services.emplace_back(ServiceMonth{service, scope});
 }
 
-void AddMonitoredSeconds(const Period& period, double seconds, ServiceMonth& service) {
-  service.monitored_seconds = std::min(period.to - period.from, service.monitored_seconds + seconds);
-}
-
 // Reads the counters once a minute, and exactly where the period or a part of the sums begins.
 absl::Status ReadCounters(const Prometheus& prometheus, const Period& period, const SummedParts& summed,
                           Readings& counters) {
@@ -116,7 +112,16 @@ Totals LargerOf(const Totals& a, const Totals& b) {
 void AddTotals(const Period& period, const Totals& totals, ServiceMonth& service) {
   service.down_seconds += std::max(0.0, totals.down_seconds);
   service.planned_seconds += std::max(0.0, totals.planned_seconds);
-  AddMonitoredSeconds(period, std::max(0.0, totals.watched_seconds), service);
+  service.monitored_seconds =
+      std::min(period.to - period.from, service.monitored_seconds + std::max(0.0, totals.watched_seconds));
+}
+
+// An exporter shows its last outage for longer than Prometheus keeps the samples of another one that has overruled it.
+// Then the sums, which cover the time from `from` to `to`, have no room for it.
+bool IsOverruledBySums(const Outage& outage, const Totals& sums, double from, double to) {
+  const double unwatched = std::max(0.0, to - from - sums.watched_seconds);
+  const bool is_settled = sums.watched_seconds > 0 && outage.start >= from && outage.end < to - 2 * kMonthStepSeconds;
+  return is_settled && outage.low_seconds > sums.down_seconds + sums.planned_seconds + unwatched + 1;
 }
 
 absl::StatusOr<History> AddOutages(const Prometheus& prometheus, Month& month) {
@@ -166,6 +171,11 @@ absl::Status AddServices(const Prometheus& prometheus, Month& month) {
   if (absl::IsDeadlineExceeded(history.status())) history = History{{}, {}, period.to};
   if (!history.ok()) return history.status();
   month.listed_from = history->listed_from;
+  std::erase_if(month.outages, [&](const Outage& outage) {
+    const auto parts = summed->find({outage.service, outage.scope});
+    if (parts == summed->end() || !outage.change.kind.empty()) return false;
+    return IsOverruledBySums(outage, parts->second.front().earlier, period.from, parts->second.front().from);
+  });
 
   const auto add_service = [&](const std::string& service, const std::string& scope) {
     if (IsWholeService(service, scope)) ServiceIn(month, service, scope);
@@ -205,20 +215,43 @@ absl::Status AddServices(const Prometheus& prometheus, Month& month) {
   return MarkUncheckedApplications(prometheus, states, month);
 }
 
+// Returns what the oldest sums of a check hold beyond its listed outages. They lag, so the largest difference applies.
+Totals BeyondRetention(const SumsByTime& sums, const std::vector<Outage>& listed, const ServiceMonth& check,
+                       double from) {
+  Totals beyond{.watched_seconds = sums.begin()->second.watched_seconds};
+  for (auto& [time, totals] : sums)
+    beyond.down_seconds = std::max(beyond.down_seconds, totals.down_seconds - SecondsOf(listed, check, from, time));
+  return beyond;
+}
+
 // It adds nothing if it fails, because a check without its outages would seem to have been up.
 absl::Status AddChecks(const Prometheus& prometheus, Month& month) {
   const Period& period = month.period;
-  const auto monitored = MonitoredSecondsOfChecks(prometheus, period.from, period.to);
-  if (!monitored.ok() || monitored->empty()) return monitored.status();
+  auto monitored = MonitoredSecondsOfChecks(prometheus, period.from, period.to);
+  if (!monitored.ok()) return monitored.status();
+  const auto oldest = ReadOldestSumsOfChecks(prometheus, period);
+  if (!oldest.ok()) return oldest.status();
+  for (auto& [scope, sums] : *oldest) monitored->try_emplace(scope);
+  if (monitored->empty()) return absl::OkStatus();
   const auto ongoing = OngoingCheckOutages(prometheus, period.to);
-  const auto outages = ongoing.ok() ? CheckOutagesBetween(prometheus, period.from, period.to, *ongoing) : ongoing;
+  auto outages = ongoing.ok() ? CheckOutagesBetween(prometheus, period.from, period.to, *ongoing) : ongoing;
   if (!outages.ok()) return outages.status();
+  std::erase_if(*outages, [&](const Outage& outage) {
+    const auto sums = oldest->find(outage.scope);
+    return sums != oldest->end() &&
+           IsOverruledBySums(outage, sums->second.begin()->second, period.from, sums->second.begin()->first);
+  });
   const OutageIndex index(*outages);
   for (auto& [scope, seconds] : *monitored) {
     ServiceMonth& check = month.services.emplace_back(ServiceMonth{kServiceOfChecks, scope});
-    AddMonitoredSeconds(period, seconds, check);
     // A check has no counter.
-    check.down_seconds = SecondsOf(index.Of(check.service, scope), check, period.from, period.to);
+    const std::vector<Outage> listed = index.Of(check.service, scope);
+    AddTotals(period, {.down_seconds = SecondsOf(listed, check, period.from, period.to), .watched_seconds = seconds},
+              check);
+    const auto sums = oldest->find(scope);
+    if (sums == oldest->end()) continue;
+    AddTotals(period, BeyondRetention(sums->second, listed, check, period.from), check);
+    month.listed_from = std::max(month.listed_from, std::optional(sums->second.begin()->first));
   }
   month.outages.insert(month.outages.end(), outages->begin(), outages->end());
   std::ranges::stable_sort(month.outages, {}, &Outage::start);

@@ -110,7 +110,8 @@ void AddAvailabilityTable(const std::vector<Month>& months, double target, Docum
                       {gap}});
     }
   document.Table(
-      {"service", "availability", "downtime", "budget left for " + Percent(target), "planned", "not monitored"}, rows);
+      {"service", "availability", "downtime", "budget left for " + Percent(target), "in switchovers", "not monitored"},
+      rows);
 }
 
 void AddDataGaps(const Month& month, Document& document) {

@@ -21,7 +21,6 @@ constexpr char kLastScrapeQuery[] =
     " or max by (service, exported_service, scope) (timestamp(ha_unavailable_seconds_total))";
 
 using ServiceAndScopeKey = std::pair<std::string, std::string>;
-using SumsByTime = std::map<double, Totals>;
 
 ServiceAndScopeKey ServiceKeyOf(const Labels& labels) { return {LabelOf(labels, "service"), LabelOf(labels, "scope")}; }
 
@@ -140,6 +139,28 @@ absl::StatusOr<SummedParts> ReadSummedParts(const Prometheus& prometheus, const 
     }
   }
   return summed;
+}
+
+absl::StatusOr<std::map<std::string, SumsByTime>> ReadOldestSumsOfChecks(const Prometheus& prometheus,
+                                                                         const Period& period) {
+  std::map<std::string, SumsByTime> sums;
+  const auto evaluations = prometheus.Between(period.from + kSumStepSeconds, period.to + kSumStepSeconds,
+                                              kSumStepSeconds, "min(min_over_time(month:check_timestamp_seconds[1h]))");
+  if (!evaluations.ok()) return evaluations.status();
+  if (evaluations->empty()) return sums;
+  const double oldest = evaluations->front().values.front().second + kInstantSeconds;
+  if (oldest > period.to || IsSameMonth(period.from - 1, oldest)) return sums;
+  const auto found = prometheus.Between(oldest, std::min(period.to, oldest + kSumStepSeconds), kSumStepSeconds / 4,
+                                        "max by (scope, is) (month:check_seconds)");
+  if (!found.ok()) return found.status();
+  for (const Series& series : *found)
+    for (auto& [time, seconds] : series.values) TakeSum(series.labels, seconds, sums[series.Label("scope")][time]);
+  // Sums that began only then, or later, hold nothing that the samples lack.
+  std::erase_if(sums, [&](auto& check) {
+    const auto& [time, first] = *check.second.begin();
+    return time > oldest + kEvaluationSeconds || first.watched_seconds <= 2 * kEvaluationSeconds;
+  });
+  return sums;
 }
 
 }  // namespace sentinelctl

@@ -21,6 +21,8 @@ struct Totals {
   double watched_seconds = 0;
 };
 
+using SumsByTime = std::map<double, Totals>;
+
 // A part of the period through which the rules carried their sums.
 struct SummedPart {
   double from = 0;
@@ -34,5 +36,10 @@ struct SummedPart {
 using SummedParts = std::map<std::pair<std::string, std::string>, std::vector<SummedPart>>;
 
 absl::StatusOr<SummedParts> ReadSummedParts(const Prometheus& prometheus, const Period& period);
+
+// The sums of each check by its scope, at a few times in the first hour that Prometheus still has. There are none
+// unless they hold a part of the period that is beyond the retention, and nothing from before the period.
+absl::StatusOr<std::map<std::string, SumsByTime>> ReadOldestSumsOfChecks(const Prometheus& prometheus,
+                                                                         const Period& period);
 
 }  // namespace sentinelctl

@@ -32,6 +32,7 @@ TEST(Month, ComparesAvailabilityWithTheTarget) {
   month.drills = {{"restore", kFirst + kDay, true, 42, 3600}};
   const std::string text = ReportOf({month}, 0.999).markdown();
   EXPECT_THAT(text, HasSubstr("# Availability from 1 December to 31 December 2025\n"));
+  EXPECT_THAT(text, HasSubstr("| in switchovers | not monitored |\n"));
   EXPECT_THAT(text, HasSubstr("| PostgreSQL orders | 99.998 % | 60.0 s | 43 min | 5.00 s | 1 d |\n"));
   EXPECT_THAT(text, HasSubstr("| 1 December 00:01:40 | PostgreSQL orders | 60.0 s (59.9 s to 60.1 s) | failover from "
                               "pg1 to pg2 | unknown | |\n"));
