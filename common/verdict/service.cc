@@ -37,7 +37,8 @@ const Metric kOpenSeconds("ha_open_outage_seconds", Type::kGauge,
                           "none.",
                           "service", "scope");
 const Metric kLastOutageCause("ha_last_outage_cause_info", Type::kInfo,
-                              "The cause of the last finished outage. Absent: unknown.", "service", "scope", "is");
+                              "The longest-lasting cause of the last finished outage. Absent: unknown.",
+                              "service", "scope", "is");
 const Metric kActive("ha_active", Type::kGauge,
                      "Whether this server has the active role (leader, master).",
                      "service", "scope", "holder");
@@ -131,7 +132,10 @@ OutageWatch::Event Service::Attempted(const Attempt& attempt, const Now& now, st
     if (watched_since_ == 0) watched_since_ = now.Unix(attempt.begin);
   }
   auto event = watch_.Step(attempt);
-  if (event.opened) ++outages_total_;
+  if (event.opened) {
+    ++outages_total_;
+    causes_ = {};
+  }
   if (watch_.open()) {
     // The wall clock may have been set since, and alerts compare with this how long it lasts.
     const double start = now.Unix(watch_.open()->Start());
@@ -156,19 +160,24 @@ void Service::LoseSight(const Now& now) {
 void Service::Explain(double unix_seconds, const std::string& cause) {
   constexpr double kStartToleranceSeconds = 2;  // The start of an outage is an estimate.
   if (watch_.open()) {
-    if (open_cause_.empty() && unix_seconds >= open_start_unix_seconds_ - kStartToleranceSeconds) open_cause_ = cause;
+    const double at_seconds = unix_seconds - open_start_unix_seconds_;
+    if (at_seconds >= -kStartToleranceSeconds && causes_.Name(at_seconds, cause)) ++saved_revision_;
     return;
   }
-  if (outages_.empty() || !outages_.back().cause.empty()) return;
+  if (outages_.empty()) return;
   OutageFact& last = outages_.back();
   if (unix_seconds < last.start_unix_seconds - kStartToleranceSeconds || unix_seconds > last.end_unix_seconds) return;
-  last.cause = cause;
-  ++saved_revision_;
+  const bool is_explained_by_predecessor = causes_.current().empty() && !last.cause.empty();
+  if (is_explained_by_predecessor) return;
+  causes_.Name(unix_seconds - last.start_unix_seconds, cause);
+  const std::string longest = causes_.Longest(last.end_unix_seconds - last.start_unix_seconds);
+  if (std::exchange(last.cause, longest) != longest) ++saved_revision_;
 }
 
 void Service::Close(const Outage& outage, const Now& now) {
   OutageFact fact{now.Unix(outage.Start()), now.Unix(outage.End()), outage.LowSeconds(),
-                  outage.MidSeconds(), outage.HighSeconds(), !outage.first_ok, std::exchange(open_cause_, "")};
+                  outage.MidSeconds(), outage.HighSeconds(), !outage.first_ok,
+                  causes_.Longest(Seconds(outage.End() - outage.Start()))};
   Outage counted = Counted(outage);
   unavailable_seconds_ += std::max({std::exchange(open_counted_seconds_, 0), counted.LowSeconds(),
                                     counted.MidSeconds().value_or(0)});

@@ -14,6 +14,7 @@
 #include "common/verdict/downtime.h"
 #include "common/verdict/loss.h"
 #include "common/verdict/outage.h"
+#include "common/verdict/outage_causes.h"
 
 // The shared model: one service of one scope, its outages, its holder and its failovers, and the
 // ha_* metrics that say so under the same names for every exporter.
@@ -88,8 +89,8 @@ class Service {
   // Whoever could tell whether an open outage goes on cannot be asked: it is closed as one that nobody
   // saw end. Nothing happens without one.
   void LoseSight(const Now& now);
-  // Names the cause of the outage, open or just closed, during which something failed at `unix_seconds`. Its event keeps
-  // the first such cause: "10.0.0.1:6379: a script blocks it".
+  // Names the cause of the outage, open or just closed, from `unix_seconds` until another one is named. Its record keeps
+  // the cause that lasted longest: "10.0.0.1:6379: a script blocks it". So the text must have no running figure.
   void Explain(double unix_seconds, const std::string& cause);
   // The newest moment at which the slowest needed eye looked; exported, and old age means unknown.
   void Looked(Instant oldest_needed_look) { looked_ = oldest_needed_look; }
@@ -108,7 +109,7 @@ class Service {
   const std::string& last_holder() const { return last_holder_; }  // also while nobody holds it
   OutageWatch::State state() const { return watch_.state(); }
   const std::optional<Outage>& open_outage() const { return watch_.open(); }
-  const std::string& open_cause() const { return open_cause_; }
+  std::string open_cause() const { return watch_.open() ? causes_.current() : ""; }  // The present one.
   const ServiceOptions& options() const { return options_; }
   const std::deque<OutageFact>& outages() const { return outages_; }
   const std::deque<FailoverFact>& failovers() const { return failovers_; }
@@ -159,7 +160,7 @@ class Service {
   bool split_brain_ = false;
   double split_brain_seconds_ = 0;
   double open_start_unix_seconds_ = 0;
-  std::string open_cause_;
+  OutageCauses causes_;  // Of the open outage, or else of the last one, if this process has closed it.
   // The part of the open outage that is counted. What is shown once stands: proof may be taken back
   // when the outage ends, a counter may not.
   double open_counted_seconds_ = 0;

@@ -152,11 +152,13 @@ JsonValue Service::Save(const Now& now, std::size_t most) const {
   std::optional<JsonObject> open;
   auto ago = [&](Instant t) { return Microseconds(std::max(0.0, Seconds(now.at - t))); };
   if (auto& o = watch_.open()) {
+    const std::string cause = causes_.Longest(Seconds(o->last_fail - o->Start()));
     open = JsonObject{{"first_fail_ago", ago(o->first_fail)},
                       {"last_fail_ago", ago(o->last_fail)},
                       {"last_ok_ago", o->last_ok ? ago(*o->last_ok) : std::nullopt},
                       {"start", Microseconds(open_start_unix_seconds_)},
-                      {"cause", open_cause_.empty() ? std::nullopt : std::optional(open_cause_)}};
+                      {"cause", cause.empty() ? std::nullopt : std::optional(cause)}};
+    if (most > 0) open->emplace_back("causes", causes_.Save());
   }
   JsonObject json = {{"service", options_.service},
                      {"scope", options_.scope},
@@ -191,7 +193,7 @@ void Service::Restore(JsonView saved, std::optional<double> age_seconds, const N
   watch_.Resume({ok ? std::optional(instant(*ok)) : std::nullopt, instant(*first), instant(*last),
                  std::nullopt});
   open_start_unix_seconds_ = *start;
-  open_cause_ = Text(open["cause"]);
+  causes_.Restore(open["causes"], Text(open["cause"]));
 }
 
 std::string StateFile(const std::vector<const Service*>& services, const Now& now,

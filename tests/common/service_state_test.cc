@@ -120,6 +120,36 @@ TEST(Facts, ARestartWithinAnOutageGoesOnWithIt) {
   EXPECT_EQ(Shown(after, NowAt(221), "last_outage_seconds"), "114");
 }
 
+// The file is the one that was written at the last change, as after a crash.
+TEST(Facts, TheLongestCauseSpansARestart) {
+  Service before(Options());
+  std::string file;
+  Attempted(before, {Ok(100, 101), Fail(102, 103)});
+  for (const auto& [at, cause] : {std::pair(103, "stopping"), {105, "stopped"}, {140, "stopped"}}) {
+    const int revision = before.saved_revision();
+    before.Explain(NowAt(at).unix_seconds, cause);
+    if (before.saved_revision() != revision) file = StateFile({&before}, NowAt(at));
+  }
+  for (const auto& [end, longest] : {std::pair(160, "stopped"), {260, "starting"}}) {
+    Service after = Restored(file, NowAt(145));
+    Attempted(after, {Fail(149, 150)});
+    after.Explain(NowAt(150).unix_seconds, "starting");
+    Attempted(after, {Fail(end - 1, end), Ok(end, end + 1)});
+    EXPECT_EQ(after.outages().back().cause, longest);
+
+    Service later = Restored(StateFile({&after}, NowAt(300)), NowAt(301));
+    later.Explain(NowAt(104).unix_seconds, "hangs");
+    EXPECT_EQ(later.outages().back().cause, longest);
+  }
+}
+
+TEST(Facts, TheOnlyCauseOfAnEarlierReleaseHoldsUntilAnotherIsNamed) {
+  Service after = Restored(Replace(OpenFacts(), R"("causes":null)", R"("cause":"stopped")"), NowAt(161));
+  after.Explain(NowAt(165).unix_seconds, "starting");
+  Attempted(after, {Fail(169, 170), Ok(170, 171)});
+  EXPECT_EQ(after.outages().back().cause, "stopped");
+}
+
 TEST(Facts, AnOutageThatEndedWhileNobodyLookedHasWideBounds) {
   Service after = Restored(OpenFacts(), NowAt(200));
   Attempted(after, {Ok(201, 202)});

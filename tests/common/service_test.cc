@@ -59,6 +59,53 @@ TEST(Service, ShowsTheCauseOfAnOutageAfterItsEnd) {
   EXPECT_EQ(Shown(service, 6, "last_outage_cause_info", ",is=\"a: it hangs\""), "1");
 }
 
+TEST(Service, RecordsTheCauseThatLastedLongest) {
+  using Causes = std::vector<std::pair<double, std::string>>;
+  Causes many = {{4, "stopped"}};
+  for (int pid = 0; pid < 40; ++pid) many.emplace_back(50 + pid, "pid " + std::to_string(pid));
+  const std::vector<std::pair<Causes, std::string>> cases = {
+      {{{4, "stopping"}, {5, "stopped"}, {97, "starting"}}, "stopped"},
+      {{{4, "stopped"}, {10, "starting"}}, "starting"},
+      {{{4, "hangs"}, {5, "hangs"}, {6, "hangs"}, {7, "stopped"}}, "stopped"},  // The number of polls does not count.
+      {{{4, "full"}, {34, "stopped"}, {70, "full"}}, "full"},
+      {{{4, "first"}, {4, "second"}, {5, "first"}, {5, "second"}}, "first"},
+      {{{4, "stopped"}, {20, "stopped"}, {10, "hangs"}}, "hangs"},  // A cause may be recognised late.
+      {{{4, "hangs"}, {20, "loading"}, {4, "hangs"}}, "loading"},
+      {many, "stopped"}};
+  for (const auto& [causes, longest] : cases) {
+    Service service(Options(1, 1));
+    Attempted(service, {Ok(1, 2), Fail(3, 4)});
+    for (const auto& [at, cause] : causes) service.Explain(NowAt(at).unix_seconds, cause);
+    Attempted(service, {Fail(98, 99), Ok(99, 100)});
+    EXPECT_EQ(Shown(service, 100, "last_outage_cause_info", ",is=\"" + longest + "\""), "1") << longest;
+    EXPECT_TRUE(service.Stories().at(0).text.ends_with("; cause: " + longest)) << longest;
+  }
+}
+
+TEST(Service, AnOpenOutageHasItsPresentCauseAndTheNextOneStartsAnew) {
+  Service service(Options(1, 1));
+  Attempted(service, {Ok(1, 2), Fail(3, 4)});
+  service.Explain(NowAt(4).unix_seconds, "stopped");
+  service.Explain(NowAt(90).unix_seconds, "starting");
+  EXPECT_EQ(service.open_cause(), "starting");
+  Attempted(service, {Fail(98, 99), Ok(99, 100), Fail(101, 102), Ok(103, 104)});
+  EXPECT_EQ(service.outages().back().cause, "");
+  service.Explain(NowAt(102).unix_seconds, "hangs");
+  EXPECT_EQ(service.outages().back().cause, "hangs");
+  EXPECT_EQ(service.outages().front().cause, "stopped");
+}
+
+TEST(Service, AStepOfTheWallClockLengthensNoCause) {
+  Service service(Options(1, 1));
+  Attempted(service, {Ok(1, 2), Fail(3, 4)});
+  service.Explain(NowAt(4).unix_seconds, "stopping");
+  const auto set_forward = [](double seconds) { return Now{At(seconds), 1e9 + 3600 + seconds}; };
+  service.Attempted(Fail(5, 6), set_forward(6));
+  service.Explain(set_forward(6).unix_seconds, "stopped");
+  service.Attempted(Ok(50, 51), set_forward(51));
+  EXPECT_EQ(service.outages().back().cause, "stopped");
+}
+
 // Proof that an outage lasted may be taken back when it ends: somebody worked whom nobody had asked.
 TEST(Service, TheTimeWithoutItNeverGoesBack) {
   std::mt19937 random(5);
