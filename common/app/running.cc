@@ -1,13 +1,10 @@
 #include "common/app/running.h"
 
-#include <fcntl.h>
 #include <sys/eventfd.h>
-#include <sys/file.h>
 #include <sys/signalfd.h>
 #include <unistd.h>
 
 #include <algorithm>
-#include <cerrno>
 #include <csignal>
 #include <ctime>
 #include <filesystem>
@@ -118,29 +115,23 @@ Running::Running(const Exporter& exporter, Options options)
   if (!options_.state_directory.empty()) ClaimState();
 }
 
-// Two of a kind in one directory would each take the outages of the other for its own: the second one keeps none.
+// A process that overlaps its predecessor starts from the state that is saved now, as after a restart. It observes the
+// rest of the overlap itself, so its own state replaces the predecessor's last one once the lock is free.
 void Running::ClaimState() {
-  const std::string directory = options_.state_directory;
-  auto writable = writer_.Try(directory);
-  if (!writable.ok()) {
+  const std::string& directory = options_.state_directory;
+  const Deadline deadline = Deadline::In(kStateFreeWithin);
+  while (!writer_.Lock(directory + "/" + exporter_.name + ".lock") && !deadline.Over()) deadline.AtMost(50ms).Sleep();
+  if (writer_.locked_out()) {
+    Log(Level::kWarn, LockedOutText());
+  } else if (const absl::Status writable = writer_.Try(directory); !writable.ok()) {
     Log(Level::kWarn, "cannot save outages: they will be lost at a restart",
         {{"error", std::string(writable.message())}});
-    return;
   }
-  state_lock_ = Descriptor(open((directory + "/" + exporter_.name + ".lock").c_str(), O_CREAT | O_RDWR | O_CLOEXEC, 0600));
-  const Deadline deadline = Deadline::In(kStateFreeWithin);
-  while (flock(state_lock_.fd(), LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK) {
-    if (!deadline.Over()) {
-      deadline.AtMost(50ms).Sleep();
-      continue;
-    }
-    state_trouble_ = "Another " + exporter_.name + " saves its state in " + directory +
-                     ": give each its own --state.dir. This process saves no state.";
-    options_.state_directory.clear();
-    Log(Level::kError, state_trouble_);
-    NoteStateDirectory(false);
-    return;
-  }
+}
+
+std::string Running::LockedOutText() const {
+  return "Another " + exporter_.name + " saves its state in " + options_.state_directory +
+         ", so this one saves its own only after that has stopped. If both are to stay, give each its own --state.dir.";
 }
 
 void Running::Wake() const { eventfd_write(wake_.fd(), 1); }
@@ -319,10 +310,11 @@ ExporterState Running::OwnState(const std::vector<Report>& reports, const Now& n
   if (!configured.errors.empty())
     state.troubles.emplace_back("Configuration", "The new configuration was rejected " + AgoText(configured.rejected_unix_seconds, now) +
                                                      ". The old one remains in use.");
-  if (!options_.state_directory.empty() && writer_.failing())
+  if (writer_.locked_out())
+    state.troubles.emplace_back("State", LockedOutText());
+  else if (!options_.state_directory.empty() && writer_.failing())
     state.troubles.emplace_back("State", "Outages cannot be saved in " + options_.state_directory +
                                              ": they will be lost at a restart.");
-  if (!state_trouble_.empty()) state.troubles.emplace_back("State", state_trouble_);
   for (auto& overflow : scraper_.Overflows()) state.troubles.emplace_back("Metrics", overflow);
   if (InternalErrorCount() > 0)
     state.troubles.emplace_back("Bug", "The exporter had internal errors, so some results were unknown. See its log.");

@@ -45,6 +45,7 @@ class Running {
     std::string error;
   };
   void ClaimState();
+  std::string LockedOutText() const;
   std::string ReadAndApply();  // Load() without its handling of exceptions
   void Wire(Group& group);
   void NoteConfigured(const std::string& errors);
@@ -66,9 +67,7 @@ class Running {
   HttpResponse StatusPage(const HttpRequest& request);
 
   const Exporter& exporter_;
-  Options options_;           // what it keeps on disk, too: see ClaimState()
-  Descriptor state_lock_;
-  std::string state_trouble_;  // why nothing is kept, although it should
+  const Options options_;
   std::vector<Group> groups_;  // the main thread's
   std::size_t targets_ = 0;    // and how many it has made of them
   std::vector<std::string> omissions_;  // of the configuration in force; the main thread's

@@ -1,8 +1,10 @@
 #include "common/system/state_files.h"
 
 #include <fcntl.h>
+#include <sys/file.h>
 #include <unistd.h>
 
+#include <atomic>
 #include <cerrno>
 #include <cstring>
 #include <map>
@@ -89,7 +91,13 @@ struct StateWriter::State {
     std::string unwritable_directory;  // Where Try() has failed.
     bool stop = false, flush = false, failing = false, writing = false;
   };
+  struct FileLock {
+    std::string path;  // Empty if none is needed.
+    Descriptor file;
+  };
   Guarded<Inbox> inbox;
+  Guarded<FileLock> lock;
+  std::atomic<bool> locked_out = false;
   Files unsaved;  // Only the thread uses it.
   std::thread thread;
 
@@ -118,8 +126,19 @@ struct StateWriter::State {
 
   absl::Status Save(Inbox& work) {
     for (auto& [path, contents] : work.files) unsaved[path] = std::move(contents);
+    if (!TryLock()) return absl::UnavailableError("another process has locked the state directory");
     const absl::Status status = WriteUnsaved();
     return status.ok() && !work.unwritable_directory.empty() ? Probe(work.unwritable_directory) : status;
+  }
+
+  // A lock that cannot be opened or is not supported keeps no process out.
+  bool TryLock() {
+    return lock.With([&](FileLock& l) {
+      if (l.path.empty()) return true;
+      if (!l.file.open()) l.file = Descriptor(open(l.path.c_str(), O_CREAT | O_RDWR | O_CLOEXEC, 0600));
+      locked_out = l.file.open() && flock(l.file.fd(), LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK;
+      return !locked_out;
+    });
   }
 
   // Keeps the files that cannot be written, and returns the first error.
@@ -154,6 +173,11 @@ void StateWriter::Write(const std::string& path, std::string contents) {
   state_->inbox.Change([&](State::Inbox& i) { i.files[path] = std::move(contents); });
 }
 
+bool StateWriter::Lock(const std::string& path) {
+  state_->lock.With([&](State::FileLock& lock) { lock.path = path; });
+  return state_->TryLock();
+}
+
 absl::Status StateWriter::Try(const std::string& directory) {
   auto status = State::Probe(directory);
   if (status.ok()) return status;
@@ -171,5 +195,7 @@ bool StateWriter::Flush(const Deadline& deadline) {
 }
 
 bool StateWriter::failing() const {
-  return state_->inbox.With([](State::Inbox& i) { return i.failing; });
+  return locked_out() || state_->inbox.With([](State::Inbox& i) { return i.failing; });
 }
+
+bool StateWriter::locked_out() const { return state_->locked_out; }

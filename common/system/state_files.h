@@ -31,11 +31,15 @@ class StateWriter {
   StateWriter();
   ~StateWriter();  // writes what is still to be written
   void Write(const std::string& path, std::string contents);
+  // Writes nothing from now on while another process has locked `path`, and keeps that lock once it has got it. Returns
+  // whether it has it now.
+  bool Lock(const std::string& path);
   // Whether files can be written in `directory` now; if not, failing() says so until they can.
   absl::Status Try(const std::string& directory);
   // Tries to write all that is unsaved, and waits for that until `deadline`; returns whether it ended.
   bool Flush(const Deadline& deadline);
   bool failing() const;  // something is unsaved
+  bool locked_out() const;  // Another process had the lock at the last attempt. That counts as failing.
 
  private:
   struct State;

@@ -140,18 +140,26 @@ TEST(Facts, WithoutAWritableDirectoryAreAWarningAndAMetric) {
   EXPECT_EQ(log.find(warning, first + 1), log.npos) << log;
 }
 
-TEST(Facts, BelongToOneOfTwoWithTheSameDirectory) {
+TEST(Facts, PassToASuccessorThatOverlaps) {
   TemporaryDirectory state;
+  const std::string file = state / "test-exporter-the_2fgroup.json";
   Exporting first("targets: [a, b, c]\n", {"--state.dir=" + state.path()});
-  ASSERT_TRUE(Looks(state)) << first.Log();
+  ASSERT_TRUE(Eventually([&] { return ReadText(file) == "3"; })) << first.Log();
   Exporting second("targets: [a]\n", {"--state.dir=" + state.path()});
   ASSERT_GT(second.port(), 0) << second.Log();
   EXPECT_TRUE(second.Says("Another test-exporter saves its state in " + state.path()));
   EXPECT_NE(Ask(second.port(), "/").body.find("Another test-exporter saves"), std::string::npos);
-  auto page = Ask(second.port(), "/metrics").body;
-  EXPECT_EQ(ValueOf(page, "test_exporter_looks_before"), "0");
+  second.Reload("targets: [a, b]\n");
+  const std::string page = second.Text();
+  EXPECT_EQ(ValueOf(page, "test_exporter_looks_before"), "3");
   EXPECT_EQ(ValueOf(page, kWritable), "0");
-  EXPECT_EQ(ValueOf(Ask(first.port(), "/metrics").body, kWritable), "1");
+  EXPECT_EQ(ValueOf(first.Text(), kWritable), "1");
+  EXPECT_EQ(ReadText(file), "3");
+
+  first.Terminate();
+  EXPECT_TRUE(Eventually([&] { return ReadText(file) == "5"; })) << "It saves without a further change.";
+  EXPECT_TRUE(second.Shows("\n" + kWritable + " 1"));
+  EXPECT_EQ(Ask(second.port(), "/").body.find("Another test-exporter saves"), std::string::npos);
 }
 
 TEST(Facts, WithoutADirectoryAreNoMetric) {

@@ -139,6 +139,24 @@ TEST(StateWriter, RetriesAFailedWriteWithoutANewEvent) {
   EXPECT_EQ(ReadText(directory / "d/f"), "new");
 }
 
+TEST(StateWriter, WritesOnlyOnceItHasTheLockAndThenKeepsIt) {
+  TemporaryDirectory directory;
+  auto first = std::make_unique<StateWriter>();
+  StateWriter second, third;
+  EXPECT_TRUE(first->Lock(directory / "lock"));
+  EXPECT_FALSE(second.Lock(directory / "lock"));
+  second.Write(directory / "f", "second");
+  EXPECT_TRUE(second.Flush(Deadline::In(20s)));
+  EXPECT_TRUE(second.failing() && second.locked_out());
+  EXPECT_FALSE(std::filesystem::exists(directory / "f"));
+  first->Write(directory / "f", "first");
+  first.reset();
+  EXPECT_TRUE(second.Flush(Deadline::In(20s)));
+  EXPECT_FALSE(second.failing() || second.locked_out());
+  EXPECT_EQ(ReadText(directory / "f"), "second");
+  EXPECT_FALSE(third.Lock(directory / "lock"));
+}
+
 // The exporter calls Flush() at shutdown.
 TEST(StateWriter, FlushRetriesAFailedWriteAtOnce) {
   TemporaryDirectory directory;
