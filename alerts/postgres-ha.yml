@@ -4461,16 +4461,7 @@ groups:
                 (
                   ha_look_interval_seconds{service="postgres",exported_service=""}
                   unless ha_service_up{service="postgres",exported_service=""} == 1
-                  and on (namespace, env, environment, team, job, instance) (
-                    count by (namespace, env, environment, team, job, instance) (
-                      (
-                        sentinel_exporter_collector_success{target=~".*/(127[.].*|localhost:.*|.::1.:.*|/.*)",exported_target=""}
-                        == 0
-                      )
-                      or sentinel_exporter_collector_success{exported_target=~".*/(127[.].*|localhost:.*|.::1.:.*|/.*)"} == 0
-                    )
-                    == count by (namespace, env, environment, team, job, instance) (sentinel_exporter_collector_success)
-                  )
+                  and on (namespace, env, environment, team, job, instance, scope) sentinel_exporter_local_servers_up == 0
                 )
                 or (
                   ha_service_up{service="postgres",exported_service=""} == 0

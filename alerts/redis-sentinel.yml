@@ -3865,15 +3865,6 @@ groups:
               )
           )
 
-      # The exporters that poll only their own machine, where nothing responds.
-      - record: redis:only_dead_local_servers
-        expr: >-
-          count by (namespace, env, environment, team, job, instance) (
-            sentinel_exporter_collector_success{target=~".*/(127[.].*|localhost:.*|.::1.:.*|/.*)",exported_target=""} == 0
-            or sentinel_exporter_collector_success{exported_target=~".*/(127[.].*|localhost:.*|.::1.:.*|/.*)"} == 0
-          )
-          == count by (namespace, env, environment, team, job, instance) (sentinel_exporter_collector_success)
-
       # The exporters know no node in common, or find different servers at the same address. During a network partition they
       # reach different nodes, but still know the same addresses. A dead server or Sentinel counts if it is on its exporter's
       # own machine, and a dead server also if the alert already fires.
@@ -3910,7 +3901,12 @@ groups:
                 (
                   ha_look_interval_seconds{service="redis",exported_service=""}
                   unless ha_service_up{service="redis",exported_service=""} == 1
-                  and on (namespace, env, environment, team, job, instance) redis:only_dead_local_servers
+                  and on (namespace, env, environment, team, job, instance, scope) label_join(
+                    redis_sentinel_deployment_info
+                    and on (namespace, env, environment, team, job, instance, deployment)
+                      label_join(sentinel_exporter_local_servers_up == 0, "deployment", "", "scope"),
+                    "scope", "", "master_name"
+                  )
                 )
                 or (
                   ha_service_up{service="redis",exported_service=""} == 0
@@ -3925,7 +3921,8 @@ groups:
           or group by (namespace, env, environment, team, master_name) (
             label_join(
               redis_sentinel_answering_sentinels == 0
-              and on (namespace, env, environment, team, job, instance) redis:only_dead_local_servers
+              and on (namespace, env, environment, team, job, instance, deployment)
+                label_join(sentinel_exporter_local_servers_up == 0, "deployment", "", "scope")
               and on (namespace, env, environment, team, deployment) redis_sentinel_answering_sentinels > 0,
               "master_name", "", "deployment"
             )

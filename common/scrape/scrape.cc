@@ -7,6 +7,8 @@
 #include <map>
 #include <set>
 
+#include "common/endpoint/fingerprint.h"
+#include "common/endpoint/machines.h"
 #include "common/guarded.h"
 #include "common/log.h"
 #include "common/scrape/worker.h"
@@ -63,6 +65,31 @@ const Metric kShared(
     "sentinel_exporter_scrapes_shared_total", Type::kCounter,
     "Scrapes that arrived while another one was running, and shared its results.");
 
+const Metric kLocalServersUp(
+    "sentinel_exporter_local_servers_up", Type::kGauge,
+    "How many servers of this PostgreSQL cluster or Redis deployment respond, if all are on the exporter's own machine "
+    "or in its containers. Absent otherwise.",
+    "scope");
+
+// A declared machine may have a name or a network that looks like a container's.
+bool IsOnOwnMachine(const std::string& host) {
+  return IsLocalHost(host) && (IsLoopbackIp(host) || !FindMachine(host) || MachineOf(host) == MachineOf("localhost"));
+}
+
+// No broken path explains why a local server is dead while another exporter finds its namesake up.
+void ShowLocalServers(const std::vector<std::shared_ptr<Worker>>& workers, Samples& out) {
+  std::map<std::string, int> responding_by_group;
+  std::set<std::string> groups_with_remote_server;
+  for (const auto& worker : workers) {
+    if (!worker->target.host) continue;
+    if (!IsOnOwnMachine(*worker->target.host)) groups_with_remote_server.insert(worker->group);
+    const TargetState state = worker->state();
+    responding_by_group[worker->group] += state.known && state.ok;
+  }
+  for (const auto& [group, responding] : responding_by_group)
+    if (!groups_with_remote_server.contains(group)) out.Add(kLocalServersUp, {group}, responding);
+}
+
 // The worker of this kind and name that is to go, or goes already; null if there is none.
 std::shared_ptr<Worker> Predecessor(const Workers& old,
                                     const std::vector<std::shared_ptr<Worker>>& leaving,
@@ -96,7 +123,7 @@ std::string Key(const std::string& group, const Target& t) {
 
 bool SameTarget(const Target& a, const Target& b) {
   return a.labels == b.labels && a.collects == b.collects && a.look_deadline == b.look_deadline &&
-         a.made_from == b.made_from;
+         a.host == b.host && a.made_from == b.made_from;
 }
 
 Scraper::Scraper(std::function<void(Samples&)> self) : state_(std::make_unique<State>()) {
@@ -176,6 +203,7 @@ std::string Scraper::Scrape(const Deadline& deadline, Format format) {
   Samples self({}, std::numeric_limits<int>::max());
   for (std::size_t i = 0; i < members.size(); ++i) members[i]->Report(self, slots[i]);
   self.Add(kShared, state_->shared);
+  ShowLocalServers(members, self);
   if (state_->self) state_->self(self);
   std::vector<const Samples*> parts;
   std::vector<std::string> overflows;

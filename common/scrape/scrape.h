@@ -2,6 +2,7 @@
 #include <any>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <tuple>
 #include <utility>
@@ -74,6 +75,13 @@ struct Target {
   Duration look_deadline = std::chrono::milliseconds(500);
   std::unique_ptr<Collector> collector;
   MadeFrom made_from;
+  // Of the server that it polls. Absent if that is no server of the service, or if another target stands for it.
+  std::optional<std::string> host = {};
+
+  Target& Polls(std::string server_host) {
+    host = std::move(server_host);
+    return *this;
+  }
 
   // Makes the collector, and remembers what from: a reload replaces it if any of that has changed, and
   // else keeps it. The board goes on, and does not count.

@@ -84,7 +84,8 @@ bool Health::IsNews(bool is_look, double unix_seconds) {
 }
 
 Worker::Worker(Target t, std::string g, std::shared_ptr<Worker> predecessor)
-    : target{t.name, t.kind, t.what, t.labels, t.collects, t.shares_threads, t.look_deadline, nullptr, t.made_from},
+    : target{t.name, t.kind, t.what, t.labels, t.collects, t.shares_threads, t.look_deadline, nullptr, t.made_from,
+             t.host},
       group(std::move(g)),
       collector_(std::move(t.collector)),
       predecessor_(std::move(predecessor)),

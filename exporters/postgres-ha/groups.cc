@@ -72,6 +72,7 @@ void AddMembers(const BoardPointer& board, const DataSet& d, const SiteOptions& 
     const ConnectionOptions connection = At(site.connection, member.address);
     if (!member.address.host.empty())
       AddAtSite(targets, d, site, kPostgresTarget, label)
+          .Polls(member.address.host)
           .Make<PostgresEye>(board, id, connection, site.look_interval, site.query_timeout);
     if (!member.address.host.empty() && (site.canary_interval > Duration::zero() || connection.may_fall_back)) {
       const QueryTimeout timeout = site.query_timeout.AtLeast(kLoginTimeout);
@@ -81,6 +82,7 @@ void AddMembers(const BoardPointer& board, const DataSet& d, const SiteOptions& 
     }
     if (!member.patroni.api_url.empty())
       AddAtSite(targets, d, site, kPatroniTarget, label)
+          .Polls(HostOfUrl(member.patroni.api_url))
           .Make<PatroniEye>(board, id, PatroniUrl(site, member.patroni.api_url), PatroniHttp(site), kPatroniInterval);
   }
 }
@@ -89,6 +91,7 @@ void AddSeeds(const BoardPointer& board, const DataSet& d, const SiteOptions& si
               std::vector<Target>& targets) {
   for (auto& url : d.members().Seeds(site))
     AddAtSite(targets, d, site, kPatroniTarget, HostPortOf(url))
+        .Polls(HostOfUrl(url))
         .Make<PatroniEye>(board, MemberId{site.name, ""}, url, PatroniHttp(site), kPatroniInterval);
   for (auto& url : d.members().FallbackSeeds(site))
     if (MayBeSeveralServers(HostOfUrl(url)))
@@ -114,6 +117,7 @@ void AddRoutes(const BoardPointer& board, const DataSet& d, const SiteOptions& s
       std::string name = site.name + (route.kind == RouteKind::kReadWrite ? "/rw" : "/ro");
       const QueryTimeout timeout = fresh ? site.query_timeout.AtLeast(kLoginTimeout) : site.query_timeout;
       AddAtSite(targets, d, site, fresh ? kFreshRouteTarget : kKeptRouteTarget, name, timeout)
+          .Polls(route.host)
           .Make<RouteEye>(board, site.name, route.kind, fresh, At(WithTimeout(site.connection, timeout), {route.host, route.port}),
                           site.read_only_accepts_primary, fresh ? site.route_interval : Duration::zero());
     }
@@ -141,20 +145,24 @@ void AddProxiesAndStore(const BoardPointer& board, const DataSet& d, const SiteO
                         std::vector<Target>& targets) {
   for (auto& haproxy : site.haproxies)
     AddAtSite(targets, d, site, kHaproxyTarget, haproxy.url)
+        .Polls(haproxy.socket().empty() ? HostOfUrl(haproxy.url) : haproxy.socket())
         .Make<HaproxyEye>(board, site.name, haproxy, site.query_timeout);
   for (auto& console : site.poolers) {
     const QueryTimeout timeout = site.query_timeout.AtLeast(2 * kLoginTimeout);
     AddAtSite(targets, d, site, kPoolerTarget, ToText({console.host, console.port}), timeout)
+        .Polls(console.host)
         .Make<PoolerEye>(board, WithTimeout(console, timeout), site.canary_interval);
   }
   for (auto& configured : site.etcd.endpoints)
     for (auto& url : d.members().EtcdUrls(configured)) {
       const HttpOptions http = ToHttpOptions(site.etcd.http, site.query_timeout);
       AddAtSite(targets, d, site, kEtcdTarget, site.name + "/" + HostPortOf(url))
+          .Polls(HostOfUrl(url))
           .Make<EtcdEye>(board, site.name, url, url == configured ? http : EtcdHttpFor(http, configured));
     }
   for (auto& server : site.store_servers.value_or(std::vector<HostPort>()))
     AddAtSite(targets, d, site, kStoreTarget, site.name + "/" + ToText(server))
+        .Polls(server.host)
         .Make<StoreEye>(board, server, site.query_timeout);
   if (site.etcd.watch)
     AddAtSite(targets, d, site, kEtcdWatchTarget, site.name)

@@ -89,6 +89,7 @@ void AddSentinel(const BoardPointer& board, const DeploymentConfig& o, const Dep
   auto connection = ToSentinel(o, d, name);
   if (!connection.ok()) return;
   AddLabelled(targets, o, kSentinelTarget, "sentinel", name)
+      .Polls(connection->stream.host)
       .Make<SentinelEye>(board, name, *connection, o.query_timeout);
   AddLabelled(targets, o, kEventsTarget, "sentinel", name)
       .Make<EventsEye>(board, name, WithTimeout(*connection, o.query_timeout));
@@ -111,6 +112,7 @@ void AddNode(const BoardPointer& board, const DeploymentConfig& o, const Deploym
   if (!dialled) return;
   const RedisConnectionOptions connection = At(login, *dialled);
   AddLabelled(targets, o, kNodeTarget, "node", name)
+      .Polls(dialled->host)
       .Make<NodeEye>(board, name, connection, o.look_interval, o.query_timeout,
                      o.read_settings.value_or(IsDefaultUser(login)), /*has_sentinels=*/!o.standalone(),
                      /*counts_flushes=*/DeclaredDurability(o) != Durability::kCache,
@@ -126,6 +128,7 @@ void AddRoute(const BoardPointer& board, const DeploymentConfig& o, const std::s
   RedisConnectionOptions connection = At(NodeLogin(o, master), address);
   if (address.tls && !connection.stream.tls) connection.stream.tls = TlsOptions();
   AddClient(targets, o, kRouteTarget, master)
+      .Polls(address.host)
       .Make<RouteEye>(board, master, ForNewClient(o, connection), o.application, o.look_interval);
 }
 

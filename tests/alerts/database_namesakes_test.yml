@@ -1,4 +1,5 @@
 # A dead server cannot show that it differs from a healthy one of the same name, whose exporter overrules its own.
+# The scope b is another service of the same exporter.
 rule_files: [../../alerts/postgres-ha.yml, ../../alerts/redis-sentinel.yml, addresses.rules]
 evaluation_interval: 15s
 tests:
@@ -7,50 +8,48 @@ tests:
     input_series:
       - {series: 'ha_look_interval_seconds{service="postgres",scope="a",instance="x",env="refuses"}', values: 1x24}
       - {series: 'ha_service_up{service="postgres",scope="a",instance="x",env="refuses"}', values: 0x24}
-      - {series: 'sentinel_exporter_collector_success{target="a/127.0.0.1:5432",instance="x",env="refuses"}', values: 0x24}
+      - {series: 'sentinel_exporter_local_servers_up{scope="a",instance="x",env="refuses"}', values: 0x24}
       - {series: 'ha_service_up{service="postgres",scope="a",instance="y",env="refuses"}', values: 1x24}
       - {series: 'ha_look_interval_seconds{service="postgres",scope="a",instance="x",env="no_patroni"}', values: 1x24}
-      - {series: 'sentinel_exporter_collector_success{target="a/localhost:8008",instance="x",env="no_patroni"}', values: 0x24}
+      - {series: 'sentinel_exporter_local_servers_up{scope="a",instance="x",env="no_patroni"}', values: 0x24}
       - {series: 'ha_service_up{service="postgres",scope="a",instance="y",env="no_patroni"}', values: 1x24}
-      - {series: 'ha_look_interval_seconds{service="postgres",scope="a",instance="x",env="socket"}', values: 1x24}
-      - {series: 'ha_service_up{service="postgres",scope="a",instance="x",env="socket"}', values: 0x24}
-      - {series: 'sentinel_exporter_collector_success{target="a//run/postgresql:5432",instance="x",env="socket"}', values: 0x24}
-      - {series: 'ha_service_up{service="postgres",scope="a",instance="y",env="socket"}', values: 1x24}
       - {series: 'ha_look_interval_seconds{service="postgres",scope="a",instance="x",env="broken_path"}', values: 1x24}
       - {series: 'ha_service_up{service="postgres",scope="a",instance="x",env="broken_path"}', values: 0x24}
-      - {series: 'sentinel_exporter_collector_success{target="a/10.0.0.2:5432",instance="x",env="broken_path"}', values: 0x24}
+      - {series: 'sentinel_exporter_local_servers_up{scope="b",instance="x",env="broken_path"}', values: 0x24}
       - {series: 'ha_service_up{service="postgres",scope="a",instance="y",env="broken_path"}', values: 1x24}
       - {series: 'ha_look_interval_seconds{service="postgres",scope="a",instance="x",env="standby"}', values: 1x24}
       - {series: 'ha_service_up{service="postgres",scope="a",instance="x",env="standby"}', values: 0x24}
-      - {series: 'sentinel_exporter_collector_success{target="a/127.0.0.1:5432",instance="x",env="standby"}', values: 1x24}
+      - {series: 'sentinel_exporter_local_servers_up{scope="a",instance="x",env="standby"}', values: 1x24}
       - {series: 'ha_service_up{service="postgres",scope="a",instance="y",env="standby"}', values: 1x24}
       - {series: 'ha_look_interval_seconds{service="postgres",scope="a",instance="x",env="alone"}', values: 1x24}
       - {series: 'ha_service_up{service="postgres",scope="a",instance="x",env="alone"}', values: 0x24}
-      - {series: 'sentinel_exporter_collector_success{target="a/127.0.0.1:5432",instance="x",env="alone"}', values: 0x24}
+      - {series: 'sentinel_exporter_local_servers_up{scope="a",instance="x",env="alone"}', values: 0x24}
     promql_expr_test:
       - eval_time: 285s
         expr: 'count by (env) (ALERTS{alertname="ServiceNameConflict",alertstate="firing"})'
         exp_samples: []
       - eval_time: 5m
         expr: 'count by (env) (ALERTS{alertname="ServiceNameConflict",alertstate="firing"})'
-        exp_samples: [{labels: '{env="refuses"}', value: 1}, {labels: '{env="no_patroni"}', value: 1}, {labels: '{env="socket"}', value: 1}]
+        exp_samples: [{labels: '{env="refuses"}', value: 1}, {labels: '{env="no_patroni"}', value: 1}]
 
   - name: "ServiceNameConflict: a Redis or Sentinel on the exporter's machine has never been up; a broken path is quiet"
     interval: 15s
     input_series:
       - {series: 'ha_look_interval_seconds{service="redis",scope="a",instance="x",env="refuses"}', values: 1x24}
       - {series: 'ha_service_up{service="redis",scope="a",instance="x",env="refuses"}', values: 0x24}
-      - {series: 'sentinel_exporter_collector_success{target="a/127.0.0.1:6379",instance="x",env="refuses"}', values: 0x24}
+      - {series: 'sentinel_exporter_local_servers_up{scope="d",instance="x",env="refuses"}', values: 0x24}
+      - {series: 'redis_sentinel_deployment_info{master_name="a",deployment="d",instance="x",env="refuses"}', values: 1x24}
       - {series: 'ha_service_up{service="redis",scope="a",instance="y",env="refuses"}', values: 1x24}
       - {series: 'ha_look_interval_seconds{service="redis",scope="a",instance="x",env="broken_path"}', values: 1x24}
       - {series: 'ha_service_up{service="redis",scope="a",instance="x",env="broken_path"}', values: 0x24}
-      - {series: 'sentinel_exporter_collector_success{target="a/10.0.0.2:6379",instance="x",env="broken_path"}', values: 0x24}
+      - {series: 'sentinel_exporter_local_servers_up{scope="b",instance="x",env="broken_path"}', values: 0x24}
+      - {series: 'redis_sentinel_deployment_info{master_name="a",deployment="d",instance="x",env="broken_path"}', values: 1x24}
       - {series: 'ha_service_up{service="redis",scope="a",instance="y",env="broken_path"}', values: 1x24}
       - {series: 'redis_sentinel_answering_sentinels{deployment="a",instance="x",env="no_sentinel"}', values: 0x24}
-      - {series: 'sentinel_exporter_collector_success{target="a/[::1]:26379",instance="x",env="no_sentinel"}', values: 0x24}
+      - {series: 'sentinel_exporter_local_servers_up{scope="a",instance="x",env="no_sentinel"}', values: 0x24}
       - {series: 'redis_sentinel_answering_sentinels{deployment="a",instance="y",env="no_sentinel"}', values: 1x24}
       - {series: 'redis_sentinel_answering_sentinels{deployment="a",instance="x",env="distant_sentinel"}', values: 0x24}
-      - {series: 'sentinel_exporter_collector_success{target="a/10.0.0.2:26379",instance="x",env="distant_sentinel"}', values: 0x24}
+      - {series: 'sentinel_exporter_local_servers_up{scope="b",instance="x",env="distant_sentinel"}', values: 0x24}
       - {series: 'redis_sentinel_answering_sentinels{deployment="a",instance="y",env="distant_sentinel"}', values: 1x24}
     promql_expr_test:
       - eval_time: 5m

@@ -4,6 +4,7 @@
 
 #include <gtest/gtest.h>
 
+#include "common/endpoint/machines.h"
 #include "tests/common/scraping.h"
 
 using namespace std::chrono_literals;
@@ -46,6 +47,29 @@ TEST(Scrape, IsCompleteWhileOneOfThreeHangs) {
   EXPECT_EQ(ValueOf(page, Of("duration_seconds", "b")), "absent");  // nobody knows it yet
   EXPECT_EQ(ValueOf(page, Of("last_success_timestamp_seconds", "b")), "absent");
   gate.Open();
+}
+
+TEST(Scrape, CountsTheServersOfAGroupIfAllAreLocal) {
+  const auto dead = [](const Deadline&, Samples&) { return absl::UnavailableError("refused"); };
+  // The group has a dead server at the first host, and perhaps one that responds.
+  const auto count = [&](const std::string& host, const std::optional<std::string>& responding = {}) {
+    Target a = MakeTarget("a", dead), b = MakeTarget("b", Answers(1)), c = MakeTarget("c", Answers(1));
+    a.host = host;
+    b.host = responding;
+    c.host = "10.0.0.3";
+    Scraper scraper;
+    scraper.Set({OneGroup("g", std::move(a), std::move(b)), OneGroup("other", std::move(c))});
+    return ValueOf(scraper.Scrape(Deadline::In(kLong), Format::kText), R"(sentinel_exporter_local_servers_up{scope="g"})");
+  };
+  for (auto* host : {"127.0.0.1", "localhost", "::1", "/run/postgresql", "db", "172.18.0.2"})
+    EXPECT_EQ(count(host), "0") << host;
+  for (auto* host : {"10.0.0.1", "db.example.org"}) EXPECT_EQ(count(host), "absent") << host;
+  EXPECT_EQ(count("localhost", "db"), "1");
+  EXPECT_EQ(count("localhost", "10.0.0.2"), "absent");
+  DeclareMachines({{"own", "", {"db"}}, {"far"}}, "own");
+  EXPECT_EQ(count("db"), "0");
+  EXPECT_EQ(count("far"), "absent");
+  DeclareMachines({});
 }
 
 TEST(Scrape, DoesNotWaitAgainForATargetThatDoesNotReturn) {

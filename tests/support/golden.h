@@ -49,6 +49,7 @@ inline Samples GoldenSelf(const std::string& kind, const std::string& name) {
   Target target;
   target.kind = kind;
   target.name = name;
+  target.host = "localhost";
   target.collector = std::make_unique<Collector>();
   std::vector<Target> targets;
   targets.push_back(std::move(target));

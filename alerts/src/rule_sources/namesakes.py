@@ -1,13 +1,8 @@
 """Exporters may use one name for different targets. `apart` of rewrite.py keeps those from overruling each other."""
 from rule_compiler.dates import firing
 
-# The exporters that poll only their own machine, where nothing responds. A target is `NAME/ADDRESS`, or `NAME//SOCKET`.
-LOCAL_TARGET = ".*/(127[.].*|localhost:.*|.::1.:.*|/.*)"
-ONLY_DEAD_LOCAL_SERVERS = f"""(
-    count by (job, instance) (
-      sentinel_exporter_collector_success{{target=~"{LOCAL_TARGET}",exported_target=""}} == 0
-      or sentinel_exporter_collector_success{{exported_target=~"{LOCAL_TARGET}"}} == 0)
-    == count by (job, instance) (sentinel_exporter_collector_success))"""
+# The clusters and deployments that an exporter has only on its own machine, where nothing responds.
+ONLY_DEAD_LOCAL_SERVERS = "sentinel_exporter_local_servers_up == 0"
 
 
 def overruled_without_proof(service: str, label: str, only_dead_local_servers: str = ONLY_DEAD_LOCAL_SERVERS) -> str:
@@ -16,7 +11,7 @@ def overruled_without_proof(service: str, label: str, only_dead_local_servers: s
     up = f'ha_service_up{{service="{service}"}}'
     return f"""
         group by ({label}) (label_join((
-          ha_look_interval_seconds{{service="{service}"}} unless {up} == 1 and on (job, instance) {only_dead_local_servers}
+          ha_look_interval_seconds{{service="{service}"}} unless {up} == 1 and on (job, instance, scope) {only_dead_local_servers}
           or {up} == 0 and on (scope) label_join({firing("ServiceNameConflict")}, "scope", "", "{label}")
         ) and on (scope) {up} == 1, "{label}", "", "scope"))"""
 

@@ -872,17 +872,18 @@ RULES: list[Rule] = [
               fresh(redis_sentinel_node_info{exported_node=""})
               * on (job, instance, node) group_left (master_name) (redis_sentinel_node_up{exported_node=""} == 1)
             )"""),
-    record("redis:only_dead_local_servers", ONLY_DEAD_LOCAL_SERVERS,
-           why="The exporters that poll only their own machine, where nothing responds."),
+    define("redis:dead_local_deployments", f'label_join({ONLY_DEAD_LOCAL_SERVERS}, "deployment", "", "scope")'),
+    define("redis:dead_local_masters", """label_join(
+        redis_sentinel_deployment_info and on (job, instance, deployment) redis:dead_local_deployments, "scope", "", "master_name")"""),
     name_conflict(
         f"""
         max by (master_name) (label_replace(
           {nothing_shared('ha_active{service="redis"}', "scope", "holder")}, "master_name", "$1", "scope", "(.+)"))
         unless on (master_name) count by (master_name, run_id) (redis:node_run_ids) > 1
         or max by (master_name) (count by (master_name, node) (group by (master_name, node, run_id) (redis:node_run_ids))) > 1
-        or {overruled_without_proof("redis", "master_name", "redis:only_dead_local_servers")}
+        or {overruled_without_proof("redis", "master_name", "redis:dead_local_masters")}
         or group by (master_name) (label_join(
-          redis_sentinel_answering_sentinels == 0 and on (job, instance) redis:only_dead_local_servers
+          redis_sentinel_answering_sentinels == 0 and on (job, instance, deployment) redis:dead_local_deployments
           and on (deployment) redis_sentinel_answering_sentinels > 0, "master_name", "", "deployment"))""",
         "{{ $labels.master_name }}", of="master_name", why="""
             The exporters know no node in common, or find different servers at the same address. During a network partition
