@@ -80,10 +80,14 @@ SurvivalCard NextFailure(const std::vector<Forecast>& forecasts, const std::stri
 void NameExceptions(Report& report) {
   SurvivalCard& next = report.next;
   const auto is_exception = [](const Forecast& forecast) { return forecast.after > After::kTakesOver; };
-  const bool has_nothing_to_lose =
-      report.now.grade == Grade::kDown && std::ranges::all_of(report.forecasts, is_exception);
-  if (report.forecasts.empty() || has_nothing_to_lose) return;
-  if (!next.has_general_title) return;
+  if (report.forecasts.empty() || !next.has_general_title) return;
+  const bool is_down = report.now.grade == Grade::kDown;
+  if (is_down && std::ranges::all_of(report.forecasts, is_exception)) return;  // It has nothing more to lose.
+  const bool may_be_down = is_down || report.now.grade == Grade::kUnknown;
+  if (may_be_down && next.survival == Survival::kYes && IsOfOneService(report.forecasts.at(0))) {
+    next = CardFor(Survival::kUnknown, {{"Why", "The service is not known to serve its clients now."}});
+    return;
+  }
   std::vector<std::string> lost;
   std::vector<std::string> unknown;
   for (auto& forecast : report.forecasts)
@@ -93,10 +97,10 @@ void NameExceptions(Report& report) {
     next = CardFor(Survival::kUnknown, next.rows, next.runbook);
   } else if (next.survival == Survival::kYes && has_exceptions) {
     next.survival = Survival::kWithExceptions;
-    next.title +=
-        lost.empty() ? ", but perhaps not the loss of " + Joined(unknown) : ", but not the loss of " + Joined(lost);
+    if (!lost.empty()) next.title += ", but not the loss of " + Joined(lost);
+    if (!unknown.empty())
+      next.title += (lost.empty() ? ", but perhaps not the loss of " : ", and perhaps not that of ") + Joined(unknown);
     for (const Forecast& forecast : report.forecasts)
-      if (is_exception(forecast) && (forecast.after != After::kUnknown || lost.empty()))
-        AddRowOfException(forecast, next);
+      if (is_exception(forecast)) AddRowOfException(forecast, next);
   }
 }

@@ -13,7 +13,10 @@ ForecastBasis BasisOf(const Service& service) {
   for (const FailoverFact& change : service.failovers()) {
     basis.took_over_unix_seconds[change.to] = change.unix_seconds;
     // Switchovers do not count, because they need no timeout to expire.
-    if (change.kind == "failover" && change.outage_seconds)
+    if (change.kind != "failover" || !change.outage_seconds) continue;
+    // An outage of which only a part was observed cannot show that failovers have become faster.
+    const bool is_shorter = basis.last_failover && *change.outage_seconds < basis.last_failover->outage_seconds;
+    if (!is_shorter || !service.IsOutageLowerBound(change))
       basis.last_failover = {*change.outage_seconds, change.unix_seconds};
   }
   return basis;

@@ -6,6 +6,7 @@
 
 #include "common/endpoint/address_claims.h"
 #include "common/endpoint/url.h"
+#include "common/forecast/next_failure.h"
 
 namespace {
 
@@ -48,8 +49,7 @@ std::string ServiceText(const ReportedForecast& forecast) {
 }
 
 void DoubtDuringOutage(Forecast& forecast) {
-  // The outage of one check or backup says nothing about the others in its report.
-  if (forecast.after > After::kTakesOver || forecast.service == "site" || forecast.service == "backup") return;
+  if (forecast.after > After::kTakesOver || !IsOfOneService(forecast)) return;
   forecast.after = After::kUnknown;
   forecast.why = "Its exporter reports an outage, and a further failure may delay the recovery.";
   forecast.remedy = "Restore the service first.";

@@ -114,6 +114,9 @@ class Service {
   const std::deque<OutageFact>& outages() const { return outages_; }
   const std::deque<FailoverFact>& failovers() const { return failovers_; }
 
+  // Whether only a part of the outage of this change was observed.
+  bool IsOutageLowerBound(const FailoverFact& change) const;
+
   // Whether the newest attempt is young enough for its result to be shown.
   bool Known(const Now& now) const;
   // `holders`: who could hold the role.

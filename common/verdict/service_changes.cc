@@ -1,4 +1,5 @@
 // The newest changes of the holder, each with the outage in which it lies and what it cost.
+#include <algorithm>
 #include <string>
 #include <utility>
 
@@ -50,6 +51,12 @@ void Service::Keep(OutageFact outage) {
 void Service::FindOutageOf(FailoverFact& change) const {
   for (auto& outage : outages_)
     if (LiesIn(change, outage)) change.outage_seconds = outage.mid_seconds.value_or(outage.low_seconds);
+}
+
+bool Service::IsOutageLowerBound(const FailoverFact& change) const {
+  return std::ranges::any_of(outages_, [&](const OutageFact& outage) {
+    return !outage.mid_seconds && outage.low_seconds == change.outage_seconds;
+  });
 }
 
 void Service::ShowChanges(Samples& out) const {

@@ -1,5 +1,3 @@
-#include <algorithm>
-
 #include "common/verdict/service.h"
 #include "common/verdict/words.h"
 
@@ -28,10 +26,8 @@ std::string StoryOf(const FailoverFact& f, const ServiceOptions& o) {
 }
 
 // "; the outage lasted 3.10 s", or "" if the change lies in no finished outage.
-std::string OutageClause(const FailoverFact& change, const std::deque<OutageFact>& outages) {
+std::string OutageClause(const FailoverFact& change, bool is_lower_bound) {
   if (!change.outage_seconds) return "";
-  const bool is_lower_bound = std::ranges::any_of(
-      outages, [&](const OutageFact& outage) { return !outage.mid_seconds && outage.low_seconds == change.outage_seconds; });
   return std::string("; the outage lasted ") + (is_lower_bound ? "at least " : "") + InWords(*change.outage_seconds);
 }
 
@@ -51,7 +47,7 @@ std::string Service::RecentChange(const Now& now) const {
   if (failovers_.empty() || now.unix_seconds - failovers_.back().unix_seconds > 3600) return "";
   const FailoverFact& f = failovers_.back();
   const std::string kind = f.kind == "failover" ? "Failover" : f.kind == "switchover" ? "Switchover" : "Change";
-  return kind + " from " + f.from + " to " + f.to + " " + AgoText(f.unix_seconds, now) + OutageClause(f, outages_) +
+  return kind + " from " + f.from + " to " + f.to + " " + AgoText(f.unix_seconds, now) + OutageClause(f, IsOutageLowerBound(f)) +
          (f.kind == "unseen" || options_.rpo_objective_seconds < 0 ? "." : "; " + InWords(f.loss) + ".");
 }
 

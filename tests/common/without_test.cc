@@ -71,6 +71,27 @@ TEST(Without, ComparesMeasurementsWithTheObjectives) {
   EXPECT_EQ(FailoverForecast({}, 6).within_objectives, false);
 }
 
+TEST(Without, AFailoverThatWasObservedInPartShortensNoForecast) {
+  for (const bool saw_end : {true, false}) {
+    ServiceOptions options = Options();
+    options.fall = options.rise = 1;
+    Service service(options);
+    const auto now = [](double seconds) { return Now{At(seconds), 1e9 + seconds}; };
+    for (const Attempt& attempt :
+         {Ok(0, 0), Fail(0, 0), Fail(80, 80), Ok(80, 80), Ok(200, 200), Fail(200, 200), Fail(205, 205)})
+      service.Attempted(attempt, now(Since0(attempt.end)));
+    if (saw_end) service.Attempted(Ok(205, 205), now(205));
+    service.LoseSight(now(205));
+    service.Failover({1e9 + 70, "pg1", "pg2", "failover", {}});
+    service.Failover({1e9 + 203, "pg2", "pg1", "failover", {}});
+    const auto forecasts = ForecastEach(service, {{"pg1", "", ""}}, Instant(), [](auto&, Checklist& list) {
+      list.Met(kQuickReboot, "pg1 resumes as the leader.", kFromConfiguration);
+      list.ExpectFailover("pg2 is promoted.", 20);
+    });
+    EXPECT_EQ(forecasts.at(0).seconds, saw_end ? 20 : 80);
+  }
+}
+
 TEST(Without, ExportsTheImpact) {
   Samples out;
   ShowForecasts({FailoverForecast(20, 1)}, out);
@@ -133,6 +154,7 @@ TEST(Without, TheCardNeverContradictsTheTable) {
       if (any(2) == 0) others.push_back({"postgres", "main", by, gone, kAll[any(6)], "Then."});
     const After pg1 = kAll[any(6)];
     Report report;
+    report.now.grade = Grade::kGood;
     report.next = i % 2 == 0 ? Next(pg1, others) : CardFor(any(2) == 0 ? Survival::kYes : Survival::kNo);
     report.forecasts = std::move(others);
     report.forecasts.push_back({"postgres", "main", "part", "pg1", pg1, "Then."});
@@ -152,6 +174,7 @@ TEST(Without, TheCardNeverContradictsTheTable) {
 
 TEST(Without, NamesTheMachineThatHostsEverything) {
   Report report;
+  report.now.grade = Grade::kGood;
   report.next = CardFor(Survival::kYes);
   report.forecasts = {{"dns", "all", "part", "pihole1", After::kWorks, "."},
                       {"dns", "all", "machine", "localhost", After::kDown, "."}};
@@ -162,14 +185,32 @@ TEST(Without, NamesTheMachineThatHostsEverything) {
   EXPECT_EQ(report.next.rows, (CardRows{{"If its machine fails", "."}}));
 }
 
-TEST(Without, NamesTheExceptionWhileOnlyTheClientsAreDown) {
+TEST(Without, AKnownExceptionHidesNoUnknownOne) {
   Report report;
-  report.now.grade = Grade::kDown;
+  report.now.grade = Grade::kGood;
   report.next = CardFor(Survival::kYes);
   report.forecasts = {{"postgres", "main", "part", "pg1", After::kTakesOver, "."},
-                      {"postgres", "main", "site", "home", After::kByHand, "."}};
+                      {"postgres", "main", "machine", "db1", After::kUnknown, "The store may run there."},
+                      {"postgres", "main", "site", "home", After::kDown, "Gone."}};
   NameExceptions(report);
-  EXPECT_EQ(report.next.survival, Survival::kWithExceptions);
+  EXPECT_THAT(report.next.title, testing::AllOf(testing::HasSubstr("site home"), testing::HasSubstr("machine db1")));
+  EXPECT_THAT(report.next.rows, testing::Contains(Pair("If machine db1 fails", "The store may run there.")));
+}
+
+// The servers pass all their checks while a lock blocks the clients. A report of site-probe also covers its checks.
+TEST(Without, PromisesNoSurvivalUnlessTheServiceIsKnownToBeUp) {
+  for (const auto& [service, grade, survival] : {std::tuple("postgres", Grade::kDown, Survival::kUnknown),
+                                                 {"redis", Grade::kUnknown, Survival::kUnknown},
+                                                 {"postgres", Grade::kWarn, Survival::kWithExceptions},
+                                                 {"site", Grade::kDown, Survival::kWithExceptions}}) {
+    Report report;
+    report.now.grade = grade;
+    report.next = CardFor(Survival::kYes);
+    report.forecasts = {{service, "main", "part", "a", After::kTakesOver, "."},
+                        {service, "main", "site", "home", After::kByHand, "."}};
+    NameExceptions(report);
+    EXPECT_EQ(report.next.survival, survival) << service << " " << GradeName(grade);
+  }
 }
 
 }  // namespace without_test
