@@ -105,7 +105,7 @@ Selection SelectionForWhole(const PlacedSnapshot& snapshot, const std::string& n
   Selection selection = SelectForecasts(snapshot, name);
   if (selection.gap.empty() && !snapshot.silent_peers.empty())
     selection.gap = *snapshot.silent_peers.begin() +
-                    " has never responded to another exporter that lists it, so its services may run anywhere";
+                    " does not respond to another exporter that lists it, so its services may run anywhere";
   return selection;
 }
 

@@ -22,7 +22,7 @@ struct PeerReports {
   MachineList declared_machines = {};
   std::vector<Unmatched> unmatched = {};
   std::vector<Forecast> peer_forecasts = {};   // The machines and sites of services that its peers monitor.
-  std::vector<std::string> silent_peers = {};  // The URLs of those that have never responded to it.
+  std::vector<std::string> silent_peers = {};  // The URLs of those that have no fresh response.
   std::vector<std::string> peers = {};         // The URLs of all its peers.
 };
 // Parses untrusted bytes. Returns DataLoss if they are no report, or one with too many entries. It removes control
@@ -38,6 +38,9 @@ Report UnmatchedReport(const std::vector<Unmatched>& unmatched);
 
 // "pg1 on db1", because two sites may each have a pg1. The machine is left out if the name of the part has it.
 std::string PartOnMachine(const std::string& part, const std::string& machine);
+
+// How long the response of a peer counts. Peers are polled every 10 s.
+inline constexpr double kPeerFreshSeconds = 60;
 
 // What this exporter knows of one peer.
 struct PeerState {

@@ -40,16 +40,16 @@ JsonObject OneReportJson(const Report& report) {
           {"failed_machines", JsonArray(report.failed_machines.begin(), report.failed_machines.end())}};
 }
 
-void AddPeers(const std::vector<PeerState>& peers, JsonObject& json) {
+void AddPeers(const std::vector<PeerState>& peers, const Now& now, JsonObject& json) {
   JsonArray forecasts;
   JsonArray silent;
   JsonArray urls;
   for (const PeerState& peer : peers) {
     urls.push_back(peer.url);
-    if (!peer.response) {
-      silent.push_back(peer.url);
-      continue;
-    }
+    // Its servers may have moved since its last response.
+    const bool is_lost = !peer.error.empty() && now.unix_seconds - peer.responded_unix_seconds >= kPeerFreshSeconds;
+    if (!peer.response || is_lost) silent.push_back(peer.url);
+    if (!peer.response) continue;
     for (const Forecast& forecast : WhereaboutsOf(*peer.response))
       forecasts.push_back(JsonObject{{"url", peer.url},
                                      {"service", forecast.service},
@@ -147,7 +147,7 @@ std::string ReportJson(const std::vector<Report>& reports, const ExporterState& 
                      {"machines", machines}};
   if (!declared.empty()) json.emplace_back("declared_machines", declared);
   if (!unmatched.empty()) json.emplace_back("unmatched", unmatched);
-  if (!peers.empty()) AddPeers(peers, json);
+  if (!peers.empty()) AddPeers(peers, now, json);
   return JsonValue(json).text() + "\n";
 }
 

@@ -10,8 +10,6 @@
 
 namespace {
 
-constexpr double kFreshSeconds = 60;  // How long the response of a peer counts. Peers are polled every 10 s.
-
 Report UnknownReport(std::string title, std::string lead = "") {
   Report report;
   report.now = {Grade::kUnknown, std::move(title), std::move(lead), {}, ""};
@@ -69,7 +67,7 @@ std::vector<Reporter> ReportersOf(std::vector<Report> own, const std::vector<Pee
     if (last != nullptr && last->id == ProcessId()) reporters.at(0).address = HostOfUrl(peer.url);
     if (last != nullptr && !last->id.empty() && !ids.insert(last->id).second) continue;
     const bool fresh =
-        last != nullptr && peer.error.empty() && now.unix_seconds - peer.responded_unix_seconds < kFreshSeconds;
+        last != nullptr && peer.error.empty() && now.unix_seconds - peer.responded_unix_seconds < kPeerFreshSeconds;
     Reporter& reporter =
         reporters.emplace_back(fresh ? ReporterOf(peer.url + "/", *last) : UnresponsivePeer(peer, now));
     reporter.response = peer.response;

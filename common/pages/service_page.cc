@@ -136,7 +136,7 @@ std::string DetailsHtml(const std::vector<ServiceEntry>& details) {
     std::vector<std::string> reasons;
     for (auto& [heading, text] : report.now.rows) reasons.push_back(heading == "Why" ? text : heading + ": " + text);
     const ReportCell state{.text = report.now.title, .small = Join(reasons, " ")};
-    rows.push_back({ExporterCellHtml(reporter) + CellHtml(state, "", 1) + "</tr>\n"});
+    rows.push_back({ExporterCellHtml(reporter) + CellHtml(state, "", 1) + "</tr>\n", HasProblem(report)});
   }
   return "<section><h2>Details</h2>" +
          ItemsHtml(std::move(rows), "more details", TableBegin({"Exporter", "Status"}), kTableEnd) + "</section>\n";

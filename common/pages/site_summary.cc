@@ -52,6 +52,11 @@ std::vector<std::string> ReasonsElsewhere(const Report& report, const std::strin
   return reasons;
 }
 
+// A service whose state is unknown may not work on another site either, so it keeps its own card.
+Bearing BearingIfNoOtherFault(const Report& report) {
+  return report.now.grade == Grade::kUnknown ? Bearing::kOwnFault : Bearing::kDegraded;
+}
+
 // site-probe lists each further fault under the name of its check, which for a site's own check is "SITE/CHECK".
 Bearing BearingOfProbe(const Report& report, const SiteFailure& failure) {
   const ReportCard& card = report.now;
@@ -72,7 +77,7 @@ Bearing BearingOfProbe(const Report& report, const SiteFailure& failure) {
     if (fault.subject != failure.site && !fault.subject.starts_with(failure.site + "/")) return Bearing::kUnrelated;
     names_site = true;
   }
-  return names_site && failure.extent != FailureExtent::kPart ? Bearing::kDegraded : Bearing::kUnrelated;
+  return names_site && failure.extent != FailureExtent::kPart ? BearingIfNoOtherFault(report) : Bearing::kUnrelated;
 }
 
 // A report that names no site goes with its exporter. One that still runs may well watch Pi-holes that outlive the
@@ -106,7 +111,7 @@ Bearing BearingOf(const Report& report, const Reporter& reporter, const SiteFail
   }
   const bool fails_elsewhere =
       any_elsewhere([](auto& part) { return part.healthy.IsNo(); }) || !ReasonsElsewhere(report, failure.site).empty();
-  return fails_elsewhere ? Bearing::kOwnFault : Bearing::kDegraded;
+  return fails_elsewhere ? Bearing::kOwnFault : BearingIfNoOtherFault(report);
 }
 
 void AddConsequences(const Report& report, Bearing bearing, const std::string& site, Consequences& all) {

@@ -213,6 +213,15 @@ TEST(Peers, PassOnTheirOwnPeersToTheMap) {
   EXPECT_THAT(Page({PeerReporting("dns", Grade::kGood, Grade::kGood, "1"), peer}), Not(HasSubstr("no impact")));
 }
 
+TEST(Peers, PassOnThatAPeerHasFallenSilent) {
+  PeerState peer = PeerReporting("dns", Grade::kGood, Grade::kGood, "1");
+  const auto passed_on = [&](double at) { return ReadReportJson(ReportJson({}, {}, {Instant(), at}, {peer})).value(); };
+  peer.error = "refused";
+  EXPECT_THAT(passed_on(1020).silent_peers, testing::IsEmpty()) << "It may only be restarting.";
+  EXPECT_THAT(passed_on(1100).silent_peers, testing::ElementsAre(peer.url));
+  EXPECT_THAT(passed_on(1100).peer_forecasts, Not(testing::IsEmpty()));
+}
+
 TEST(ServicePage, StaysPausedAfterItsRedirect) {
   Exporting exporter("targets: [a]\n");
   EXPECT_THAT(Ask(exporter.port(), "/service/?pause").head, HasSubstr("Location: ../service?pause"));

@@ -244,6 +244,13 @@ TEST(SiteFailure, TheLeadersSiteSeesTheBrokenLinkToo) {
   EXPECT_THAT(world.Page(), Not(HasSubstr("Start etcd")));
 }
 
+TEST(SiteFailure, DoesNotStandInForAServiceWhoseStateIsUnknown) {
+  World world;
+  world.cloud.CutOff();
+  world.postgres = {Grade::kUnknown, "It is unknown whether shop is up", "", {}, ""};
+  EXPECT_THAT(CardsOf(world), testing::Contains(HasSubstr("It is unknown whether shop is up")));
+}
+
 TEST(SiteFailure, AnyResponseOverTheLinkMakesItAPart) {
   for (bool Site::*responds : {&Site::exporters_respond, &Site::etcd_responds, &Site::check_responds}) {
     World world = BrokenLink();
