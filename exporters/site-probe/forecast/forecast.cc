@@ -146,6 +146,23 @@ class SiteChecklist {
     return oldest;
   }
 
+  // Says which resolver or name server has an unknown destination, if any.
+  std::optional<std::string> UnwatchedResolver() const {
+    for (auto& path : snapshot_.paths)
+      if (path.up.IsUnknown()) return "It is unknown where resolver " + path.resolver + " sends clients.";
+    const auto is_name_server = [](auto& server) { return server.role == ResolverRole::kAuthoritative; };
+    const bool any_responds = std::ranges::any_of(
+        snapshot_.resolvers, [&](auto& server) { return is_name_server(server) && !server.destination.empty(); });
+    for (auto& server : snapshot_.resolvers) {
+      if (!is_name_server(server) || !server.destination.empty()) continue;
+      // Resolvers avoid a name server that does not respond, as long as another one does.
+      const bool is_down =
+          server.fresh && Classify(OutcomeOf(server.last.value().reason), {.reached = true}) == Result::kFail;
+      if (!is_down || !any_responds) return "It is unknown where name server " + server.name + " sends clients.";
+    }
+    return std::nullopt;
+  }
+
   bool CheckClientsServed() {
     constexpr char kName[] = "clients_served";
     if (snapshot_.paths.empty())
@@ -154,6 +171,8 @@ class SiteChecklist {
       list_.Unknown(kName, "It is unknown whether clients are served now.", kSeeStatusPage);
     else if (snapshot_.all_clients_up.IsNo())
       list_.Failed(kName, "Some clients are not served even now.", OldestDnsPoll());
+    else if (const auto unwatched = UnwatchedResolver())
+      list_.Unknown(kName, *unwatched, kSeeStatusPage);
     else
       list_.Met(kName, "Clients are served now.", OldestDnsPoll());
     return !snapshot_.paths.empty() && snapshot_.all_clients_up.IsYes();
@@ -161,10 +180,7 @@ class SiteChecklist {
 
   void CheckRoutingKnown() {
     constexpr char kName[] = "routing";
-    for (auto& path : snapshot_.paths)
-      if (path.up.IsUnknown())
-        return list_.Unknown(kName, "It is unknown where resolver " + path.resolver + " sends clients.",
-                             kSeeStatusPage);
+    if (const auto unwatched = UnwatchedResolver()) return list_.Unknown(kName, *unwatched, kSeeStatusPage);
     for (auto& resolver : snapshot_.resolvers)
       if (resolver.role == ResolverRole::kClients && resolver.destination == kForeignAddress)
         return list_.Unknown(kName, "Resolver " + resolver.name + " leads to an address that belongs to no site.",
@@ -201,6 +217,8 @@ class SiteChecklist {
     const CheckSnapshot& check = active->public_check();
     if (active->up.IsNo() || check.up.IsNo())
       list_.Unknown("active_serves", "The last request to " + active->name + " failed.", "Wait until that site is up.");
+    else if (!active->up.IsYes() || !check.up.IsYes())
+      list_.Unknown("active_serves", "It is unknown whether site " + active->name + " serves users.", kSeeStatusPage);
     else
       list_.Met("active_serves", "No request to " + active->name + " is failing.", check.polled);
   }
@@ -226,7 +244,8 @@ class SiteChecklist {
       return list_.Unknown(kName, "The provider's check of " + site.name + " may still pass without this machine.",
                            "If this machine serves provider_url, see the forecast for its site. Otherwise let the "
                            "DNS provider check the public URL, and remove provider_url.");
-    if (site.up.IsYes() && site.provider_check().up.IsNo() && site.name == snapshot_.record_site)
+    const bool may_serve_from_record = !site.up.IsNo() && site.name == snapshot_.record_site;
+    if (may_serve_from_record && site.provider_check().up.IsNo())
       return list_.Unknown(kName, "Site " + site.name + " fails the provider's check, and is still in DNS.",
                            "Set provider_url to the URL that the DNS provider checks.");
 
@@ -241,6 +260,7 @@ class SiteChecklist {
                            "The last failover took " + InWords(*last->outage_seconds) +
                                ", more than the provider's settings explain. It may have been manual.",
                            "Correct the key provider. " + drill);
+    if (may_serve_from_record && site.provider_check().up.IsUnknown()) return ReportProviderCheckUnknown(kName, site);
     list_.Met(kName, "DNS failed over from " + site.name + " " + AgoText(last->unix_seconds, snapshot_.now) + ".",
               std::nullopt);
   }
@@ -260,7 +280,11 @@ class SiteChecklist {
   // A site's own checks show what it needs. A ping does not, because it usually tests the tunnel to the other site.
   void CheckDependencies(const SiteSnapshot& site) {
     for (auto& check : site.checks) {
-      if (std::ranges::none_of(HostsTestedBy(check, snapshot_), [&](auto& host) { return IsHostLost(host); })) continue;
+      const std::vector<std::string> hosts = HostsTestedBy(check, snapshot_);
+      // A name without a recent address may stand for any host.
+      const bool is_name = !hosts.empty() && !ParseIpAddress(hosts.at(0)) && !FindMachine(hosts.at(0));
+      const bool may_be_any = is_name && !check.up.IsYes() && (hosts.size() == 1 || !check.fresh);
+      if (!may_be_any && std::ranges::none_of(hosts, [&](auto& host) { return IsHostLost(host); })) continue;
       return list_.Unknown(
           "dependencies",
           "Site " + site.name + " may need " + check.dependency_host + ", which its check " + check.name + " tests.",
@@ -276,6 +300,13 @@ class SiteChecklist {
           "Site " + site.name + " " + site.awaits_promotion->wording + ", and serves users only after its promotion.",
           "Switch over to that site first.");
     for (auto& check : site.checks) {
+      if (!check.dependency_host.empty() && check.up.IsUnknown())
+        return list_.Unknown("dependencies", "The check " + check.name + " of site " + site.name + " has no result.",
+                             kSeeStatusPage);
+      if (check.fresh && !check.last.value().unreported_needs.empty())
+        return list_.Unknown("dependencies",
+                             "Site " + site.name + " does not report " + Joined(check.last->unreported_needs) + ".",
+                             std::string(kNeedUnwatched.do_now));
       const auto is_down = [](auto& dependency) { return !dependency.second; };
       const bool lacks_dependency = check.fresh && std::ranges::any_of(check.last.value().dependencies, is_down);
       const bool fails = !check.dependency_host.empty() && check.up.IsNo();
@@ -322,6 +353,9 @@ class SiteChecklist {
       list_.Failed("standby_serves", name + " is down, but passes the DNS provider's check.", check.polled);
     else if (site.up.IsUnknown() || !check.up.IsYes())
       list_.Unknown("standby_serves", "It is unknown whether site " + site.name + " serves users.", kSeeStatusPage);
+    else if (!site.unwatched_addresses.empty())
+      list_.Unknown("standby_serves", "It is unknown whether " + Joined(site.unwatched_addresses) + " serves users.",
+                    kSeeStatusPage);
     else if (site.causes.empty() && site.repeated_outages)
       list_.Unknown("standby_serves", name + " fails repeatedly.", kSeeStatusPage);
     else if (!site.causes.empty())
@@ -334,8 +368,12 @@ class SiteChecklist {
     if (site.provider_check().up.IsYes())
       list_.Met("provider_accepts", name + " passes the DNS provider's check.", site.provider_check().polled);
     else
-      list_.Unknown("provider_accepts", "It is unknown whether site " + site.name + " passes the DNS provider's check.",
-                    "Let the exporter request the URL under provider_url.");
+      ReportProviderCheckUnknown("provider_accepts", site);
+  }
+
+  void ReportProviderCheckUnknown(const char* precondition, const SiteSnapshot& site) {
+    list_.Unknown(precondition, "It is unknown whether site " + site.name + " passes the DNS provider's check.",
+                  "Let the exporter request the URL under provider_url.");
   }
 
   const SitesSnapshot& snapshot_;

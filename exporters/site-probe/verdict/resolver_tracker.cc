@@ -56,6 +56,7 @@ ResolverSnapshot ResolverTracker::Snapshot(Instant now) const {
           .role = role_,
           .destination = Destination(now),
           .last = last_.Last() ? std::optional(*last_.Last()) : std::nullopt,
+          .fresh = Response(now) != nullptr,
           .polled = last_.Last() ? std::optional(last_.end()) : std::nullopt,
           .changed_unix_seconds = changed_unix_seconds_,
           .max_ttl_seconds = max_ttl_seconds_,

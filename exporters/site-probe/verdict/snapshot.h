@@ -87,6 +87,7 @@ struct ResolverSnapshot {
   ResolverRole role = ResolverRole::kClients;
   std::string destination;        // Empty if it is unknown.
   std::optional<DnsResult> last;  // Present whenever the destination is known.
+  bool fresh = false;             // Whether `last` is recent enough to describe the present.
   std::optional<Instant> polled;  // When `last` arrived.
   std::optional<double> changed_unix_seconds;
   uint32_t max_ttl_seconds = 0;

@@ -17,7 +17,9 @@ class SiteForecast : public testing::Test {
         for (auto& address : site.addresses) {
           Step(sites_, CheckAtAddress(at_, site.name, address, ReasonOf(site.name + " public")));
         }
-        Step(sites_, Check(at_, site.name, "provider", ReasonOf(site.name + " provider")));
+        for (auto& check : site.checks)
+          if (check.name != kPublicCheck)
+            Step(sites_, Check(at_, site.name, check.name, ReasonOf(site.name + " " + check.name)));
       }
       for (const std::string resolver : {"record", "a", "b", "c"}) {
         const std::string to = destinations_.contains(resolver) ? destinations_[resolver] : record_;
