@@ -90,6 +90,8 @@ const Cause kResolverFailsOften{"fails_often", "fails its clients repeatedly", k
 const Cause kPagingCheckOftenFails{"often_down", "fails again and again", "", "SiteCheckDown", FaultLevel::kOutage};
 const Cause kTunnelOftenDown{"fails_often", "traffic is lost again and again", "", "SiteVpnDown", FaultLevel::kDefect};
 const Cause kPagingCheckFails{"check_fails", "fails", "", "SiteCheckDown", FaultLevel::kOutage};
+const Cause kPagingCheckFailsInTurn{"some_requests_fail", "many attempts fail while others pass", "", "SiteCheckDown",
+                                    FaultLevel::kOutage};
 const Cause kCheckIsUnknown{"check_unknown", "has no result", "", "SiteCheckUnknown", FaultLevel::kDefect};
 const Cause kCheckFailsOften{"check_fails_often", "some attempts fail while others pass", "", "SiteCheckFailsOften",
                              FaultLevel::kDefect};
@@ -115,6 +117,8 @@ const Cause kResolverRefuses{"resolver_refuses", "refuses the queries of this ex
 const Cause kResolverUnwatched{"resolver_unwatched",
                                "has begun to refuse the queries of this exporter, so its clients are not watched",
                                kAllowExporter, "SiteNeedsAttention", FaultLevel::kDefect};
+const Cause kResolverWithoutResult{"resolver_unwatched", "its polls no longer give a result, so it is not watched",
+                                   "Read the error in the exporter's log.", "SiteNeedsAttention", FaultLevel::kDefect};
 const Cause kNeedUnwatched{
     "need_unwatched", "its response does not report the health of one of its needs, which is therefore not watched",
     "Compare the paths under needs with the response of the public URL.", "SiteNeedsAttention", FaultLevel::kDefect};

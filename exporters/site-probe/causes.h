@@ -33,11 +33,11 @@ extern const Cause kActiveSiteOftenFails, kSiteOftenFails, kSiteFailsOften, kSta
     kPagingCheckOftenFails, kCheckFailsOften, kTunnelOftenDown;
 // For a check.
 extern const Cause kOtherAddressFails, kOwnNetworkFails, kPagingCheckFails, kCheckIsUnknown, kDependencyFails,
-    kCertificateOverdue, kCheckIsSlow;
+    kCertificateOverdue, kCheckIsSlow, kPagingCheckFailsInTurn;
 // For the exporter's other sources.
 extern const Cause kTunnelDown, kTunnelTooNarrow, kTunnelsUnwatched, kAnchorFails, kTargetsSkipped;
 // For a measurement that keeps failing while the others succeed.
-extern const Cause kNeedUnwatched, kAddressUnwatched, kResolverUnwatched, kAnchorUnwatched;
+extern const Cause kNeedUnwatched, kAddressUnwatched, kResolverUnwatched, kResolverWithoutResult, kAnchorUnwatched;
 // For an authoritative name server that differs from another one.
 extern const Cause kNameServerKeepsFailedSite, kNameServerLacksName, kNameServerDisagrees, kNameServerFails;
 // For each authoritative name server, while caches or other servers still serve the clients.

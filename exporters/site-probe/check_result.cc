@@ -21,6 +21,8 @@ PollOutcome CheckResult::own_check_outcome() const {
   return is_refused ? PollOutcome::kRefusingWork : OutcomeOf(reason);
 }
 
+bool CheckResult::fails_own_check() const { return Classify(own_check_outcome(), {.reached = true}) == Result::kFail; }
+
 bool CheckResult::rejected() const {
   return reason == Reason::kDenied || reason == Reason::kDnsRefused || (!passed() && IsDenial(status));
 }

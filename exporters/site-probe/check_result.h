@@ -45,6 +45,7 @@ struct CheckResult {
   bool by_ca_file = false;  // The certificate was verified against a configured ca_file.
   WireDetails wire = {};
   std::vector<std::string> failing_addresses = {};  // Other addresses of the checked name. See OtherAddresses.
+  bool another_address_serves = false;  // It has failed at `wire.address`, and lately passed at another of the name.
   // The request failed at a private address of no site, which may be another host for the resolver's clients.
   bool at_doubtful_address = false;
   bool has_left_server = false;  // A redirect has led to another host or port.
@@ -63,6 +64,9 @@ struct CheckResult {
   PollOutcome outcome() const;
   // What it means for one of the user's own checks, which fails if the server's response is not the configured one.
   PollOutcome own_check_outcome() const;
+  bool fails_own_check() const;
+  // A ping passes with one reply, but its host may still lose most packets.
+  bool fails_mostly() const { return fails_own_check() || lost_ratio >= 0.5; }
   // Whether the server rejects or rate-limits the exporter, so that an early retry can only do harm.
   bool rejected() const;
   // Whether the server denies the request itself. A rate limit, a proxy or a captive portal is aimed at this client.
@@ -72,4 +76,10 @@ struct CheckResult {
   Duration took() const;
   // The result as the log and the status page report it.
   absl::Status ToStatus() const;
+};
+
+// What the eye of a failing check needs to know after a restart or reload.
+struct OpenFailure {
+  std::string address = {};  // Where the check has failed. Empty if it had no address.
+  bool operator==(const OpenFailure&) const = default;
 };

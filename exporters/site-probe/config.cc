@@ -256,6 +256,12 @@ std::string HostOf(const CheckOptions& check) {
   return std::visit(Kinds(), check.what);
 }
 
+std::string HostResolvedFor(const CheckOptions& check, const NetworkPolicy& network) {
+  const auto* http = std::get_if<HttpCheck>(&check.what);
+  const bool proxy_resolves = http != nullptr && http->proxy && !network.restricts() && check.ip_version == 0;
+  return proxy_resolves ? http->proxy->address.host : HostOf(check);
+}
+
 CheckOptions AtAddress(CheckOptions check, const std::string& address) {
   std::get<HttpCheck>(check.what).addresses = {address};
   return check;

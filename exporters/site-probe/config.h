@@ -71,6 +71,9 @@ struct DialogueStep {
   bool operator==(const DialogueStep&) const = default;
 };
 
+// Firewalls commonly refuse the sixth connection to this port within 30 s, and each further attempt renews the ban.
+inline constexpr int kSshPort = 22;
+
 struct TcpCheck {
   HostPort address;
   Greeting greeting = Greeting::kNone;
@@ -108,6 +111,8 @@ struct CheckOptions {
 };
 
 std::string HostOf(const CheckOptions& check);
+// The host whose addresses decide which server a check reaches. That is its proxy, if the proxy resolves the name.
+std::string HostResolvedFor(const CheckOptions& check, const NetworkPolicy& network);
 // Returns a copy of an HTTP check that connects to this address or name only.
 CheckOptions AtAddress(CheckOptions check, const std::string& address);
 

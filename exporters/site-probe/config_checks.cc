@@ -129,9 +129,7 @@ void ReadOwnCheckKeys(Fields& fields, const CheckDefaults& defaults, HttpCheck& 
   http.is_home_page = !refuses_other_hosts && !HasPath(http.url);
 }
 
-// Firewalls commonly refuse the sixth connection to SSH within 30 s, and each further attempt renews the ban.
 void SpareSshPort(Fields& fields, const CheckDefaults& defaults, CheckOptions& check) {
-  constexpr int kSshPort = 22;
   constexpr Duration kShortestInterval = 8s;
   const auto* tcp = std::get_if<TcpCheck>(&check.what);
   if (tcp == nullptr || tcp->address.port != kSshPort || check.interval >= kShortestInterval) return;

@@ -85,8 +85,14 @@ struct ClockLook {
 // Completes an announced poll that sent no request or is still waiting for the response.
 struct NothingNew {};
 
+struct ResolvedName {
+  std::string name = {};
+  std::vector<std::string> addresses = {};
+};
+
 struct SiteEvidence : Look {
   std::variant<CheckLook, PathLook, ForeignAddressLook, AnchorLook, WireguardLook, ClockLook, NothingNew> observation;
+  ResolvedName resolved = {};  // The name that the poll has looked up. It has no addresses if that failed.
 };
 
 // While a site fails, the provider check runs only once in this many intervals, to spare the server.

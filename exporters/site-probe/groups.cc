@@ -31,6 +31,14 @@ constexpr TargetKind kWireguardTarget{"site_wireguard"};
 // A poll may try a second address.
 Duration CheckDeadline(const CheckOptions& check) { return 2 * check.timeout + ReserveForDistance(check) + kMargin; }
 
+void AddCheck(const std::shared_ptr<SitesBoard>& board, const std::string& name, const std::string& site,
+              const CheckOptions& check, const NetworkPolicy& network,
+              const std::shared_ptr<SharedEndpoint>& site_endpoint, std::vector<Target>& targets) {
+  const auto failure = board->With([&](const Sites& sites) { return sites.OpenFailureOf(site, check.name); });
+  AddTarget(targets, kCheckTarget, name, CheckDeadline(check))
+      .Make<CheckEye>(board, site, check, network, site_endpoint, failure);
+}
+
 // Reads the clocks of servers that are polled anyway. Only certificates depend on the clock.
 void AddClocks(const std::shared_ptr<SitesBoard>& board, const SitesOptions& all, std::vector<Target>& targets) {
   if (!std::get<HttpCheck>(all.path.what).url.starts_with("https://")) return;
@@ -56,8 +64,7 @@ void AddSite(const std::shared_ptr<SitesBoard>& board, const SitesOptions& all, 
   first->ShareWithProviderCheck();
   for (auto& check : site.checks)
     if (check.name != kPublicCheck)
-      AddTarget(targets, kCheckTarget, site.name + " " + check.name, CheckDeadline(check))
-          .Make<CheckEye>(board, site.name, check, all.network, first);
+      AddCheck(board, site.name + " " + check.name, site.name, check, all.network, first, targets);
 }
 
 // On a small machine, reading the system's CAs takes so long that a check's first attempt would time out. The attempts
@@ -76,8 +83,7 @@ std::vector<Target> TargetsOf(const std::shared_ptr<SitesBoard>& board) {
     // The placeholder for the site is only needed if a site's check already has this name.
     const bool is_taken = std::ranges::any_of(targets, [&](const Target& other) { return other.name == check.name; });
     const std::string no_site = kNoSite;
-    AddTarget(targets, kCheckTarget, is_taken ? no_site + " " + check.name : check.name, CheckDeadline(check))
-        .Make<CheckEye>(board, no_site, check, all.network, std::shared_ptr<SharedEndpoint>());
+    AddCheck(board, is_taken ? no_site + " " + check.name : check.name, no_site, check, all.network, nullptr, targets);
   }
   for (auto& resolver : all.resolvers) {
     AddTarget(targets, kPathTarget, resolver.name, all.longest_path() + ReserveForDistance(all.path) + kMargin)
@@ -167,7 +173,7 @@ std::shared_ptr<SitesBoard> MakeBoard(const SitesOptions& options) {
   Renderer<Sites> renderer = SnapshotRenderer<Sites>(ExportMetrics, StatusReport, Events);
   renderer.metrics = [](const Sites& sites, const Now& now, Samples& out) {
     ExportMetrics(sites.Snapshot(now), out);
-    ExportTargets(sites.options(), out);
+    ExportTargets(sites.options(), sites.resolved_names(), out);
   };
   return std::make_shared<SitesBoard>(Sites(options), std::move(renderer));
 }

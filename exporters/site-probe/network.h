@@ -12,9 +12,10 @@
 struct NetworkPolicy {
   std::vector<Cidr> allow;  // If this is not empty, only these networks are allowed.
   std::vector<Cidr> deny;   // These networks are denied in any case.
-  // These two are set for a single check.
-  int ip_version = 0;         // 4 or 6 restricts the addresses of the checked host. 0 allows both.
-  bool ignores_name = false;  // The last address of the checked host serves while its name does not resolve.
+  // These three are set for a single check.
+  int ip_version = 0;              // 4 or 6 restricts the addresses of the checked host. 0 allows both.
+  bool ignores_name = false;       // The last address of the checked host serves while its name does not resolve.
+  std::string first_address = {};  // It is tried first while the name has it.
   bool restricts() const { return !allow.empty() || !deny.empty() || ip_version != 0; }
   // Always denies the addresses that no check needs: link-local ones (where clouds serve credentials), multicast,
   // reserved ones and 0.0.0.0. Loopback is denied to every name except localhost, so that DNS cannot direct requests to

@@ -4,7 +4,12 @@
 
 #include "common/net/ca_store.h"
 #include "common/net/distance.h"
+#include "common/net/net.h"
 #include "common/system/network_fault.h"
+
+ResolvedName JustResolved(const std::string& host) {
+  return {host, Resolve(host, Deadline::In(Duration::zero())).value_or(std::vector<std::string>())};
+}
 
 Reason ReasonOfLookup(const absl::Status& status) {
   if (absl::IsFailedPrecondition(status)) return Reason::kAddressDenied;

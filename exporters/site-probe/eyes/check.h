@@ -59,6 +59,8 @@ CheckResult TryTcp(const TcpCheck& check, const NetworkPolicy& network, const De
 CheckResult TryPing(const PingCheck& check, const NetworkPolicy& network, const Deadline& deadline);
 CheckResult TryDns(const DnsCheck& check, const NetworkPolicy& network, const Deadline& deadline);
 
+// The addresses of a name that an attempt has just resolved. It does not wait.
+ResolvedName JustResolved(const std::string& host);
 // Classifies an error of AddressesOf() or VisitorAddressesOf().
 Reason ReasonOfLookup(const absl::Status& status);
 // The result of an attempt whose lookup failed after `took`.

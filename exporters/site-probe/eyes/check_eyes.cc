@@ -24,25 +24,35 @@ Next PublicEye::Look(const Deadline& due) {
 // One echo is enough for a healthy host. After a loss, more of them make its share precise.
 CheckResult CheckEye::TryCheck(const Deadline& deadline) {
   constexpr int kPollsAfterLoss = 120;  // Half an hour at the default interval.
-  if (!std::holds_alternative<PingCheck>(check_.what)) return Try(check_, network_, deadline, &connection_, allowance_);
+  NetworkPolicy network = network_;
+  network.first_address = failing_address_.address();
+  if (!std::holds_alternative<PingCheck>(check_.what)) return Try(check_, network, deadline, &connection_, allowance_);
   CheckOptions ping = check_;
   if (lossy_polls_ > 0)
     std::get<PingCheck>(ping.what).counted_echoes = static_cast<int>(check_.interval / kEchoSpacing);
-  CheckResult result = Try(ping, network_, deadline);
+  CheckResult result = Try(ping, network, deadline);
   lossy_polls_ = result.lost_ratio > 0 ? kPollsAfterLoss : std::max(0, lossy_polls_ - 1);
   return result;
 }
 
-void CheckEye::TryOtherAddress(const std::string& served, const Deadline& deadline) {
+void CheckEye::TryOtherAddress(const CheckResult& result, const Deadline& deadline) {
   const auto* http = std::get_if<HttpCheck>(&check_.what);
-  const bool is_direct = http != nullptr ? !http->proxy : !std::holds_alternative<DnsCheck>(check_.what);
+  const bool has_proxy = http != nullptr && http->proxy;
   const std::string host = HostOf(check_);
-  if (!is_direct || check_.name == kProviderCheck || IsNumeric(host)) return;
+  if (has_proxy || check_.name == kProviderCheck || IsNumeric(host) || result.wire.address.empty()) return;
   const auto addresses = AddressesOf(host, network_, deadline);
   if (!addresses.ok()) return;
-  const auto address = other_addresses_.Choose(*addresses, served, Clock::now());
-  const auto only = address ? ParseCidr(*address) : std::nullopt;
-  if (only) other_addresses_.Record(*address, Try(check_, {.allow = {*only}, .deny = {}}, deadline));
+  const auto try_at = [&](const std::string& address) {
+    const std::optional<Cidr> only = ParseCidr(address);
+    return only ? Try(check_, {.allow = {*only}, .deny = {}}, deadline) : CheckResult();
+  };
+  if (result.fails_own_check()) {
+    if (const auto other = failing_address_.ChooseOther(*addresses, Clock::now()))
+      failing_address_.RecordOther(try_at(*other));
+  } else if (result.passed() && !std::holds_alternative<DnsCheck>(check_.what)) {
+    if (const auto other = other_addresses_.Choose(*addresses, result.wire.address, Clock::now()))
+      other_addresses_.Record(*other, try_at(*other));
+  }
 }
 
 Next CheckEye::Look(const Deadline& deadline) {
@@ -58,12 +68,19 @@ Next CheckEye::Look(const Deadline& deadline) {
   CheckResult result = TryCheck(deadline);
   allowance_ = result.allowance;
   Next next{result.ToStatus(), schedule_.Next(result, begin, site_fails)};
+  const Instant end = Clock::now();
+  // A ping with lost echoes may outlast the pause between two quick polls.
+  if (std::holds_alternative<PingCheck>(check_.what) && check_.adapts_interval)
+    next.at = std::max(next.at, end + kEchoSpacing);
   last_begin_ = begin;
-  const bool passed = result.passed();
+  failing_address_.Observe(result, end);
+  result.another_address_serves = failing_address_.fails_alone() && result.wire.address == failing_address_.address();
   result.failing_addresses = other_addresses_.Failing();
-  const std::string served = result.wire.address;
-  board_->Post(
-      {{"check " + site_ + " " + check_.name, begin, Clock::now()}, CheckLook{site_, check_.name, std::move(result)}});
-  if (passed) TryOtherAddress(served, deadline);
+  std::erase(result.failing_addresses, result.wire.address);
+  const bool has_resolved = !result.wire.address.empty() && check_.name != kProviderCheck;
+  board_->Post({{"check " + site_ + " " + check_.name, begin, end},
+                CheckLook{site_, check_.name, result},
+                has_resolved ? JustResolved(HostResolvedFor(check_, network_)) : ResolvedName()});
+  TryOtherAddress(result, deadline);
   return next;
 }

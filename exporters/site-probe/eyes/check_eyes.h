@@ -117,22 +117,46 @@ class OtherAddresses {
   Instant next_turn_ = Instant::min();
 };
 
+// Keeps a failing check at the address where it has failed. Resolvers change the order of a name's addresses, so a
+// healthy one would otherwise end the outage. It also finds out whether another address serves.
+class FailingAddress {
+ public:
+  explicit FailingAddress(std::string address = "") : address_(std::move(address)) {}
+
+  // Takes the result of each poll.
+  void Observe(const CheckResult& result, Instant now);
+  // Returns another address to try now, at most once a minute.
+  std::optional<std::string> ChooseOther(std::vector<std::string> addresses, Instant now);
+  void RecordOther(const CheckResult& result) { other_serves_ = result.passed(); }
+
+  const std::string& address() const { return address_; }  // Empty while the check passes.
+  bool fails_alone() const { return other_serves_ && !address_.empty() && address_ != other_; }
+
+ private:
+  std::string address_, other_;
+  bool other_serves_ = false;
+  Instant next_turn_ = Instant::min();
+};
+
 // Runs any other check. There may be hundreds, so it does not announce its polls to the board.
 class CheckEye : public Collector {
  public:
   // While `site_endpoint` fails, the provider check backs off, and other checks may speed up. It may be null.
   CheckEye(std::shared_ptr<EyeBoard<SiteEvidence>> board, std::string site, CheckOptions check, NetworkPolicy network,
-           std::shared_ptr<SharedEndpoint> site_endpoint)
+           std::shared_ptr<SharedEndpoint> site_endpoint, const std::optional<OpenFailure>& failure = {})
       : board_(std::move(board)),
         site_(std::move(site)),
         check_(std::move(check)),
         network_(std::move(network)),
-        site_endpoint_(std::move(site_endpoint)) {}
+        site_endpoint_(std::move(site_endpoint)),
+        // The page on a failure would end if the first poll had to wait for its turn.
+        scheduled_(failure && check_.pages),
+        failing_address_(failure ? failure->address : "") {}
   Next Look(const Deadline& deadline) override;
 
  private:
   CheckResult TryCheck(const Deadline& deadline);
-  void TryOtherAddress(const std::string& served, const Deadline& deadline);
+  void TryOtherAddress(const CheckResult& result, const Deadline& deadline);
 
   const std::shared_ptr<EyeBoard<SiteEvidence>> board_;
   const std::string site_;
@@ -140,10 +164,11 @@ class CheckEye : public Collector {
   const NetworkPolicy network_;
   const std::shared_ptr<SharedEndpoint> site_endpoint_;
   CheckSchedule schedule_{site_ + " " + check_.name, check_};
-  bool scheduled_ = false;
+  bool scheduled_;
   Duration allowance_{};
   int lossy_polls_ = 0;  // For so many more polls, a ping counts several echoes.
   std::optional<Instant> last_begin_;
   KeptConnection connection_{.resumes = true};
   OtherAddresses other_addresses_;
+  FailingAddress failing_address_;
 };

@@ -26,9 +26,10 @@ std::optional<std::string> OtherAddresses::Choose(std::vector<std::string> addre
 }
 
 void OtherAddresses::Record(const std::string& address, const CheckResult& result) {
-  if (Classify(result.own_check_outcome(), {.reached = true}) == Result::kFail)
-    failures_[address] = std::min(failures_[address] + 1, kFailuresOfABrokenAddress);
-  else
+  int& failures = failures_[address];
+  if (result.fails_own_check())
+    failures = std::min(failures + 1, kFailuresOfABrokenAddress);
+  else if (result.passed() || failures < kFailuresOfABrokenAddress)  // An inconclusive result is no repair.
     failures_.erase(address);
 }
 
@@ -37,4 +38,24 @@ std::vector<std::string> OtherAddresses::Failing() const {
   for (auto& [address, failures] : failures_)
     if (failures == kFailuresOfABrokenAddress) failing.push_back(address);
   return failing;
+}
+
+void FailingAddress::Observe(const CheckResult& result, Instant now) {
+  if (result.passed()) address_.clear();
+  if (result.passed() && now >= next_turn_) other_serves_ = false;
+  if (result.fails_own_check() && !result.wire.address.empty()) address_ = result.wire.address;
+}
+
+std::optional<std::string> FailingAddress::ChooseOther(std::vector<std::string> addresses, Instant now) {
+  std::erase(addresses, address_);
+  // The other IP version comes last, because this host may lack it.
+  const auto rank = [&](const std::string& one) { return std::pair(IpVersionOf(one) != IpVersionOf(address_), one); };
+  std::ranges::sort(addresses, {}, rank);
+  auto other = std::ranges::find(addresses, other_);
+  if (other == addresses.end()) other_serves_ = false;
+  if (addresses.empty() || now < next_turn_) return std::nullopt;
+  next_turn_ = now + kOtherAddressInterval;
+  if (other != addresses.end() && !other_serves_) ++other;
+  other_ = other != addresses.end() ? *other : addresses.front();
+  return other_;
 }

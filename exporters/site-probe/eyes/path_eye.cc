@@ -194,7 +194,7 @@ Next PathEye::Look(const Deadline& due) {
     next.status = look.http->ToStatus();
   else if (!look.dns.responded)
     next.status = absl::DeadlineExceededError(look.dns.detail);
-  board_->Post({times, look});
+  board_->Post({times, look, look.dns.server_address.empty() ? ResolvedName() : JustResolved(server_.host)});
   // These come last, so that they cannot delay the result for the site.
   if (look.dns.conclusive()) CheckForeignAddresses(look, deadline);
   return next;

@@ -3,6 +3,7 @@
 #include "common/metric_table.h"
 #include "common/short_name.h"
 #include "common/system/internal_error.h"
+#include "exporters/site-probe/causes.h"
 #include "exporters/site-probe/page/page.h"
 
 namespace {
@@ -43,8 +44,12 @@ const MetricTable<CheckSnapshot, 2> kCheck(
         {"site_check_pages", Type::kGauge, "Present if a failure of the check pages, as its key `page` says.",
          [](const CheckSnapshot& check) { return IfPositive(check.pages); }},
         {"site_check_up", Type::kGauge,
-         "Whether the check passes. Absent if unknown, or if the server rejects the exporter.",
-         [](const CheckSnapshot& check) { return IfKnown(check.up); }},
+         "Whether the check passes. One that pages stays 0 between frequent failures. Absent if unknown, or if the "
+         "server rejects the exporter.",
+         [](const CheckSnapshot& check) {
+           const bool fails_in_turn = std::ranges::count(check.causes, &kPagingCheckFailsInTurn, &Found::cause) > 0;
+           return IfKnown(fails_in_turn ? Tri(false) : check.up);
+         }},
     });
 const MetricTable<PeerCertificate, 2> kCertificate(
     {"target_site", "check"},

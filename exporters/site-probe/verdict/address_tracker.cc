@@ -43,7 +43,8 @@ std::optional<Attempt> AddressTracker::Observe(const std::string& address, Attem
   const bool reached = result.outcome() != PollOutcome::kLocalError && result.outcome() != PollOutcome::kSilent;
   state.testable = attempt.result != Result::kVoid || (reached && !maybe_internal);
   state.has_served = state.has_served || attempt.result == Result::kOk;
-  const bool is_inconclusive = attempt.result == Result::kVoid && (state.testable || state.has_served);
+  state.had_result = state.had_result || attempt.result != Result::kVoid;
+  const bool is_inconclusive = attempt.result == Result::kVoid && (state.testable || state.had_result);
   state.inconclusive = is_inconclusive ? std::min(state.inconclusive + 1, kFailuresUntilDown) : 0;
 
   // If the address served this request before and another one still does, a rejection is not aimed at the exporter.
@@ -67,7 +68,7 @@ void AddressTracker::ObserveForeign(const std::string& resolver,
   std::map<std::string, int>& failures = foreign_failures_[resolver];
   std::erase_if(failures, [&](auto& item) { return !results.contains(item.first); });
   for (auto& [address, result] : results) {
-    if (!result) continue;
+    if (!result || Classify(result->outcome(), {.reached = true}) == Result::kVoid) continue;
     // After a timeout or a refused connection, clients go on to the next address.
     const bool fails = result->reason == Reason::kDnsForeign && result->responded();
     failures[address] = fails ? failures[address] + 1 : 0;

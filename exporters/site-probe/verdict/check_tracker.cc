@@ -16,6 +16,9 @@ constexpr char kAnyPart[] = "any part";  // It also counts a dependency or a fur
 constexpr int kSlownessPerFastResponse = 2;
 constexpr int kSlownessIfSlow = 4;
 constexpr int kMaxSlowness = 8;
+// Frequent failures are taken to have continued during a restart that took no longer.
+constexpr Duration kLongestRestart = std::chrono::minutes(10);
+
 constexpr std::size_t kConnectPhase = 1;
 static_assert(kCheckPhases[kConnectPhase] == "connect");
 
@@ -26,8 +29,13 @@ std::string FailingPartOf(const CheckResult& result) {
   return result.failing_addresses.empty() ? "" : std::string(kOtherAddressFails.is);
 }
 
-std::string CauseOfOutage(const CheckResult& result) {
+std::string FailureInWords(const CheckResult& result) {
   const std::string cause(CauseOf(result).is());
+  return result.another_address_serves ? cause + " at " + result.wire.address : cause;
+}
+
+std::string CauseOfOutage(const CheckResult& result) {
+  const std::string cause = FailureInWords(result);
   return result.has_left_server ? cause + ", after a redirect to " + HostPortOf(result.ended_at) : cause;
 }
 
@@ -47,9 +55,13 @@ void CheckTracker::Configure(const std::string& site, const CheckOptions& option
   stale_after_ = std::max(stale_after_, options.interval + 2 * options.timeout);  // See OtherAddresses.
   certificate_objective_seconds_ = all.objectives.certificate_seconds;
   failure_ratio_.Configure(options.interval);
-  // A site is polled again soon after a failure. Those polls would understate the share of one broken server of
-  // several.
-  downtimes_.Configure(options.interval, stale_after_, name_ == kPublicCheck ? options.interval * 9 / 10 : Duration());
+  // A site or a check that pages is polled again soon after a failure. Those polls would understate the share of one
+  // broken server of several.
+  Duration spacing{};
+  if (name_ == kPublicCheck) spacing = options.interval * 9 / 10;
+  if (pages_ && options.adapts_interval) spacing = options.interval * 5 / 12;  // Its interval is halved, and drifts.
+  downtimes_.Configure(options.interval, stale_after_, spacing);
+  if (!pages_) frequent_failures_ = {};
   certificates_.Configure(options.interval);
   if (service_) service_->Configure(CheckServiceOptions(scope_, pages_, stale_after_));
 }
@@ -59,7 +71,15 @@ void CheckTracker::CountAttempt(const CheckLook& look, const Attempt& attempt, c
   if (attempt.result != Result::kVoid) CountDowntime(look, attempt);
   if (IsBuiltInCheck(name_)) return failure_ratio_.Add(attempt, look.address);
   CountOutage(look.result, failure_ratio_.Merge(attempt, kSiteOutageShare), now);
+  CountFrequency(look.result, attempt);
   CountDuration(look.result);
+}
+
+void CheckTracker::CountFrequency(const CheckResult& result, const Attempt& attempt) {
+  if (!pages_ || attempt.result == Result::kVoid) return;
+  const bool were_proven = frequent_failures_.are_proven();
+  frequent_failures_.Add(result.fails_mostly(), attempt.begin, attempt.end);
+  if (frequent_failures_.are_proven() != were_proven) ++faults_revision_;
 }
 
 // A single failure changes nothing, so that the ticket of a check near its timeout lasts. An outage ends it.
@@ -71,7 +91,7 @@ void CheckTracker::CountDuration(const CheckResult& result) {
   if (result.passed()) slowness_ = std::clamp(slowness_ + step, 0, kMaxSlowness);
   if (service_ && service_->open_outage()) slowness_ = 0;
   const bool is_slow = slowness_ >= (is_slow_ ? 1 : kSlownessIfSlow);
-  if (std::exchange(is_slow_, is_slow) != is_slow) ++slowness_revision_;
+  if (std::exchange(is_slow_, is_slow) != is_slow) ++faults_revision_;
 }
 
 // The share of downtime is in `downtimes_`, so the service gets no result for it.
@@ -91,6 +111,7 @@ void CheckTracker::CountOutage(const CheckResult& result, Attempt attempt, const
     if (service_) service_->Attempted(attempt, now, Result::kVoid);
   }
   if (attempt.result != Result::kFail) return;
+  if (!result.wire.address.empty()) failed_address_ = result.wire.address;
   // In these cases an alert can fire without two failures in a row. After a rejection, the next poll is left out.
   const bool fails_often = downtimes_.Of(kWholeCheck, attempt.end).frequency != Frequency::kRare;
   attempt.intermittent = attempt.intermittent || fails_often || result.rejected();
@@ -105,22 +126,37 @@ const Service* CheckTracker::outages() const {
   return service_ && (service_->open_outage() || !service_->outages().empty()) ? service_.get() : nullptr;
 }
 
-int CheckTracker::saved_revision() const { return slowness_revision_ + (service_ ? service_->saved_revision() : 0); }
+std::optional<OpenFailure> CheckTracker::open_failure() const {
+  const bool is_down = service_ && service_->open_outage();
+  if (!is_down && !frequent_failures_.are_proven()) return std::nullopt;
+  return OpenFailure{failed_address_};
+}
+
+int CheckTracker::saved_revision() const { return faults_revision_ + (service_ ? service_->saved_revision() : 0); }
 
 JsonArray CheckTracker::Save(const Now& now, std::size_t most) const {
   JsonArray items;
-  if (is_slow_) items.push_back(JsonObject{{"scope", scope_}, {"is_slow", true}});
+  JsonObject faults{{"scope", scope_}};
+  if (is_slow_) faults.emplace_back("is_slow", true);
+  if (frequent_failures_.are_proven()) faults.emplace_back("fails_frequently", true);
+  if (open_failure() && !failed_address_.empty()) faults.emplace_back("failed_address", failed_address_);
+  if (faults.size() > 1) items.push_back(faults);
   if (outages() != nullptr) items.push_back(service_->Save(now, most));
   return items;
 }
 
 void CheckTracker::Restore(JsonView saved, std::optional<Instant> saved_at, const Now& now) {
+  if (saved["service"].exists()) {
+    StartService(now).Restore(saved, saved_at ? std::optional(Seconds(now.at - *saved_at)) : std::nullopt, now);
+    return;
+  }
   if (saved["is_slow"].Bool() == true) {
     is_slow_ = true;
     slowness_ = kSlownessPerFastResponse;  // The file may be old, so the first response decides.
-    return;
   }
-  StartService(now).Restore(saved, saved_at ? std::optional(Seconds(now.at - *saved_at)) : std::nullopt, now);
+  const bool is_recent = saved_at && now.at - *saved_at <= kLongestRestart;
+  if (pages_ && is_recent && saved["fails_frequently"].Bool() == true) frequent_failures_.Resume();
+  failed_address_ = saved["failed_address"].String().value_or("");
 }
 
 void CheckTracker::CountDowntime(const CheckLook& look, const Attempt& attempt) {
@@ -132,7 +168,7 @@ void CheckTracker::CountDowntime(const CheckLook& look, const Attempt& attempt) 
   if (!part.empty() || downtimes_.Has(kAnyPart))
     downtimes_.Add(kAnyPart, attempt.begin, attempt.end, part.empty() ? failed_ratio : 1);
   if (!part.empty()) last_failure_ = part;
-  if (failed) last_failure_ = CauseOf(look.result).is();
+  if (failed) last_failure_ = FailureInWords(look.result);
   if (is_ping_ && failed_ratio > 0) last_failure_ = "it loses packets";
 }
 
@@ -160,9 +196,21 @@ Tri CheckTracker::Up(Instant now) const {
 std::vector<Found> CheckTracker::Causes(Instant now) const {
   if (spoiled_) return {{&kOwnNetworkFails}};
   const CheckResult* last = last_.At(now);
-  if (last == nullptr) return {};
-  if (!last->passed()) return {CauseOf(*last)};
+  if (last == nullptr) {
+    // A check that only awaits its first poll has no fault. The cause of the public check is that of its site.
+    const bool is_overdue = (last_.Last() != nullptr || open_failure()) && name_ != kPublicCheck;
+    return is_overdue ? std::vector<Found>{{&kCheckIsUnknown}} : std::vector<Found>();
+  }
+  if (!last->passed()) {
+    Found why = CauseOf(*last);
+    if (last->another_address_serves) why.who = last->wire.address;
+    return {why};
+  }
   std::vector<Found> causes;
+  if (frequent_failures_.are_suspected()) {
+    const std::string wording = last_failure_.empty() ? "" : last_failure_ + ", while other attempts pass";
+    causes.push_back({.cause = &kPagingCheckFailsInTurn, .wording = wording});
+  }
   for (auto& address : last->failing_addresses) causes.push_back({&kOtherAddressFails, address});
   return causes;
 }

@@ -23,6 +23,7 @@ std::optional<Found> FaultOfOwnCheck(const CheckSnapshot& check) {
   Found why = check.causes.front();
   const Cause* unknown = why.cause == &kOwnNetworkFails ? &kAnchorFails : &kCheckIsUnknown;
   if (check.up.IsUnknown()) why.judged_as = check.pages ? &kStateUnknown : unknown;
+  if (check.up.IsNo() && !why.who.empty()) why.detail = "at " + why.who + ", while another address serves";
   if (check.up.IsNo() && check.pages) why.judged_as = &kPagingCheckFails;
   return why;
 }
@@ -79,6 +80,22 @@ void RecallLastFailures(std::vector<CheckSnapshot>& checks) {
       check.causes = {{.cause = &kCheckFailsOften, .wording = check.last_failure}};
 }
 
+// A resolver that has never given this exporter a result may be meant for the one on another site.
+std::vector<Found> UnwatchedResolvers(const SitesSnapshot& snapshot) {
+  std::vector<Found> faults;
+  for (auto& path : snapshot.paths) {
+    if (!path.up.IsUnknown()) continue;
+    if (path.why.cause == &kResolverRefuses && path.has_responded)
+      faults.push_back({&kResolverUnwatched, path.resolver});
+    else if (path.service.state() != OutageWatch::State::kUnknown)
+      faults.push_back({&kResolverWithoutResult, path.resolver});
+  }
+  for (auto& resolver : snapshot.resolvers)
+    if (resolver.role == ResolverRole::kAuthoritative && resolver.last && !resolver.fresh)
+      faults.push_back({&kResolverWithoutResult, resolver.name});
+  return faults;
+}
+
 // The measurements that keep failing, and that no other fault reports.
 std::vector<Found> UnwatchedParts(const SitesOptions& options, const SitesSnapshot& snapshot) {
   std::vector<Found> faults;
@@ -90,11 +107,7 @@ std::vector<Found> UnwatchedParts(const SitesOptions& options, const SitesSnapsh
     if (check.up.IsYes() && snapshot.ReceivesClients(site) && !check.last->unreported_needs.empty())
       faults.push_back({.cause = &kNeedUnwatched, .who = site.name, .detail = Joined(check.last->unreported_needs)});
   }
-  // A resolver that has always refused this exporter may be meant for the one on another site.
-  for (auto& path : snapshot.paths) {
-    const bool is_lost = path.up.IsUnknown() && path.why.cause == &kResolverRefuses && path.has_responded;
-    if (is_lost && !snapshot.all_clients_up.IsUnknown()) faults.push_back({&kResolverUnwatched, path.resolver});
-  }
+  if (!snapshot.all_clients_up.IsUnknown()) std::ranges::move(UnwatchedResolvers(snapshot), std::back_inserter(faults));
   const std::vector<std::string>& untestable = snapshot.anchors.untestable;
   for (auto& anchor : options.anchors) {
     // Such an anchor is there to show whether this host has IPv6.
@@ -110,7 +123,7 @@ std::vector<Found> OtherFaults(const SitesOptions& options, const SitesSnapshot&
   std::vector<Found> faults = UnwatchedParts(options, snapshot);
   const auto add = [&](const Cause* cause, const std::string& who) { faults.push_back({cause, who}); };
   const auto add_any = [&](const std::optional<Found>& found, const std::string& who) {
-    if (found) faults.push_back({found->cause, who, found->judged_as, found->wording});
+    if (found) faults.push_back({found->cause, who, found->judged_as, found->wording, found->detail});
   };
   // One more of a check's repeated outages is no further fault, unless it is worse.
   const auto add_of_check = [&](const std::optional<Found>& found, const CheckSnapshot& check, const std::string& who) {

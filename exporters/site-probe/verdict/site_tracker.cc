@@ -5,6 +5,12 @@
 #include "exporters/site-probe/causes.h"
 #include "exporters/site-probe/verdict/services.h"
 
+namespace {
+
+constexpr int kEpisodesOfAFailingSite = 3;
+
+}  // namespace
+
 void SiteTracker::Configure(const SitesOptions& all, const SiteOptions& site) {
   service_.Configure(SiteServiceOptions(all, site.name));
   timeout_ = all.path.timeout;
@@ -24,6 +30,7 @@ void SiteTracker::Observe(const CheckLook& look, const Attempt& attempt, bool ne
   const bool fails_as_expected = look.check == kProviderCheck && needs_.awaited() && look.result.is_server_error();
   if (fails_as_expected) held_out_of_dns_until_ = attempt.end + dns_return_time_;
   check.CountAttempt(look, fails_as_expected ? Attempt{Result::kOk, attempt.begin, attempt.end} : attempt, now);
+  if (service_.open_outage() || failure_window_.Episodes(now.at) >= kEpisodesOfAFailingSite) check.BlameSite();
   if (look.check != kPublicCheck) return check.SetResult(look.result, attempt.end, network_worked, now);
 
   if (!look.result.passed()) address_failures_.insert_or_assign(look.address, CauseOf(look.result));

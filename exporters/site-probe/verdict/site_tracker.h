@@ -17,6 +17,7 @@
 #include "exporters/site-probe/evidence.h"
 #include "exporters/site-probe/verdict/downtimes.h"
 #include "exporters/site-probe/verdict/failure_streak.h"
+#include "exporters/site-probe/verdict/frequent_failures.h"
 #include "exporters/site-probe/verdict/named_list.h"
 #include "exporters/site-probe/verdict/snapshot.h"
 
@@ -55,6 +56,8 @@ class CheckTracker {
   // Takes the result that describes the check as a whole. If it is a timeout during a failure of the exporter's own
   // network, the state of the check becomes unknown instead.
   void SetResult(const CheckResult& result, Instant end, bool network_worked, const Now& now);
+  // Its site fails too, and the alerts on that site report both.
+  void BlameSite() { frequent_failures_.DropSuspicion(); }
 
   // Unknown if the last result has expired or proves nothing.
   Tri Up(Instant now) const;
@@ -67,9 +70,10 @@ class CheckTracker {
 
   // Null until the check has had an outage, and for the built-in checks, whose outages are those of their site.
   const Service* outages() const;
+  std::optional<OpenFailure> open_failure() const;
   // Grows when Save() has something new.
   int saved_revision() const;
-  // Returns an item for each thing to remember: that the check is slow, and its `most` newest outages.
+  // Returns an item for each thing to remember: the check's lasting faults, and its `most` newest outages.
   JsonArray Save(const Now& now, std::size_t most) const;
   // Takes one of those items.
   void Restore(JsonView saved, std::optional<Instant> saved_at, const Now& now);
@@ -77,6 +81,7 @@ class CheckTracker {
  private:
   Service& StartService(const Now& now);
   void CountOutage(const CheckResult& result, Attempt attempt, const Now& now);
+  void CountFrequency(const CheckResult& result, const Attempt& attempt);
   void CountDuration(const CheckResult& result);
   void CountDowntime(const CheckLook& look, const Attempt& attempt);
   std::vector<Found> Causes(Instant now) const;
@@ -96,14 +101,16 @@ class CheckTracker {
   FailureCounts failures_;
   FailureWindow failure_ratio_;
   Downtimes downtimes_;
+  FrequentFailures frequent_failures_;  // Only of a check that pages.
   std::string last_failure_;
+  std::string failed_address_;  // Of that failure.
   RecentCertificates certificates_;
   // Most checks never fail, so the service is made at the first failure, and then gets these two attempts.
   std::unique_ptr<Service> service_;
   std::optional<Attempt> first_success_, last_success_;
   int slowness_ = 0;  // See CountDuration().
   bool is_slow_ = false;
-  int slowness_revision_ = 0;
+  int faults_revision_ = 0;
 };
 
 using CheckList = NamedList<CheckTracker>;
@@ -135,6 +142,7 @@ class AddressTracker {
     Tri up;  // Turns to no after as many consecutive failures as a site needs.
     int failures = 0;
     int inconclusive = 0;  // Consecutive attempts that should have proven something, and did not.
+    bool had_result = false;
     bool has_served = false;
     bool testable = true;  // A request from this host can prove something.
   };

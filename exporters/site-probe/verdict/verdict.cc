@@ -70,6 +70,7 @@ void Sites::Configure(SitesOptions options) {
   clocks_.Configure(options_);
   anchors_.Configure(options_.anchors);
   reachability_.Configure(options_);
+  resolved_names_.Configure(options_);
   sites_.Reconcile(options_.sites, [&](auto& site) { return SiteTracker(SiteServiceOptions(options_, site.name)); });
   for (auto& site : options_.sites) sites_.Find(site.name)->Configure(options_, site);
   ConfigureChecks(kNoSite, options_.checks, options_, standalone_checks_);
@@ -84,6 +85,7 @@ void Sites::Configure(SitesOptions options) {
 }
 
 void Sites::Step(SiteEvidence evidence, const Now& now) {
+  if (resolved_names_.Observe(std::move(evidence.resolved))) SaveAfter(kDowntimeSaveInterval, true, now.at);
   auto& observation = evidence.observation;
   if (auto* check = std::get_if<CheckLook>(&observation)) {
     clocks_.Correct(check->result, now);
@@ -277,6 +279,7 @@ SitesSnapshot Sites::Snapshot(const Now& now) const {
     std::optional<Found> why = reachability_.Explain(site, ServedByProxy());
     // An outage outlasts a success or two.
     if (!why && site.up.IsNo()) why = sites_.Find(site.name)->last_failure().value_or(Found{&kActiveSiteDown});
+    if (!why && site.public_check().last) why = Found{&kStateUnknown};  // That result has expired.
     if (why) site.causes = {{.cause = why->cause, .who = site.name, .wording = why->wording}};
   }
   DropDeadlinesWithoutSuccessor(snapshot.sites);
@@ -290,11 +293,20 @@ SitesSnapshot Sites::Snapshot(const Now& now) const {
   return snapshot;
 }
 
-CheckSnapshot Sites::SnapshotOfCheck(const std::string& site, const std::string& name, Instant now) const {
+const CheckTracker* Sites::FindCheck(const std::string& site, const std::string& name) const {
   const SiteTracker* tracker = sites_.Find(site);
   const CheckTracker* check = tracker != nullptr ? tracker->checks().Find(name) : nullptr;
-  if (check == nullptr && site == kNoSite) check = standalone_checks_.Find(name);
+  return check == nullptr && site == kNoSite ? standalone_checks_.Find(name) : check;
+}
+
+CheckSnapshot Sites::SnapshotOfCheck(const std::string& site, const std::string& name, Instant now) const {
+  const CheckTracker* check = FindCheck(site, name);
   return check != nullptr ? check->Snapshot(now) : CheckSnapshot();
+}
+
+std::optional<OpenFailure> Sites::OpenFailureOf(const std::string& site, const std::string& name) const {
+  const CheckTracker* check = FindCheck(site, name);
+  return check != nullptr ? check->open_failure() : std::nullopt;
 }
 
 WireguardSnapshot Sites::TunnelSnapshot(const Now& now) const {
@@ -339,8 +351,10 @@ JsonObject Sites::SaveDetails(const Now& now) const {
   const std::vector<const CheckTracker*> checks = AllChecks();
   for (const CheckTracker* check : checks) downtimes.emplace_back(check->scope(), &check->downtimes());
   details.emplace_back("downtimes", SaveDowntimes(downtimes, now.at));
+  std::size_t max_bytes = kMaxBytesOfChecks - details.back().second.text().size();
+  details.emplace_back("resolved_names", resolved_names_.Save());
+  max_bytes -= details.back().second.text().size();
   // The checks are not among the services, whose history would otherwise have to make way for theirs.
-  const std::size_t max_bytes = kMaxBytesOfChecks - details.back().second.text().size();
   details.emplace_back("checks", SaveChecks(checks, max_bytes, now));
   return details;
 }
@@ -352,6 +366,7 @@ void Sites::RestoreDetails(JsonView file, const Now& now) {
   name_servers_.Configure(options_);
   reachability_.Restore(file);
   reachability_.Configure(options_);
+  resolved_names_.Restore(file["resolved_names"]);
   for (auto& site : sites_) site.Restore(file["sites"][site.name()]);
   if (!options_.sites.empty()) sites_.begin()->needs().Forget();  // It may have been a standby.
 

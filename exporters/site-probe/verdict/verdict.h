@@ -12,6 +12,7 @@
 #include "exporters/site-probe/verdict/failure_streak.h"
 #include "exporters/site-probe/verdict/named_list.h"
 #include "exporters/site-probe/verdict/own_host.h"
+#include "exporters/site-probe/verdict/resolved_names.h"
 #include "exporters/site-probe/verdict/routing.h"
 #include "exporters/site-probe/verdict/site_tracker.h"
 #include "exporters/site-probe/verdict/snapshot.h"
@@ -116,11 +117,14 @@ class Sites final : public ServiceVerdict {
   // Applies a reloaded configuration and keeps what is known.
   void Configure(SitesOptions options);
   const SitesOptions& options() const { return options_; }
+  const ResolvedNames& resolved_names() const { return resolved_names_; }
 
   void Step(SiteEvidence evidence, const Now& now);
   SitesSnapshot Snapshot(const Now& now) const;
   // The state of one check. It has no result if there is no such check.
   CheckSnapshot SnapshotOfCheck(const std::string& site, const std::string& name, Instant now) const;
+  // Absent unless the check was failing at its last poll, which may have been before a restart.
+  std::optional<OpenFailure> OpenFailureOf(const std::string& site, const std::string& name) const;
   bool IsSplit(Instant now) const { return routing_.IsSplit(sites_, now); }
 
   // Each eye speeds up after its own failures and never wakes the others.
@@ -135,6 +139,8 @@ class Sites final : public ServiceVerdict {
   void ObserveTunnels(const WireguardLook& look, const Now& now);
   // Has the state file written once `pause` has passed since the last such write, if something has changed.
   void SaveAfter(Duration pause, bool has_changed, Instant now);
+  // Null if there is no such check.
+  const CheckTracker* FindCheck(const std::string& site, const std::string& name) const;
   // Those of the sites, and then those of no site.
   std::vector<const CheckTracker*> AllChecks() const;
   // Whether an authoritative name server has changed from a site to one of these addresses, which belong to none.
@@ -160,6 +166,7 @@ class Sites final : public ServiceVerdict {
   ClockComparison clocks_;
   Anchors anchors_;
   Reachability reachability_;
+  ResolvedNames resolved_names_;
 
   SiteList sites_;
   CheckList standalone_checks_;

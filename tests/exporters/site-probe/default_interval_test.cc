@@ -15,6 +15,8 @@ namespace default_interval_test {
 using namespace std::chrono_literals;
 
 constexpr char kHttp[] = "checks: [{name: a, url: 'http://10.0.0.1/', page: true}]\n";
+constexpr char kHttpWithoutPage[] = "checks: [{name: a, url: 'http://10.0.0.1/'}]\n";
+constexpr char kPort[] = "checks: [{name: a, tcp: '10.0.0.1:2222', page: true}]\n";
 constexpr char kSsh[] = "checks: [{name: a, tcp: '10.0.0.1:22', page: true}]\n";
 constexpr char kSite[] =
     "public: {url: 'https://shop.example/'}\n"
@@ -99,7 +101,7 @@ TEST(DefaultInterval, AppliesToAllOwnChecksButNotToThePublicUrl) {
 
 TEST(DefaultInterval, IsKeptWhileACheckOnlyPassesOrOnlyFails) {
   for (const bool is_down : {false, true}) {
-    const std::vector<double> polls = PollsOf(kHttp, 1, [&](double) { return is_down; });
+    const std::vector<double> polls = PollsOf(is_down ? kHttpWithoutPage : kHttp, 1, [&](double) { return is_down; });
     EXPECT_NEAR(static_cast<double>(polls.size()), 240, 2);
     for (std::size_t i = 2; i < polls.size(); ++i) EXPECT_NEAR(polls[i] - polls[i - 1], 15, 0.76);
   }
@@ -116,7 +118,7 @@ TEST(DefaultInterval, NeverTripsARateLimitAndLeavesRoomForTheAdministrator) {
     for (const IsDown& is_down : {DownFor(0, 1), DownFor(1, 1), DownFor(20, 400), AtRandom(0.5)}) {
       for (const bool site_fails : {false, true}) {
         EXPECT_LE(MostInThirtySeconds(PollsOf(kSsh, phase, is_down, site_fails)), 3);
-        EXPECT_LE(MostInThirtySeconds(PollsOf(kHttp, phase, is_down, site_fails)), 5);
+        EXPECT_LE(MostInThirtySeconds(PollsOf(kHttpWithoutPage, phase, is_down, site_fails)), 5);
       }
     }
   }
@@ -160,6 +162,105 @@ TEST(DefaultInterval, MissesNoOutageThatKeepsStepWithIt) {
 TEST(DefaultInterval, MakesNoFaultOfOneRestartOrAFewFailures) {
   for (const IsDown& is_down : {DownFor(300, 7200), DownFor(50, 1500), DownFor(2, 400)})
     EXPECT_EQ(SecondsUntil(Frequency::kLasting, kHttp, is_down).front(), 3600);
+}
+
+TEST(QuickPolls, AreFewForAServerThatIsDownRejectsOrLimitsTheRate) {
+  EXPECT_LE(PollsOf(kHttp, 1, DownFor(1, 1)).size(), 255u);
+  EXPECT_LE(MostInThirtySeconds(PollsOf(kPort, 1, DownFor(20, 400))), 3);
+  // After a restart, this server returns 503 to a request that comes within 6 s of the last one that it has served.
+  double served = 0, last_failure = 0;
+  PollsOf(kHttp, 1, [&](double at) {
+    const bool fails = at > 100 && (at < 116 || at < served + 6);
+    (fails ? last_failure : served) = at;
+    return fails;
+  });
+  EXPECT_LT(last_failure, 140);
+
+  CheckSchedule schedule("a", OptionsOf(kHttp).checks.at(0));
+  Instant at = schedule.Next(ResultFor(Reason::kStatus), At(0));
+  for (const Reason reason : {Reason::kDenied, Reason::kPassed, Reason::kStatus}) {
+    const Instant begin = std::exchange(at, schedule.Next(ResultFor(reason), at));
+    EXPECT_GE(at - begin, 7s) << ReasonName(reason);
+  }
+}
+
+bool LooksDown(const Sites& sites, double at) {
+  const CheckSnapshot check = sites.SnapshotOfCheck(kNoSite, "a", At(at));
+  return check.up.IsNo() || WorstLevel(check.causes) == FaultLevel::kOutage;
+}
+
+struct Paged {
+  std::vector<double> from, until;  // In seconds after the start of the fault, for the phases that page.
+};
+
+// Follows SiteCheckDown without its part on repeated outages: scrapes every 15 s, `for: 105s` and `keep_firing_for:
+// 1m`.
+Paged PagesOf(const std::string& config, const IsDown& is_down) {
+  constexpr double kFaultFrom = 300, kEnd = 1800;
+  Paged paged;
+  for (int phase = 0; phase < kPhases; ++phase) {
+    Sites sites(OptionsOf(config));
+    std::vector<bool> failed;
+    const auto polls = PollsOf(config, phase, [&](double at) {
+      return failed.emplace_back(at >= kFaultFrom && at < kEnd && is_down(at - kFaultFrom));
+    });
+    int bad_scrapes = 0, good_scrapes = 0;
+    bool fires = false;
+    std::size_t i = 0;
+    for (double at = phase / 2.0; at < kEnd + 600; at += 15) {
+      for (; polls.at(i) < at - 0.1; ++i)
+        Step(sites, Check(polls[i], kNoSite, "a", failed[i] ? Reason::kStatus : Reason::kPassed));
+      bad_scrapes = LooksDown(sites, at) ? bad_scrapes + 1 : 0;
+      good_scrapes = bad_scrapes == 0 ? good_scrapes + 1 : 0;
+      const bool fired = std::exchange(fires, fires ? good_scrapes <= 4 : bad_scrapes == 8);
+      if (fires != fired) (fires ? paged.from : paged.until).push_back(at - kFaultFrom);
+    }
+  }
+  std::ranges::sort(paged.from);
+  std::ranges::sort(paged.until);
+  return paged;
+}
+
+// Each of the first four regular polls misses the fault with a chance of a half, so a few pages come later.
+TEST(FrequentFailures, OfHalfOfTheRequestsPageOnceWithinThreeMinutesAndUntilTheRepair) {
+  for (const auto& [config, seconds] : {std::pair<std::string, int>(kHttp, 170),
+                                        {std::string(kHttp) + "defaults: {interval: 5s}", 170},
+                                        {kPort, 270}}) {
+    const Paged paged = PagesOf(config, AtRandom(0.5));
+    ASSERT_EQ(paged.from.size(), std::size_t{kPhases}) << config;
+    EXPECT_LE(paged.from.at(kPhases * 3 / 4), seconds) << config;
+    ASSERT_EQ(paged.until.size(), paged.from.size()) << config;
+    EXPECT_GT(paged.until.front(), 1500) << config;
+  }
+}
+
+TEST(FrequentFailures, AreNotSeenInDeploymentsRestartsOrRareFailures) {
+  const auto until = [](double end, IsDown is_down) -> IsDown {
+    return [=](double at) { return at < end && is_down(at); };
+  };
+  const IsDown cases[] = {DownFor(15, 3600),           DownFor(85, 3600),        until(160, DownFor(8, 32)),
+                          until(270, DownFor(50, 90)), until(40, AtRandom(0.5)), AtRandom(0.05)};
+  for (std::size_t i = 0; i < std::size(cases); ++i)
+    EXPECT_THAT(PagesOf(kHttp, cases[i]).from, testing::IsEmpty()) << i;
+}
+
+TEST(FrequentFailures, OutlastARestartAndAreLeftToASiteThatFailsToo) {
+  for (const bool site_fails : {false, true}) {
+    Sites sites(
+        OptionsOf("public: {url: 'https://shop.example/'}\n"
+                  "sites: [{name: home, addresses: 10.0.0.1, checks: [{name: a, ping: 10.0.0.2, page: true}]}]"));
+    for (int at = 0; at < 200; at += 2) {
+      Step(sites, Check(at, "home", kPublicCheck, site_fails && at % 8 == 4 ? Reason::kStatus : Reason::kPassed));
+      SiteEvidence ping = Check(at, "home", "a");
+      ResultIn(ping).lost_ratio = at % 4 == 2 ? 2.0 / 3 : 0;
+      Step(sites, ping);
+    }
+    Sites restarted(sites.options());
+    ASSERT_TRUE(restarted.Restore(sites.Save(NowAt(200)), NowAt(210)).ok());
+    Step(restarted, Check(210, "home", "a"));
+    for (const Sites* one : {&sites, &restarted})
+      EXPECT_EQ(ValueOf(*one, 211, R"(site_check_up{target_site="home",check="a"})"), site_fails ? "1" : "0");
+  }
 }
 
 }  // namespace default_interval_test

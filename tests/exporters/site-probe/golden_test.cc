@@ -80,7 +80,7 @@ Samples Verdict() {
   Samples samples;
   ExportMetrics(sites.Snapshot(NowAt(143)), samples);
   DeclareMachines({{"monitor"}}, "monitor");  // Otherwise the fingerprint of a tunnel differs in each process.
-  ExportTargets(sites.options(), samples);
+  ExportTargets(sites.options(), sites.resolved_names(), samples);
   DeclareMachines({});
   return samples;
 }

@@ -140,9 +140,58 @@ TEST(StandaloneChecks, ReportADeadAddressBesideOneThatServes) {
   EXPECT_EQ(StateOfWiki(sites, 1), "one address of its name fails, while another one serves");
   EXPECT_EQ(ReportAt(sites, 1).now.title, "Checks that need attention: wiki");
 
+  others.Record("10.0.0.3", ResultFor(Reason::kLocalError));
+  EXPECT_FALSE(others.Failing().empty()) << "that is no repair";
+
   addresses = {"10.0.0.1"};
   EXPECT_EQ(others.Choose(addresses, "10.0.0.1", At(200)), std::nullopt);
   EXPECT_TRUE(others.Failing().empty());
+}
+
+CheckResult ResultAt(const std::string& address, Reason reason) {
+  CheckResult result = ResultFor(reason);
+  result.wire.address = address;
+  return result;
+}
+
+TEST(FailingAddress, FailsAloneOnlyWhileAnotherOneServes) {
+  const std::vector<std::string> addresses = {"2001:db8::1", "10.0.0.3", "10.0.0.2", "10.0.0.1"};
+  FailingAddress failing;
+  std::vector<std::string> tried;
+  for (int at = 0; at < 200; at += 15) {
+    failing.Observe(ResultAt("10.0.0.1", Reason::kStatus), At(at));
+    if (const auto other = failing.ChooseOther(addresses, At(at))) {
+      tried.push_back(*other);
+      failing.RecordOther(ResultFor(other == "10.0.0.3" && at < 180 ? Reason::kPassed : Reason::kStatus));
+    }
+    EXPECT_EQ(failing.fails_alone(), at >= 60 && at < 180) << at;
+  }
+  EXPECT_EQ(Joined(tried), Joined({"10.0.0.2", "10.0.0.3", "10.0.0.3", "10.0.0.3"}));
+  failing.Observe(ResultAt("", Reason::kNameTimeout), At(210));
+  EXPECT_EQ(failing.address(), "10.0.0.1");
+  failing.Observe(ResultAt("10.0.0.1", Reason::kPassed), At(225));
+  EXPECT_EQ(failing.address(), "");
+}
+
+TEST(FailingAddress, IsNamedAndRememberedAcrossARestart) {
+  Sites sites(OptionsOf(kChecks));
+  for (const double at : {0, 15}) {
+    SiteEvidence evidence = Check(at, kNoSite, "wiki");
+    ResultIn(evidence) = ResultAt("10.0.0.1", Reason::kCutBody);
+    ResultIn(evidence).another_address_serves = true;
+    Step(sites, evidence);
+  }
+  EXPECT_EQ(StateOfWiki(sites, 16), "the response is cut off");
+  const Report report = ReportAt(sites, 16);
+  for (const std::string& text :
+       {report.tables.at(0).rows.at(0).at(1).small, report.now.rows.at(0).second, report.events.at(0).text})
+    EXPECT_NE(text.find("10.0.0.1"), text.npos) << text;
+
+  Sites restarted(sites.options());
+  ASSERT_TRUE(restarted.Restore(sites.Save(NowAt(20)), NowAt(30)).ok());
+  EXPECT_EQ(restarted.OpenFailureOf(kNoSite, "wiki"), OpenFailure{"10.0.0.1"});
+  Step(restarted, Check(30, kNoSite, "wiki"));
+  EXPECT_EQ(restarted.OpenFailureOf(kNoSite, "wiki"), std::nullopt);
 }
 
 TEST(StandaloneChecks, MayStandBesideSites) {

@@ -5,34 +5,105 @@
 #include "common/endpoint/fingerprint.h"
 #include "common/endpoint/machines.h"
 #include "exporters/site-probe/page/show_targets.h"
+#include "tests/exporters/site-probe/replay.h"
 
 namespace targets_test {
 
-std::string PageOf(const std::string& check) {
-  Fields fields = Fields::FromText("c.yml", "checks: [{name: web, " + check + "}]");
+using Addresses = std::vector<std::string>;
+
+std::string TargetsOf(const Sites& sites) {
   Samples samples;
-  ExportTargets(ReadSites(fields).value(), samples);
+  ExportTargets(sites.options(), sites.resolved_names(), samples);
   return RenderPage({&samples}, Format::kText);
+}
+
+void Resolves(Sites& sites, const Addresses& addresses) {
+  Step(sites, {{"check", At(0), At(0)}, NothingNew{}, {"a.example", addresses}});
+}
+
+std::string PageOf(const std::string& check, const Addresses& addresses = {}) {
+  Sites sites(OptionsOf("checks: [{name: web, " + check + "}]"));
+  Resolves(sites, addresses);
+  return TargetsOf(sites);
 }
 
 TEST(Fingerprint, DiffersForEachOtherTargetOrRequirement) {
   std::set<std::string> pages;
-  for (const char* check :
-       {"url: 'http://a.example/'", "url: 'http://b.example/'", "url: 'https://a.example/'",
-        "url: 'http://a.example:81/'", "url: 'http://a.example/shop'", "url: 'http://a.example/?shop'",
-        "url: 'http://a.example/', headers: {Host: shop.example}", "url: 'http://a.example/', text: Shop",
-        "url: 'http://a.example/', status: [200]", "url: 'http://a.example/', ip_version: 6", "tcp: 'a.example:80'",
-        "tcp: 'a.example:81'", "tcp: 'a.example:81', greeting: tls", "tcp: 'a.example:81', dialogue: [{expect: '220'}]",
-        "ping: a.example", "ping: b.example", "dns: 10.0.0.2, query: a.example", "dns: 10.0.0.2, query: b.example",
-        "dns: 10.0.0.3, query: b.example"})
+  for (const char* check : {"url: 'http://a.example/'",
+                            "url: 'http://b.example/'",
+                            "url: 'https://a.example/'",
+                            "url: 'http://a.example:81/'",
+                            "url: 'http://a.example/shop'",
+                            "url: 'http://a.example/?shop'",
+                            "url: 'http://a.example/', headers: {Host: shop.example}",
+                            "url: 'http://a.example/', text: Shop",
+                            "url: 'http://a.example/', headers: {X-Tenant: a}",
+                            "url: 'http://a.example/', headers: {X-Tenant: b}",
+                            "url: 'http://a.example/', status: [200]",
+                            "url: 'http://a.example/', ip_version: 6",
+                            "tcp: 'a.example:80'",
+                            "tcp: 'a.example:81'",
+                            "tcp: 'a.example:81', greeting: tls",
+                            "tcp: 'a.example:81', dialogue: [{expect: '220'}]",
+                            "ping: a.example",
+                            "ping: b.example",
+                            "dns: 10.0.0.2, query: a.example",
+                            "dns: 10.0.0.2, query: b.example",
+                            "dns: 10.0.0.3, query: b.example"})
     EXPECT_TRUE(pages.insert(PageOf(check)).second) << check;
 }
 
 TEST(Fingerprint, IgnoresSpellingAndHowTheExporterPolls) {
   for (const char* check : {"url: 'http://A.example'", "url: 'http://a.example:80/'",
                             "url: 'http://a.example/', interval: 1m, timeout: 3s, page: true",
-                            "url: 'http://a.example/', user: cloud, password: secret"})
+                            "url: 'http://a.example/', user: cloud, password: secret",
+                            "url: 'http://a.example/', headers: {Cookie: a=b, X-Api-Key: c, CF-Access-Client-Id: d}"})
     EXPECT_EQ(PageOf(check), PageOf("url: 'http://a.example/'")) << check;
+  EXPECT_EQ(PageOf("url: 'http://a.example/', headers: {X-Tenant: a, Accept: b}"),
+            PageOf("url: 'http://a.example/', headers: {accept: b, x-tenant: a}"));
+}
+
+TEST(Fingerprint, HasThePrivateAddressesOfANameButNotThePublicOnes) {
+  for (const char* check :
+       {"url: 'http://a.example/'", "tcp: 'a.example:80'", "ping: a.example", "dns: a.example, query: b.example"}) {
+    std::set<std::string> pages;
+    for (const char* address : {"192.0.2.1", "10.0.0.2", "10.1.0.2", "100.64.0.2", "fd00::2", "fd01::2", "127.0.1.1"})
+      EXPECT_TRUE(pages.insert(PageOf(check, {address})).second) << check << " " << address;
+    EXPECT_EQ(PageOf(check, {"192.0.2.1", "2001:db8::1"}), PageOf(check, {"198.51.100.1"})) << check;
+    EXPECT_EQ(PageOf(check, {"10.0.0.2", "10.0.0.3"}), PageOf(check, {"10.0.0.3", "10.0.0.2"})) << check;
+  }
+}
+
+TEST(Fingerprint, OfANameIsEqualForTheAddressesOfADeclaredMachine) {
+  DeclareMachines(
+      {{.name = "web1", .addresses = {"10.0.0.2", "192.0.2.1"}}, {.name = "web2", .addresses = {"10.0.0.3"}}});
+  EXPECT_EQ(PageOf("ping: a.example", {"10.0.0.2"}), PageOf("ping: a.example", {"192.0.2.1"}));
+  EXPECT_NE(PageOf("ping: a.example", {"10.0.0.2"}), PageOf("ping: a.example", {"10.0.0.3"}));
+  DeclareMachines({});
+}
+
+TEST(Fingerprint, HasTheAddressOfAResolverOrOfAProxyThatResolvesTheName) {
+  for (const char* config : {"proxy: {url: 'http://a.example:3128'}\nchecks: [{name: web, url: 'http://b.example/'}]",
+                             "public: {url: 'http://b.example/'}\nsites: [{name: home, addresses: 10.0.0.1}]\n"
+                             "resolvers: [{name: office, address: a.example}]"}) {
+    Sites one(OptionsOf(config)), other(OptionsOf(config));
+    Resolves(one, {"10.0.0.2"});
+    Resolves(other, {"10.1.0.2"});
+    EXPECT_NE(TargetsOf(one), TargetsOf(other)) << config;
+  }
+}
+
+TEST(Fingerprint, OutlastsAFailedLookupAReloadAndARestart) {
+  Sites sites(OptionsOf("checks: [{name: web, ping: a.example}]"));
+  Resolves(sites, {"192.0.2.1"});
+  EXPECT_EQ(sites.saved_revision(), 0) << "the addresses of a CDN change all the time";
+  Resolves(sites, {"10.0.0.2"});
+  EXPECT_GT(sites.saved_revision(), 0);
+  Resolves(sites, {});
+  sites.Configure(sites.options());
+  Sites restarted(sites.options());
+  ASSERT_TRUE(restarted.Restore(sites.Save(NowAt(1)), NowAt(2)).ok());
+  EXPECT_EQ(TargetsOf(restarted), PageOf("ping: a.example", {"10.0.0.2"}));
 }
 
 TEST(Fingerprint, DependsOnlyOnTheAddressUnlessThatIsLocal) {
@@ -53,7 +124,7 @@ TEST(Fingerprint, OfATunnelDependsOnTheExportersMachine) {
     SitesOptions options;
     options.wireguard.peers = {{.name = "office", .public_key = "key", .target_site = "", .check = ""}};
     Samples samples;
-    ExportTargets(options, samples);
+    ExportTargets(options, {}, samples);
     DeclareMachines({});
     return RenderPage({&samples}, Format::kText);
   };
