@@ -2097,16 +2097,29 @@ groups:
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
       # The provider checks another URL than the one that users need. That matters if another site could serve them, once a
-      # failover of the database would be over. It also matters if DNS has moved them to a standby that cannot serve them.
+      # failover of the database would be over. It also matters if DNS has moved them to a standby that cannot serve them. A
+      # site that still serves some requests passes that check by chance.
       - alert: SiteProviderCheckMisleads
         expr: >-
-          max by (namespace, env, environment, team, target_site) (site_check_up{check="provider"}) == 1
-          and on (namespace, env, environment, team, target_site) (
+          (
             (
+              max by (namespace, env, environment, team, target_site) (
+                site_check_up{check="provider"}
+                unless on (namespace, env, environment, team, job, instance, target_site) (
+                  site_check_last_success_timestamp_seconds{check="public"}
+                  > on (namespace, env, environment, team, job, instance) group_left ()
+                    max by (namespace, env, environment, team, job, instance) (sentinel_exporter_time_seconds - 60)
+                )
+              ) == 1
+            )
+            and (
               (site:state and present_over_time(site:state[89s])) == 0 and site:state offset 90s == 0
               and on (namespace, env, environment, team) (site:state and present_over_time(site:state[89s])) == 1
             )
-            or (
+          )
+          or (
+            max by (namespace, env, environment, team, target_site) (site_check_up{check="provider"}) == 1
+            and on (namespace, env, environment, team, target_site) (
               label_join(
                 (ha_active{service="site",scope="all",exported_service=""} and present_over_time(ha_active[89s])) == 1,
                 "target_site", "", "holder"

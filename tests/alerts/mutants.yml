@@ -945,7 +945,9 @@
 - {rule: RedisFailoverNotPossible, name: held back for good, old: Together, new: its labels alone}
 - {rule: "redis:rejections_have_ended", alert: RedisClientsRefused, name: after the end, old: "== 0", new: "< 0"}
 - {rule: "redis:rejections_have_ended", alert: RedisClientsRefused, name: every pause counts, old: "> 0", new: "< 0"}
-- {rule: SiteProviderCheckMisleads, name: any check, old: '{check="provider"}) == 1', new: ") >= 0"}
+- {rule: SiteProviderCheckMisleads, name: any check, old: "site:lately_serving) == 1", new: "site:lately_serving) >= 0"}
+- {rule: SiteProviderCheckMisleads, name: while some requests are served,
+   old: "unless on (job, instance, target_site) site:lately_serving", new: ""}
 - {rule: SiteFailoverOverdue, name: also for a site that serves, old: "unless on (target_site) fresh(site:up:fresh) == 1", new: ""}
 - {rule: SiteFailoverOverdue, name: where nothing works,
    old: "unless on () min_over_time(max(site:up:fresh)[5m:15s]) == 0", new: ""}

@@ -29,6 +29,28 @@ tests:
         expr: 'count by (target_site) (ALERTS{alertname="SiteProviderCheckMisleads",alertstate="firing"})'
         exp_samples: [{labels: '{target_site="home"}', value: 1}]
 
+  - name: "SiteProviderCheckMisleads: quiet for half, which serves some requests; fires for home, which serves only
+      the exporter inside it, and for half once it serves none"
+    interval: 15s
+    input_series:
+      - {series: 'sentinel_exporter_time_seconds{instance="x"}', values: 0+15x40}
+      - {series: 'sentinel_exporter_time_seconds{instance="y"}', values: 0+15x40}
+      - {series: 'ha_service_up{service="site",scope="cloud",instance="x"}', values: 1x40}
+      - {series: 'ha_service_up{service="site",scope="half",instance="x"}', values: 0x40}
+      - {series: 'site_check_up{check="provider",target_site="half",instance="x"}', values: 1x40}
+      - {series: 'site_check_last_success_timestamp_seconds{check="public",target_site="half",instance="x"}', values: -10+15x20 290x19}
+      - {series: 'ha_service_up{service="site",scope="home",instance="x"}', values: 0x40}
+      - {series: 'site_check_up{check="provider",target_site="home",instance="x"}', values: 1x40}
+      - {series: 'site_observer_info{target_site="home",instance="y"}', values: 1x40}
+      - {series: 'site_check_last_success_timestamp_seconds{check="public",target_site="home",instance="y"}', values: 0+15x40}
+    promql_expr_test:
+      - eval_time: 5m
+        expr: 'count by (target_site) (ALERTS{alertname="SiteProviderCheckMisleads"})'
+        exp_samples: [{labels: '{target_site="home"}', value: 1}]
+      - eval_time: 7m
+        expr: 'count by (target_site) (ALERTS{alertname="SiteProviderCheckMisleads",alertstate="firing"})'
+        exp_samples: [{labels: '{target_site="home"}', value: 1}, {labels: '{target_site="half"}', value: 1}]
+
   - name: "SiteFailoverOverdue: fires half a minute late; of two observers, one with it missing;
       resolves"
     interval: 15s

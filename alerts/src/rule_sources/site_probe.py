@@ -700,12 +700,13 @@ RULES: list[Rule] = [
         "SiteProviderCheckMisleads", P2, for_="30s", keep="1m", site=TARGET_SITE,
         why="""
             The provider checks another URL than the one that users need. That matters if another site could serve them, once a
-            failover of the database would be over. It also matters if DNS has moved them to a standby that cannot serve them.""",
+            failover of the database would be over. It also matters if DNS has moved them to a standby that cannot serve them.
+            A site that still serves some requests passes that check by chance.""",
         expr="""
-            max by (target_site) (site_check_up{check="provider"}) == 1
-            and on (target_site) (
-              site:state == 0 and site:state offset 90s == 0 and on () site:serving
-              or site:holder and on (target_site) site:unpromoted)""",
+            max by (target_site) (site_check_up{check="provider"} unless on (job, instance, target_site) site:lately_serving) == 1
+              and on (target_site) (site:state == 0 and site:state offset 90s == 0 and on () site:serving)
+            or max by (target_site) (site_check_up{check="provider"}) == 1
+              and on (target_site) (site:holder and on (target_site) site:unpromoted)""",
         summary="""
             {{ $labels.target_site }}: {{ with printf "ha_cause_info{cause='awaits_promotion',who=%q}" $labels.target_site | query
             }}DNS has moved the users to this standby, which {{ first . | label "is" }}{{ else }}does not serve users{{ end
@@ -800,7 +801,7 @@ RULES: list[Rule] = [
             unless on (service, scope) ha_service_up == 1"""),
     alert(
         "SiteCheckDown", P1, for_="105s", keep="1m", site=TARGET_SITE,
-        when="a check with `page: true` has failed for about 2 minutes, or for about a quarter of the time",
+        when="a check with `page: true` has failed all or many attempts for about 2 minutes, or for about a quarter of the time",
         why="""
             The configuration asks for this page. The first failure takes about 15 s to reach Prometheus. A check that fails with its
             whole site is a detail of that outage.""",
