@@ -115,6 +115,7 @@ PollOutcome MetBy(Answer answer) {
     case Answer::kLimited:
     case Answer::kBroken: return PollOutcome::kRejectsExporter;
     case Answer::kNoNetwork:
+    case Answer::kLookupFailed:
     case Answer::kLocalError: break;
   }
   return PollOutcome::kLocalError;
@@ -127,11 +128,12 @@ std::string_view AnswerName(Answer answer) {
       {Answer::kFull, "full"},         {Answer::kBroken, "broken"},     {Answer::kLocalError, "ours"},
       {Answer::kLimited, "full"},      {Answer::kFailing, "broken"},    {Answer::kNoWay, "unreachable"},
       {Answer::kNoNetwork, "unreachable"}, {Answer::kNoHandshake, "timeout"},
-      {Answer::kBadCertificate, "broken"}, {Answer::kDistrusted, "denied"}};
+      {Answer::kBadCertificate, "broken"}, {Answer::kDistrusted, "denied"},
+      {Answer::kLookupFailed, "unknown"}};
   static_assert([&] {
     for (std::size_t i = 0; i < std::size(kNames); ++i)
       if (kNames[i].first != static_cast<Answer>(i)) return false;
-    return std::size(kNames) == static_cast<std::size_t>(Answer::kDistrusted) + 1;
+    return std::size(kNames) == static_cast<std::size_t>(Answer::kLookupFailed) + 1;
   }());
   return kNames[static_cast<std::size_t>(answer)].second;
 }

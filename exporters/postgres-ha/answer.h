@@ -25,12 +25,18 @@ enum class Answer {
   kNoHandshake,  // not even TCP was answered in time: its machine is gone, or the way is closed; "timeout" on the page
   kBadCertificate,  // every client that verifies its certificate refuses it; "broken" on the page
   kDistrusted,  // its TLS has changed so that we refuse it, which other clients may do, too; "denied" on the page
+  kLookupFailed,  // The resolver has failed, and no address is known. That says nothing about the server.
 };
 
 // What an answer to a look means for the work of everybody. kAnswered: it works, as far as that tells.
 PollOutcome MetBy(Answer answer);
 
 inline bool IsTimeout(Answer answer) { return answer == Answer::kTimeout || answer == Answer::kNoHandshake; }
+
+// Whether a failed poll says nothing about the server, or the path to it.
+inline bool IsInconclusive(Answer answer) {
+  return IsRefusal(MetBy(answer)) || answer == Answer::kLocalError || answer == Answer::kLookupFailed;
+}
 
 // Whether a login has met an error that a server gives only while it is neither starting nor stopping.
 inline bool IsRefusalOfRunningServer(Answer answer) {

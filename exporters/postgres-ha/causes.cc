@@ -409,6 +409,15 @@ const Cause kFedFromArchive{"data_old", "it lags because it is fed from an archi
 const Cause kLookupFails =
     Ticket("lookup_fails", "the lookup of this name keeps failing, so new servers are not monitored",
            "Check DNS on the exporter's host. The log has the error.", "PostgresDetailsHidden");
+constexpr char kUnresolved[] = "the lookup of its name fails, so the exporter cannot poll it";
+constexpr char kCheckResolver[] = "Check DNS on the exporter's host, and whether the clients can resolve that name.";
+const Cause kWritePortUnresolved{"lookup_fails", kUnresolved, kCheckResolver, "PostgresNobodyLooking",
+                                 FaultLevel::kDanger};
+const Cause kReadPortUnresolved = Ticket("route_unverified", kUnresolved, kCheckResolver, "PostgresNobodyLooking");
+const Cause kTargetUnresolved = Ticket("lookup_fails", kUnresolved, kCheckResolver, "PostgresTargetSilent");
+const Cause kTargetRejects =
+    Ticket("target_unverified", "the exporter cannot read its state",
+           "Correct its URL, user or certificates in the exporter's configuration.", "PostgresTargetSilent");
 const Cause kNewSessionsUnknown = Ticket(
     "new_sessions_unknown", "the exporter's open session works, but its new connections do not get there",
     "Check DNS, firewalls and connection tracking, and whether other clients can connect.", "PostgresDetailsHidden");
@@ -568,6 +577,7 @@ const Cause kPollLimited =
                "Raise the connection limit of the exporter's role or database.", "PostgresNobodyLooking");
 const Cause kPollBroken =
     FailedPoll("broken", "returns a response that the exporter does not understand", "", "PostgresNobodyLooking");
+const Cause kPollUnresolved = FailedPoll("lookup_fails", kUnresolved, kCheckResolver, "PostgresNobodyLooking");
 const Cause kPollImpossible =
     FailedPoll("exporter", "the exporter lacks the file descriptors, memory or address that it needs to poll it", "",
                "PostgresNobodyLooking");
@@ -603,6 +613,8 @@ const Cause* Of(Answer answer) {
       return &kPollLimited;
     case Answer::kBroken:
       return &kPollBroken;
+    case Answer::kLookupFailed:
+      return &kPollUnresolved;
     case Answer::kLocalError:
       break;
   }

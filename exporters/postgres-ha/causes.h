@@ -96,6 +96,9 @@ extern const Cause kNewSessionsUnknown, kPoolerUnreadable, kApplicationUnverifie
 extern const Cause kDetailsNotShown;
 // A name for several servers cannot be looked up.
 extern const Cause kLookupFails;
+// The resolver fails before the exporter has any address of a port, or of a target other than a member.
+extern const Cause kWritePortUnresolved, kReadPortUnresolved, kTargetUnresolved;
+extern const Cause kTargetRejects;
 // What the servers report about themselves.
 extern const Cause kLoginLimit, kLoginsDisabled, kPasswordExpired, kLongLockWait, kArchivingFails, kSlotRetains,
     kSlotUnusable, kSequenceRunsOut, kArchivingSlow, kManyConnections, kPoolNearLimit, kOldTransaction, kWraparoundNear,

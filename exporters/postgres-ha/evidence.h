@@ -6,6 +6,7 @@
 #include <variant>
 #include <vector>
 
+#include "common/system/network_fault.h"
 #include "common/verdict/evidence_queue.h"
 #include "common/verdict/eye_board.h"
 #include "common/verdict/server_names.h"
@@ -222,9 +223,24 @@ struct DcsLook {
   bool late = false;                  // happened before `end`, while the stream was away
 };
 
+// A poll of Patroni, etcd, another store or HAProxy that says nothing about that server. It replaces the usual evidence.
+struct BlindLook {
+  std::string target, error;
+  bool lookup_failed = false;  // Otherwise the server has rejected the exporter.
+  bool hides_members = false;  // The target is a Patroni.
+};
+
 struct Evidence : Look {
   MemberId member;  // name is "" where the site is all that is known
   std::variant<SqlLook, PatroniLook, AnchorLook, RouteLook, BackendLook, CanaryLook, HeartbeatLook, HaproxyLook,
-               EtcdLook, StoreLook, DcsLook, PoolerLook, ApplicationLook, NameLook, SizeLook>
+               EtcdLook, StoreLook, DcsLook, PoolerLook, ApplicationLook, NameLook, SizeLook, BlindLook>
       seen;
 };
+
+// Returns `look` as the evidence of a poll that has ended with `status`, unless the lookup of the target's name failed.
+template <class Observation>
+decltype(Evidence::seen) UnlessUnresolved(Observation look, const std::string& target, const absl::Status& status) {
+  if (NetworkFaultOf(status) != NetworkFault::kLookupFailed) return look;
+  return BlindLook{.target = target, .error = std::string(status.message()), .lookup_failed = true,
+                   .hides_members = std::is_same_v<Observation, PatroniLook>};
+}

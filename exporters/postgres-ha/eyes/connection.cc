@@ -300,6 +300,16 @@ absl::Status Connection::LogIn(const Deadline& deadline) {
   return Proceed(deadline);
 }
 
+// A resolver may take longer than a poll to repeat that a name does not exist, as Docker's does for a stopped container.
+Answer Connection::ClassifyLookup(const absl::Status& error) {
+  constexpr Duration kNoSuchNameHolds = 10s;
+  const NetworkFault fault = NetworkFaultOf(error);
+  if (fault == NetworkFault::kNoSuchName) lacks_name_until_ = Clock::now() + kNoSuchNameHolds;
+  if (fault == NetworkFault::kLookupFailed && Clock::now() >= lacks_name_until_) return Answer::kLookupFailed;
+  if (absl::IsDeadlineExceeded(error)) return Answer::kTimeout;
+  return absl::IsResourceExhausted(error) ? Answer::kLocalError : Answer::kNoWay;
+}
+
 absl::Status Connection::Start(const std::string& password, const Deadline& deadline) {
   ConnectionOptions o = options_;
   o.database = database();
@@ -311,9 +321,7 @@ absl::Status Connection::Start(const std::string& password, const Deadline& dead
   if (!o.host.empty() && o.host[0] != '/') {
     auto addresses = ResolveRoutable(o.host, deadline);
     if (!addresses.ok()) {
-      answer_ = absl::IsDeadlineExceeded(addresses.status())    ? Answer::kTimeout
-                : absl::IsResourceExhausted(addresses.status()) ? Answer::kLocalError
-                                                                : Answer::kNoWay;
+      answer_ = ClassifyLookup(addresses.status());
       return addresses.status();
     }
     addresses_ = addresses->size();

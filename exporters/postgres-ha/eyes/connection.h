@@ -177,6 +177,7 @@ class Connection {
   void Abandon();
   bool HasNewBackend(const Deadline& deadline);
   absl::Status Fail(absl::Status status);
+  Answer ClassifyLookup(const absl::Status& error);
   absl::Status Start(const std::string& password, const Deadline& deadline);
   absl::Status Refused(const std::string& message, const Deadline& deadline);
   absl::Status LogIn(const Deadline& deadline);
@@ -211,6 +212,7 @@ class Connection {
   bool was_admitted_ = false;  // To the configured database.
   bool responded_late_ = false;
   Instant refused_at_ = Instant();
+  Instant lacks_name_until_ = Instant::min();
   Instant pending_since_ = Instant::max();  // unanswered since
   Instant not_before_ = Instant();     // no new session before: back-off
   absl::Status refusal_;               // why, and as which answer

@@ -121,8 +121,8 @@ Next HaproxyEye::Look(const Deadline& deadline) {
     look.servers.clear();
   }
   const Instant end = Clock::now();
-  board_->Post(
-      {{"haproxy " + site_ + "/" + options_.url, begin, end}, {site_, ""}, std::move(look)});
+  board_->Post({{"haproxy " + site_ + "/" + options_.url, begin, end}, {site_, ""},
+                UnlessUnresolved(std::move(look), "HAProxy " + options_.name(), status)});
   return {std::move(status), std::max(begin + kHaproxyInterval, end)};
 }
 

@@ -127,6 +127,6 @@ Next PatroniEye::Look(const Deadline& deadline) {
   auto status = AskCluster(deadline, look);
   status.Update(AskExtras(deadline, begin + kExtrasWithin, look));
   look.asked = asked_;
-  board_->Post({{eye_, begin, Clock::now()}, member_, std::move(look)});
+  board_->Post({{eye_, begin, Clock::now()}, member_, UnlessUnresolved(std::move(look), "Patroni " + asked_, status)});
   return {std::move(status), NextMoment(begin, interval_)};
 }

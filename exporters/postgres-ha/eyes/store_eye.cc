@@ -24,6 +24,7 @@ Next StoreEye::Look(const Deadline& deadline) {
   const Instant begin = Clock::now();
   const absl::Status status = patience_.NoteResult(CheckServerRuns(server_, patience_, deadline), deadline);
   const std::string address = ToText(server_);
-  board_->Post({{"store " + address, begin, Clock::now()}, {}, StoreLook{address, status.ok()}});
+  const std::string eye = "store " + address;
+  board_->Post({{eye, begin, Clock::now()}, {}, UnlessUnresolved(StoreLook{address, status.ok()}, eye, status)});
   return {status, begin + kStoreInterval};
 }

@@ -14,6 +14,7 @@ constexpr Known kKept{.reached = true};
 bool GotThere(Answer answer) {
   switch (answer) {
     case Answer::kLocalError:
+    case Answer::kLookupFailed:
     case Answer::kNoWay:
     case Answer::kNoNetwork:
     case Answer::kNoHandshake:

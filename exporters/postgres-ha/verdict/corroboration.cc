@@ -60,8 +60,7 @@ Corroborator::Held Corroborator::Record(Evidence evidence) {
   const bool responded = look->answer == Answer::kAnswered;
   held.reached_server = ServerOf(*look);
   // A rejection of the exporter and a local error say nothing about the path.
-  held.tests_path =
-      responded ? !held.reached_server.empty() : !IsRefusal(outcome) && look->answer != Answer::kLocalError;
+  held.tests_path = responded ? !held.reached_server.empty() : !IsInconclusive(look->answer);
   if (!held.tests_path) return held;
 
   Path& path = paths_[e.eye];

@@ -88,7 +88,11 @@ Causes OfWritePort(const ClusterSnapshot& cluster) {
 // A write port that has never admitted the exporter more likely lacks its role or database than fails its clients.
 Causes OfRejectingPort(const ClusterSnapshot& cluster, RouteKind kind) {
   for (auto& session : cluster.routes.sessions) {
-    if (session.kind != kind || !session.fresh || session.state != RouteState::kDenied) continue;
+    if (session.kind != kind || !session.fresh) continue;
+    if (session.answer == Answer::kLookupFailed)
+      return {kind == RouteKind::kReadOnly ? Diagnosis{&cause::kReadPortUnresolved, "read port", session.error}
+                                           : Diagnosis{&cause::kWritePortUnresolved, "write port", session.error}};
+    if (session.state != RouteState::kDenied) continue;
     if (kind == RouteKind::kReadOnly) return {{&cause::kRouteUnverified, "read port", session.error}};
     return {{cluster.write_port_has_worked ? &cause::kWritePortRejects : &cause::kRouteUnverified, "write port",
              session.error}};
@@ -238,6 +242,7 @@ Causes OfServers(const ClusterSnapshot& cluster) {
   Append(causes, OfFailedPolls(cluster, PollFailure::kAffectsClients));
   Append(causes, OfFailedPolls(cluster, PollFailure::kRejectsExporter));
   Append(causes, OfImpossibleChecks(cluster));
+  Append(causes, OfBlindSpots(cluster));
   for (auto& m : cluster.members)
     if (m.responds && !m.sql->direct_path_error.empty())
       causes.push_back({&cause::kDirectPathFails, m.label, m.sql->direct_path_error});

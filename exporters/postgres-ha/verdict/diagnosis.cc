@@ -253,6 +253,7 @@ Causes OfState(const ClusterSnapshot& cluster) {
   }
   Append(causes, OfFailedPolls(cluster, PollFailure::kRejectsExporter));
   Append(causes, OfFailedPolls(cluster, PollFailure::kAffectsClients));
+  Append(causes, OfBlindSpots(cluster));
   if (causes.empty()) causes.push_back({&cause::kNoResult});
   // Each of these leaves the exporter as blind as an ambiguous identity does.
   return Explaining(cause::kAmbiguousIdentity, causes);
@@ -311,8 +312,8 @@ Causes OfFailedPolls(const ClusterSnapshot& cluster, PollFailure kind) {
     const bool rejected = IsRefusal(MetBy(answer));
     if (rejected != (kind == PollFailure::kRejectsExporter)) continue;
     // These errors have many forms, and the original message is the most informative.
-    const bool quote =
-        rejected || answer == Answer::kUnreachable || answer == Answer::kNoWay || answer == Answer::kFailing;
+    const bool quote = rejected || answer == Answer::kUnreachable || answer == Answer::kNoWay ||
+                       answer == Answer::kFailing || answer == Answer::kLookupFailed;
     causes.push_back({CauseOfFailedPoll(*m), m->label, quote ? m->sql->error : ""});
   }
   return causes;

@@ -19,6 +19,7 @@ Causes OfFailedPolls(const ClusterSnapshot& cluster, PollFailure kind);
 const Cause* CauseOfFailedPoll(const MemberSnapshot& member);
 
 Causes OfUnmonitoredSites(const ClusterSnapshot& cluster);
+Causes OfBlindSpots(const ClusterSnapshot& cluster);
 
 // Lists what is wrong while writes work.
 Causes OfDegradation(const ClusterSnapshot& cluster);

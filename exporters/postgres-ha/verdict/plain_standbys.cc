@@ -10,9 +10,7 @@ std::optional<Prospect> ProspectWithoutResponse(const ClusterSnapshot& cluster, 
   // The exporter reaches the leader only through a route, so its own path to the standby is in doubt too.
   if (!leader->sql->direct_path_error.empty()) return Prospect{};
   if (leader->activity.At(cluster.now.at) == nullptr || !m.Fresh(cluster.now.at)) return std::nullopt;
-  const PollOutcome outcome = MetBy(m.sql->answer);
-  const bool proves_nothing = IsRefusal(outcome) || m.sql->answer == Answer::kLocalError;
-  return proves_nothing || m.lag.is_fed_unseen ? Prospect{} : Prospect{false, &cause::kNoResponse};
+  return IsInconclusive(m.sql->answer) || m.lag.is_fed_unseen ? Prospect{} : Prospect{false, &cause::kNoResponse};
 }
 
 std::optional<int> UnlistedCandidates(const ClusterSnapshot& cluster, const MemberSnapshot& leader) {

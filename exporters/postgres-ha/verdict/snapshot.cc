@@ -127,6 +127,8 @@ ClusterSnapshot DataSet::Snapshot(const Now& now) const {
   if (!HasPromotionQuorum(cluster)) DisqualifyCandidates(cluster, cause::kNoPromotionQuorum);
   cluster.routes = routes_.Status(now.at);
   cluster.haproxies = haproxy_.Status(options(), members_.all(), roles, now.at);
+  for (auto& [eye, seen] : blind_looks_)
+    if (const BlindLook* look = seen.At(now.at)) cluster.blind_looks.push_back(*look);
   cluster.demotion = history_.demotion();
   cluster.incidents = history_.incidents();
   cluster.failover_phases = PhasesOfLastFailover(cluster.postgres, routes_.service(RouteKind::kReadWrite),

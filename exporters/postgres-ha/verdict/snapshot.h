@@ -130,6 +130,7 @@ struct ClusterSnapshot {
   std::optional<Service> client_outages = {};  // Absent if the leader is not monitored.
   std::vector<HaproxyStatus> haproxies = {};
   std::vector<Backend> backends = {};
+  std::vector<BlindLook> blind_looks = {};
   std::vector<Diagnosis> outage_causes = {};  // See OutageExplanation.
   Incidents incidents{kPostgresIncidents};
   std::optional<FailoverHistory::Demotion> demotion = {};

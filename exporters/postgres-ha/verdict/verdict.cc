@@ -120,6 +120,11 @@ void DataSet::Observe(const Evidence& e, const Now& now) {
     if (auto login = routes_.ConfirmedBy(*application, {e.begin, e.end})) Observe(*login, std::get<RouteLook>(login->seen), now);
   }
   if (auto* size = std::get_if<SizeLook>(&e.seen)) data_.ObserveCount(*size, now);
+  std::erase_if(blind_looks_, [&](auto& item) { return item.first == e.eye || !item.second.At(e.end); });
+  if (auto* blind = std::get_if<BlindLook>(&e.seen)) {
+    blind_looks_[e.eye].See(*blind, e.end, HoldsFor(kEtcdInterval, LongestLookDeadline(options())));
+    if (blind->hides_members) RecallMembers(site, e.end);
+  }
   if (auto* name = std::get_if<NameLook>(&e.seen))
     for (auto& removed : members_.ObserveName(*name, {e.begin, e.end})) history_.Forget(removed);
   ReportLostWrites();
@@ -258,9 +263,13 @@ void DataSet::Observe(const Evidence& e, const PatroniLook& look, const Now& now
   for (auto& [from, to] : members_.ObservePatroni(e.member.site, by_site, time)) history_.Rename(from, to);
   availability_.ObservePatroni(members_, time, now);
   UpdateDiscovered();
-  // Patroni is polled first, because it may know newer addresses than the state file.
+  RecallMembers(e.member.site, e.end);
+}
+
+// Patroni is polled first, because it may know newer addresses than the state file.
+void DataSet::RecallMembers(const std::string& site, Instant now) {
   for (auto& server : expected_.all())
-    if (server.group == e.member.site) members_.Recall(server, e.end);
+    if (server.group == site) members_.Recall(server, now);
 }
 
 void DataSet::Observe(const Evidence& e, const RouteLook& polled, const Now& now) {

@@ -87,6 +87,7 @@ class DataSet final : public ServiceVerdict {
   void Observe(const Evidence& evidence, const PatroniLook& look, const Now& now);
   void Observe(const Evidence& evidence, const RouteLook& look, const Now& now);
   void Observe(const Evidence& evidence, const CanaryLook& look, const Now& now);
+  void RecallMembers(const std::string& site, Instant now);
   bool NamesDatabase(const MemberId& id) const;
   void FinishRound(const Availability::RoundResult& round, Instant end, const Now& now);
   void ReportLostWrites();
@@ -125,6 +126,7 @@ class DataSet final : public ServiceVerdict {
   HaproxyFacts haproxy_;
   Backends backends_;
   EtcdFacts etcd_;
+  std::map<std::string, Seen<BlindLook>> blind_looks_;  // By eye.
   VerifiedCheck write_port_, application_, writable_database_;
   OutageExplanation outage_;
   std::optional<Instant> failover_ruled_out_since_;

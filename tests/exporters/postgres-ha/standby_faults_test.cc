@@ -167,7 +167,7 @@ void PlayUnreached(Cluster& c, Answer answer, const std::string& upstream, const
 constexpr char kLossOfCloud[] = R"(prospective_loss_seconds{pg_cluster="sentinel",target_site="cloud")";
 
 TEST(UnreachedStandby, IsNeitherALossNorAnOutageWhateverTheAnswer) {
-  for (int number = 1; number <= static_cast<int>(Answer::kDistrusted); ++number) {
+  for (int number = 1; number <= static_cast<int>(Answer::kLookupFailed); ++number) {
     for (auto [upstream, name] : {std::pair("pg1", "pgc1"), {"pg2", "pgc1"}, {"pg1", "walreceiver"}}) {
       SCOPED_TRACE(testing::Message() << "answer " << number << ", from " << upstream << " as " << name);
       const auto answer = static_cast<Answer>(number);

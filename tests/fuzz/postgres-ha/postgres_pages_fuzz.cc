@@ -78,7 +78,7 @@ struct Server {
 
   void Change(Changes& changes) {
     for (Answer* answer : {&sql.answer, &canary.answer, &heartbeat.answer})
-      changes.VaryUpTo(*answer, Answer::kDistrusted);
+      changes.VaryUpTo(*answer, Answer::kLookupFailed);
     for (bool* flag :
          {&sql.in_recovery, &sql.read_only, &sql.commits_hang, &sql.goodbye, &sql.pooled, &member.nofailover, &listed,
           &patroni_alive, &etcd.answered, &etcd.learner, &canary.disk_full, &heartbeat.committed})
@@ -189,6 +189,8 @@ struct Cluster {
       Post("backend " + backend, {}, BackendLook{backend, server.sql});
     Post("etcd " + server.host, {"home", ""}, server.etcd);
     Post("store " + server.host, {}, StoreLook{server.host + ":8500", server.etcd.answered});
+    if (!server.etcd.answered)
+      Post("blind " + server.host, {"home", ""}, BlindLook{server.host, server.sql.error, true});
   }
 
   void Poll() {
@@ -238,7 +240,7 @@ struct Cluster {
   std::size_t write_route = 0;
 };
 
-static_assert(std::variant_size_v<decltype(Evidence::seen)> == 15, "Cluster must post every kind of evidence.");
+static_assert(std::variant_size_v<decltype(Evidence::seen)> == 16, "Cluster must post every kind of evidence.");
 
 }  // namespace
 
