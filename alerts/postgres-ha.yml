@@ -4534,7 +4534,7 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # An exporter that monitors only standbys is not meant to know their lag.
+      # An exporter that monitors only standbys is not meant to know their lag, and Amazon Aurora hides it.
       - alert: PostgresLagUnknown
         expr: >-
           (
@@ -4557,13 +4557,19 @@ groups:
           )
           unless postgres:replication_lag_seconds:fresh
           unless on (namespace, env, environment, team, pg_cluster, target_site, member) (
-            postgres_ha_member_up
-            and on (namespace, env, environment, team, job, instance, pg_cluster) postgres_ha_leader_elsewhere == 1
+            postgres_ha_member_diverged == 1
+            or (
+              postgres_ha_member_up
+              and on (namespace, env, environment, team, job, instance, pg_cluster) postgres_ha_leader_elsewhere == 1
+            )
           )
           unless on (namespace, env, environment, team, pg_cluster) (
-            ALERTS{alertname="PostgresSiteNotMonitored",alertstate="firing"}
-            unless on (namespace, env, environment, team, pg_cluster)
-              ALERTS{alertname="PostgresLagUnknown",alertstate="firing"}
+            label_join(last_over_time(ha_cause_info{cause="wal_hidden",exported_service=""}[2m]), "pg_cluster", "", "scope")
+            or (
+              ALERTS{alertname="PostgresSiteNotMonitored",alertstate="firing"}
+              unless on (namespace, env, environment, team, pg_cluster)
+                ALERTS{alertname="PostgresLagUnknown",alertstate="firing"}
+            )
           )
         for: 5m
         keep_firing_for: 1m

@@ -94,6 +94,8 @@ extern const Cause kNewSessionsUnknown, kPoolerUnreadable, kApplicationUnverifie
     kEtcdUnreachable, kDetailsHidden, kTargetSilent, kRowsUncounted, kSizeUnmeasured, kQueriesFail;
 // The variant of kDetailsHidden for servers without Patroni.
 extern const Cause kDetailsNotShown;
+// See OptionalFunctions.
+extern const Cause kWalHidden;
 // A name for several servers cannot be looked up.
 extern const Cause kLookupFails;
 // The resolver fails before the exporter has any address of a port, or of a target other than a member.

@@ -59,6 +59,8 @@ struct SqlLook {
   bool no_transaction_ids = false;      // a primary's: it gives out none until VACUUM has frozen old ones
   std::optional<long long> next_transaction;    // a primary's: it grows with every one that wrote
   bool archive_fed = false;  // a standby's: it is told of an archive, and of no server to stream from
+  std::string rejected_functions = {};  // See OptionalFunctions. What they would have shown is absent.
+  bool hides_receiver = false, hides_senders = false;  // Therefore Activity says nothing about these.
   bool hides_read_only = false;  // our role has read_only of its own, whatever all others have
   std::optional<CommitWaiters> commits = {};  // asked every second, of a primary
   bool crashed = false;          // the session ended because another one of the server crashed

@@ -21,7 +21,7 @@ constexpr Statement kActivitySummary = {
     " (select string_agg(concat_ws(' ', coalesce(w.flush_lsn - '0/0'::pg_lsn, -1),"
     "     coalesce(w.replay_lsn - '0/0'::pg_lsn, -1), s.application_name), chr(10))"
     "   from pg_catalog.pg_stat_get_wal_senders() w, pg_catalog.pg_stat_get_activity(w.pid) s"
-    "   where s.datid is null and (w.state is null or w.replay_lsn is not null)),"
+    "   where s.pid = w.pid and s.datid is null and (w.state is null or w.replay_lsn is not null)),"
     // A text that is hidden or not tracked is empty, or a note in angle brackets.
     " bool_or(backend_xmin is not null and usesysid is not null and datid is not null"
     "   and pid <> pg_catalog.pg_backend_pid() and query ~* 'database|^<|^$')"

@@ -21,7 +21,7 @@ constexpr Statement kLogins = {"logins", "select sum(pg_stat_get_db_sessions(oid
 
 constexpr Duration kWaitsInterval = 1s, kActivityInterval = 2s, kDetailsInterval = 30s;
 
-constexpr int kFirstVersionWithChecksumFailures = 120000;
+constexpr int kFirstVersionWithChecksumFailures = 120000, kFirstVersionWithAllDetails = 130000;
 constexpr Statement kChecksums = {
     "checksums", "select extract(epoch from max(checksum_last_failure)) from pg_catalog.pg_stat_database"};
 
@@ -34,7 +34,8 @@ constexpr Statement kOwnName = {
 
 // The subjects of SqlLook::errors.
 constexpr char kOfCommits[] = "waiting commits", kOfActivity[] = "locks and connections",
-               kOfBarriers[] = "limits of roles and databases", kOfChecksums[] = "checksum failures";
+               kOfBarriers[] = "limits of roles and databases", kOfChecksums[] = "checksum failures",
+               kOfDetails[] = "archiving, slots and transactions";
 
 #define DISK_WAITS "('walsync', 'walwrite', 'walwritelock', 'walinitsync', 'walinitwrite')"
 // Who waits for a synchronous standby or for the disk of the WAL (whose names changed in version 17), and how far both
@@ -70,7 +71,8 @@ constexpr Statement kDiskWaits = {
 std::optional<CommitWaiters> ToWaiters(const absl::StatusOr<Rows>& answer) {
   if (!answer.ok() || answer->rows.size() != 1 || answer->rows[0].size() < 3) return std::nullopt;
   const Row& row = answer->rows[0];
-  CommitWaiters waiters{row[0] == "t", row[1] == "t", ToInteger(row[2]), std::nullopt, {}};
+  // Sessions always wait for the disk of a busy server. Only the flushed position shows whether they progress.
+  CommitWaiters waiters{row[0] == "t", row[1] == "t" && row[2], ToInteger(row[2]), std::nullopt, {}};
   if (row.size() != 8) return waiters;
   waiters.confirmed = ToInteger(row[3]);
   std::istringstream names(row[4].value_or(""));
@@ -259,6 +261,8 @@ absl::StatusOr<Responses> PostgresEye::ReadDetails(bool standby, const Deadline&
   statements.push_back({kChecksums});
   return PollBetween(statements, deadline, [&](const Responses& answers, SqlLook& look) {
     look.health = ReadHealth(answers, standby);
+    const auto details = std::span(answers).first(answers.size() - (standby ? 1 : 2));
+    if (look.version >= kFirstVersionWithAllDetails) look.errors[kOfDetails] = ErrorOf(FirstErrorOf(details));
     if (!standby) {
       const auto& barriers = answers.at(answers.size() - 2);
       look.health->barriers = ReadLoginBarriers(barriers);

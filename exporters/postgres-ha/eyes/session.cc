@@ -61,7 +61,7 @@ constexpr Statement kWatch = {
     "     false, true, '')::text from '<old>([0-9]+)')::bigint >= few"
     "   when age(oldest_xid) >= 2000000000 then false end from pg_control_checkpoint()) end,"
     // Fed from an archive alone. Who may not read the settings sees none.
-    " case when r and not exists (select from pg_stat_wal_receiver) then"
+    " case when r and (select pid from pg_stat_wal_receiver) is null then"
     "   (select count(*) = 2 from pg_catalog.pg_settings"
     "     where (name, setting <> '') in (('restore_command', true), ('primary_conninfo', false))) end,"
     " case when r then extract(epoch from current_setting('recovery_min_apply_delay', true)::interval) end,"
@@ -257,10 +257,10 @@ absl::StatusOr<Responses> Session::Ask(const StatementGroups& more, const Deadli
   }
   groups.insert(groups.end(), rest, more.end());
   const Now sent = Now::Read();
-  auto results = connection_.Run(groups, deadline);
+  auto results = functions_.Run(connection_, groups, deadline);
   if (!results.ok()) return results.status();
   if (is_short && results->at(0).ok() && results->at(0)->rows.empty()) {
-    auto whole = connection_.Run({{kWatch}}, deadline);
+    auto whole = functions_.Run(connection_, {{kWatch}}, deadline);
     if (!whole.ok()) return whole;
     results->at(0) = std::move(whole->at(0));
   }
@@ -282,6 +282,9 @@ absl::StatusOr<Responses> Session::Ask(const StatementGroups& more, const Deadli
   look.limits = limits_;
   look.client_address = client_address_;
   look.clock_offset_seconds = clock_.seconds();
+  look.rejected_functions = functions_.RejectedNames();
+  look.hides_receiver = functions_.Rejects("pg_stat_get_wal_receiver");
+  look.hides_senders = functions_.Rejects("pg_stat_get_wal_senders");
   results->erase(results->begin(), results->begin() + (unknown ? 2 : 1));
   return results;
 }

@@ -7,6 +7,7 @@
 #include "exporters/postgres-ha/evidence.h"
 #include "exporters/postgres-ha/eyes/clock_offset.h"
 #include "exporters/postgres-ha/eyes/connection.h"
+#include "exporters/postgres-ha/eyes/optional_functions.h"
 #include "exporters/postgres-ha/eyes/renewal.h"
 #include "exporters/postgres-ha/eyes/shutdowns.h"
 
@@ -72,6 +73,7 @@ class Session {
   int version_ = 0;
   std::vector<long long> limits_;
   ClockOffset clock_;
+  OptionalFunctions functions_;
   Instant identified_at_, asked_at_;
   const Statement* short_watch_ = nullptr;  // It stands in for the whole poll until `whole_watch_due_`.
   Instant whole_watch_due_;

@@ -134,8 +134,7 @@ constexpr Statement kReplication = {
     "replication",
     "select case when min(peer) over same = max(peer) over same then application_name"
     "   else application_name || ' ' || peer end, state, sync_state,"
-    " pg_wal_lsn_diff(here, sent_lsn), pg_wal_lsn_diff(here, write_lsn),"
-    " pg_wal_lsn_diff(here, flush_lsn), pg_wal_lsn_diff(here, replay_lsn),"
+    " here - sent_lsn, here - write_lsn, here - flush_lsn, here - replay_lsn,"
     " extract(epoch from reply_time)"
     " from (select r.*, coalesce(slot_name::text, host(r.client_addr), 'socket') as peer"
     "   from pg_stat_replication as r left join pg_replication_slots on active_pid = r.pid"
@@ -145,15 +144,15 @@ constexpr Statement kReplication = {
 // Those that hold back most come first. One that never reserved WAL has no limit to reach.
 constexpr Statement kSlots = {
     "slots",
-    "select slot_name, active, pg_wal_lsn_diff(pg_current_wal_lsn(), restart_lsn),"
+    "select slot_name, active, pg_current_wal_lsn() - restart_lsn,"
     " case when restart_lsn is not null then safe_wal_size end, wal_status = 'lost', count(*) over ()"
     " from pg_replication_slots where not temporary order by restart_lsn, 1 limit 50"};
 // A standby has slots of its own: of standbys behind it, and from version 16 on of logical readers. What else
 // the view says there is about Patroni's copies, or reckoned from a position that a standby has not.
 constexpr Statement kStandbySlots = {
     "standby_slots",
-    "select slot_name, null, pg_wal_lsn_diff(greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()),"
-    "   restart_lsn), null, null, count(*) over ()"
+    "select slot_name, null, greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()) - restart_lsn,"
+    " null, null, count(*) over ()"
     " from pg_replication_slots where not temporary order by restart_lsn, 1 limit 50"};
 // The server ignores a database whose DROP was interrupted, which has the connection limit -2.
 constexpr Statement kWraparound = {
@@ -211,6 +210,7 @@ void ShowWraparound(const Row& row, Samples& out) {
 }
 
 void ShowReceiver(const Rows& rows, Samples& out) {
+  if (!rows.rows.empty() && !rows.rows[0][0]) return;  // The server hides it.
   bool streaming = !rows.rows.empty() && rows.rows[0][0] == "t";
   out.Add(kReceiverState, streaming);
   if (!rows.rows.empty()) AddIf(kReceiverMessage, rows.rows[0][1], out);

@@ -13,6 +13,7 @@
 #include "common/text/strings.h"
 #include "exporters/postgres-ha/eyes/connection.h"
 #include "exporters/postgres-ha/eyes/login_handover.h"
+#include "exporters/postgres-ha/eyes/optional_functions.h"
 #include "exporters/postgres-ha/eyes/row_counter.h"
 #include "exporters/postgres-ha/eyes/shutdowns.h"
 #include "exporters/postgres-ha/groups.h"
@@ -196,6 +197,7 @@ class PostgresProber : public Prober {
   ParkedConnection parked_;
   ShortLogins logins_;
   LoginHandover handover_;
+  OptionalFunctions functions_;
   bool may_list_wal_ = false;       // As of the last request.
   bool has_failing_query_ = false;  // Likewise.
   double start_unix_seconds_ = 0;   // Identifies the server that `sizes_` and `tables_` describe.
@@ -294,6 +296,8 @@ absl::StatusOr<PostgresProber::Results> PostgresProber::Query(int version, const
   std::erase_if(queries, [&](auto* query) { return NeedsDatabase(*query); });
   // A query that is certain to be denied would only fill the server's log.
   if (!may_list_wal_) std::erase_if(queries, [](auto* query) { return query->lists_wal_files; });
+  if (auto tested = functions_.TestIfDue(*connection_, deadline); !tested.ok()) return tested;
+  std::erase_if(queries, [&](auto* query) { return functions_.IsRejectedIn(query->statement.text); });
   std::deque<std::string> texts;
   StatementGroups groups = GroupsOf(queries, probe_, texts);
   groups.push_back({DatabaseSizes::kList});
@@ -305,6 +309,9 @@ absl::StatusOr<PostgresProber::Results> PostgresProber::Query(int version, const
 
   auto answers = RunStatistics(groups, deadline);
   if (!answers.ok()) return answers.status();
+  const auto has_changed = functions_.Examine(*connection_, groups, *answers, deadline);
+  if (!has_changed.ok()) return has_changed.status();
+  if (*has_changed && !deadline.Over()) return Query(version, deadline);
   auto answer = answers->begin() + (sets_up ? 1 : 0);
   Results results;
   for (auto* query : queries) results.statistics.emplace(query, std::move(*answer++));
@@ -470,8 +477,8 @@ absl::StatusOr<PostgresProber::Collectors> PostgresProber::AddResults(Results& r
   if (auto admitted = QueryDatabase(results, deadline); !admitted.ok()) return admitted;
   collectors["database"].Update(sizes_.AddTo(out, Clock::now()));
   std::vector<const StatisticsQuery*> queries = ServedQueries(results.version);
-  for (auto* query : queries)  // Only the query of the WAL files may not have run.
-    results.statistics.try_emplace(query, absl::PermissionDeniedError("the WAL files are hidden: grant pg_monitor"));
+  for (auto* query : queries)  // Only queries on the WAL may not have run.
+    results.statistics.try_emplace(query, absl::UnimplementedError("the server hides its WAL"));
   // The largest query loses its series if the page is full.
   std::ranges::stable_sort(queries, {}, [&](const StatisticsQuery* query) {
     const absl::StatusOr<Rows>& rows = results.statistics.at(query);
@@ -533,7 +540,7 @@ absl::Status PostgresProber::Probe(const Deadline& deadline, ProbePage& out) {
   absl::Status denial;
   for (auto& [collector, status] : collectors.value_or(Collectors())) {
     out.AddAlways(kCollectorSuccess, {{"collector", collector}}, status.ok());
-    if (collector == "wal" && !may_list_wal_) continue;  // The status page reports a role without pg_monitor.
+    if (absl::IsUnimplemented(status)) continue;  // The status page reports what the server hides.
     (absl::IsPermissionDenied(status) ? denial : error).Update(status);
   }
   const absl::Status custom = collectors.ok() ? AddCustomSeries(*results, deadline, out) : absl::OkStatus();

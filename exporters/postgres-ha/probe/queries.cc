@@ -191,13 +191,15 @@ std::vector<StatisticsQuery> WalQueries() {
                    Counter("pg_stat_archiver_archived_count", "Archived WAL files."),
                    Counter("pg_stat_archiver_failed_count", "Attempts to archive a WAL file that failed.")}},
       {.collector = "replication",
+       .statement = {"probe_role", "select pg_is_in_recovery()::int"},
+       .metrics = {Gauge("pg_replication_is_replica", "Whether the server is a standby.")}},
+      {.collector = "replication",
        .statement = {"probe_replication",
-                     "select standby::int, replay_age, case when standby and behind then replay_age else 0 end"
+                     "select replay_age, case when standby and behind then replay_age else 0 end"
                      " from (select pg_is_in_recovery() as standby,"
                      "   pg_last_wal_replay_lsn() is distinct from pg_last_wal_receive_lsn() as behind,"
                      "   greatest(date_part('epoch', now() - pg_last_xact_replay_timestamp()), 0) as replay_age) as r"},
-       .metrics = {Gauge("pg_replication_is_replica", "Whether the server is a standby."),
-                   Gauge("pg_replication_last_replay_seconds", "Age of the last commit that was replayed, or 0."),
+       .metrics = {Gauge("pg_replication_last_replay_seconds", "Age of the last commit that was replayed, or 0."),
                    Gauge("pg_replication_lag_seconds",
                          "Age of the last commit that was replayed, or 0 if all received WAL is replayed.")}},
       {.collector = "stat_replication",

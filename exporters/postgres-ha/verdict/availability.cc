@@ -30,7 +30,7 @@ bool AllFollow(const Membership& members, Instant now) {
   auto follows = [&](const Members::value_type& item) {
     const Member& m = item.second;
     const bool recent = m.sql && now - m.poll.last.end < StaleAfter(*members.options().Site(item.first.site));
-    return recent && m.sql->in_recovery && (m.HasReceiver(now) || m.sql->archive_fed);
+    return recent && m.sql->in_recovery && (m.MayHaveReceiver(now) || m.sql->archive_fed);
   };
   return !members.all().empty() && std::all_of(members.all().begin(), members.all().end(), follows);
 }
@@ -112,7 +112,7 @@ void Availability::ObserveRole(const Membership& members, Instant poll_end) {
   if (IsDropIn(members)) {
     const Member& m = members.all().begin()->second;
     if (!m.Answers(poll_end)) return;
-    is_standby = m.sql->in_recovery && (is_standby_ || service_.last_holder().empty() || m.HasReceiver(poll_end));
+    is_standby = m.sql->in_recovery && (is_standby_ || service_.last_holder().empty() || m.MayHaveReceiver(poll_end));
   }
   if (std::exchange(is_standby_, is_standby) != is_standby) ++revision_;
 }

@@ -14,5 +14,9 @@ Causes OfBlindSpots(const ClusterSnapshot& cluster) {
     if (site.awaits_list && site.reported.responds.IsNo() && is_reachable)
       causes.push_back({&cause::kTargetSilent, "Patroni of site " + site.name});
   }
+  if (cluster.state.up != true && !cluster.FollowsLeaderElsewhere()) return causes;  // A note explains no blindness.
+  for (auto& m : cluster.members)
+    if (m.responds && !m.sql->rejected_functions.empty())
+      causes.push_back({&cause::kWalHidden, m.label, m.sql->rejected_functions});
   return causes;
 }

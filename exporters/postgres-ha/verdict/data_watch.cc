@@ -60,18 +60,19 @@ bool HasArrived(const ClusterSize& present, const ClusterSize& expected) {
                                              : IsBack(bytes, expected.bytes);
 }
 
-// Not every poll reads the flushed position and the size.
+// Not every poll reads the flushed position and the size. While a server hides its WAL, the mark stays where it was,
+// which shows neither a loss nor a return.
 DataMark MarkOf(const std::string& label, const SqlLook& look, const DataMark& before, const Now& now) {
   const DataMark same = look.system_identifier == before.system_identifier ? before : DataMark();
-  const long long position = look.position.value_or(0);
+  const long long position = look.position.value_or(same.position);
   const long long flushed = look.commits ? look.commits->flushed.value_or(same.flushed) : same.flushed;
   return {.member = label,
           .system_identifier = look.system_identifier,
           .major_version = look.version / 10000,
-          .timeline = look.timeline.value_or(0),
+          .timeline = look.timeline.value_or(same.timeline),
           .position = position,
           .flushed = std::min(position, flushed),
-          .next_transaction = look.next_transaction.value_or(0),
+          .next_transaction = look.next_transaction.value_or(same.next_transaction),
           .start_microseconds = StartOf(look),
           .seen_unix_seconds = now.unix_seconds,
           .size = same.size};
@@ -206,11 +207,11 @@ void DataWatch::Observe(const Members& members, const MemberId& leader, const st
   const Member& member = members.at(leader);
   const SqlLook& look = *member.sql;
   // A poll by another path may have overtaken the previous one.
-  if (!look.position || !look.direct_path_error.empty() || member.poll.last.begin < polled_) return;
+  if (!look.direct_path_error.empty() || member.poll.last.begin < polled_) return;
   polled_ = member.poll.last.end;
   own_database_ = database;
   const DataMark before = std::exchange(present_, MarkOf(LabelOf(members, leader), look, present_, now));
-  if (present_.position != before.position || before.is_restored) written_ = now.at;
+  if (!look.position || present_.position != before.position || before.is_restored) written_ = now.at;
   if (present_.system_identifier != before.system_identifier) last_count_.reset();
   if (present_.start_microseconds != before.start_microseconds) {
     failed_sizes_ = failed_counts_ = {};

@@ -26,6 +26,23 @@ std::string IncarnationOf(const SqlLook& look) {
   return std::to_string(std::llround(1e6 * look.start_unix_seconds)) + " " + std::to_string(look.timeline.value_or(0));
 }
 
+// Whether both timelines are known, and the first is the later one.
+bool IsLater(std::optional<int> timeline, std::optional<int> other) { return other && timeline > other; }
+
+// The last timeline that two histories share. Two with the same number both began where the preceding one ended.
+std::optional<int> LastSharedTimeline(std::optional<int> one, std::optional<int> other) {
+  if (!one || !other) return std::nullopt;
+  return std::min(*one, *other) - (one == other ? 1 : 0);
+}
+
+// Earlier samples would pass for the end of the WAL, once the server hides its position.
+void RecordPosition(WalRing& written, const SqlLook& look, PollTime time) {
+  if (look.position)
+    written.Add(time.middle(), *look.position, look.next_transaction);
+  else
+    written = {};
+}
+
 // `current` stands in for the poll that found the member stopped, if there was none.
 FormerLeader FormerLeaderOf(WalRing written, const WriteRecord& writes, PollTime current) {
   const PollTime stopped = writes.stopped.value_or(current);
@@ -147,9 +164,9 @@ bool FailoverHistory::ObserveWritable(const Membership& members, const Poll& pol
   leader_was_foreign_ = false;
   rivals_.erase(poll.id);
   const Instant since = tenure_ && previous == poll.id ? tenure_->since : time.end;
-  tenure_ = Tenure{since, look.start_unix_seconds, look.timeline.value_or(tenure_ ? tenure_->timeline : 0)};
+  tenure_ = Tenure{since, look.start_unix_seconds, look.timeline};
   if (poll.before.sql && !poll.before.Writable()) wal_.written.Rest(poll.before.poll.last.begin);
-  if (look.position) wal_.written.Add(time.middle(), *look.position, look.next_transaction);
+  RecordPosition(wal_.written, look, time);
   return replaces_leader;
 }
 
@@ -157,9 +174,8 @@ bool FailoverHistory::ObserveWritable(const Membership& members, const Poll& pol
 void FailoverHistory::DetectRestart(const Poll& poll) {
   const SqlLook& look = *poll.member.sql;
   const bool restarted = look.start_unix_seconds != tenure_->start_unix_seconds;
-  const int timeline = look.timeline.value_or(tenure_->timeline);
-  const bool promoted = timeline > tenure_->timeline;
-  if (timeline < tenure_->timeline) RecordIncident("timeline_regression", poll.label, poll);
+  const bool promoted = IsLater(look.timeline, tenure_->timeline);
+  if (IsLater(tenure_->timeline, look.timeline)) RecordIncident("timeline_regression", poll.label, poll);
 
   // The postmaster survives the crash of a session, and recovers with the same start time.
   if (!restarted && poll.before.stop.crashed) return RecordIncident("in_place_recovery", poll.label, poll);
@@ -176,7 +192,8 @@ void FailoverHistory::DetectRestart(const Poll& poll) {
 void FailoverHistory::RecordRollback(const Poll& poll, bool is_failover) {
   constexpr long long kMaxBytesSinceStart = 1 << 20;
   const long long position = *poll.member.sql->position;
-  wal_.timeline_ends.Saw(tenure_->timeline, {std::max(0LL, position - kMaxBytesSinceStart), position});
+  if (tenure_->timeline)
+    wal_.timeline_ends.Saw(*tenure_->timeline, {std::max(0LL, position - kMaxBytesSinceStart), position});
   RecordIncident("older_data", poll.label, poll);
   FormerLeader former = FormerLeaderOf(wal_.written, poll.before.writes, poll.member.poll.last);
   RecordLoss({std::move(former), tenure_->timeline, poll.id.site, is_failover, "older_data", {}}, poll);
@@ -187,11 +204,11 @@ void FailoverHistory::RecordFailover(const Poll& poll, const Member* old_leader)
   const bool observed = tenure_ && old_leader && ObservedStop(*old_leader, time.begin);
   // Each promotion begins a new timeline. A promoted server with the old leader's number never received that leader's
   // WAL: both began where the preceding timeline ended.
-  const bool keeps_timeline = tenure_ && poll.member.sql->timeline == tenure_->timeline;
+  const std::optional<int> timeline = poll.member.sql->timeline;
+  const bool keeps_timeline = tenure_ && timeline && timeline == tenure_->timeline;
   const bool has_same_disk =
       keeps_timeline && old_leader && ContinuesOnSameDisk(*old_leader, poll.before, poll.member, poll.now);
-  const bool regressed =
-      tenure_ && poll.member.sql->timeline && poll.member.sql->timeline <= tenure_->timeline && !has_same_disk;
+  const bool regressed = tenure_ && timeline && timeline <= tenure_->timeline && !has_same_disk;
   const char* kind = "unseen";
   if (observed) {
     // Requests and lock changes from before the old leader's tenure concerned another leader.
@@ -206,10 +223,9 @@ void FailoverHistory::RecordFailover(const Poll& poll, const Member* old_leader)
   open_loss_.reset();
   if (!tenure_ || has_same_disk) return;
 
-  const int timeline = poll.member.sql->timeline.value_or(tenure_->timeline);
   if (regressed) RecordIncident("timeline_regression", poll.label, poll);
   if (!observed) return;
-  if (timeline > tenure_->timeline) RecordTimelineEnd(poll);
+  if (IsLater(timeline, tenure_->timeline)) RecordTimelineEnd(poll);
 
   FormerLeader former = FormerLeaderOf(wal_.written, old_leader->writes, time);
   former.goodbye = old_leader->stop.shut_down_as_primary;
@@ -219,7 +235,7 @@ void FailoverHistory::RecordFailover(const Poll& poll, const Member* old_leader)
   const bool may_be_cut_off = !former.goodbye && leader_.site != poll.id.site;
   if (was_unreachable || may_be_cut_off) former.stopped_end = std::max(former.stopped_end, time.end);
   former.was_out_of_sight = was_unreachable && (may_be_cut_off || (!former.goodbye && !old_leader->patroni.entry));
-  const int ended_timeline = std::min(timeline, tenure_->timeline) - (keeps_timeline ? 1 : 0);
+  const auto ended_timeline = LastSharedTimeline(timeline, tenure_->timeline);
   RecordLoss({std::move(former), ended_timeline, poll.id.site, true, regressed ? "timeline_regression" : "", {}}, poll);
 }
 
@@ -228,7 +244,7 @@ void FailoverHistory::RecordFailover(const Poll& poll, const Member* old_leader)
 void FailoverHistory::RecordTimelineEnd(const Poll& promoted) {
   const auto replayed = promoted.before.wal.replayed;
   const auto written = promoted.member.sql->position;
-  if (replayed && written) wal_.timeline_ends.Saw(tenure_->timeline, {*replayed, std::max(*replayed, *written)});
+  if (replayed && written) wal_.timeline_ends.Saw(*tenure_->timeline, {*replayed, std::max(*replayed, *written)});
 }
 
 void FailoverHistory::TrackRival(const Poll& poll) {
@@ -236,13 +252,13 @@ void FailoverHistory::TrackRival(const Poll& poll) {
   Rival& rival = rivals_[poll.id];
   if (!poll.before.Writable()) {
     const auto as_standby = poll.before.wal.furthest();
-    rival = {{}, 0, as_standby.has_value()};
+    rival = {.written = {}, .timeline = {}, .complete = as_standby.has_value()};
     // The WAL of the promotion itself holds no client's work.
     if (as_standby) rival.written.Add(poll.before.poll.last.begin, *as_standby, look.next_transaction);
-    if (tenure_ && look.timeline == tenure_->timeline + 1) RecordTimelineEnd(poll);
+    if (tenure_ && tenure_->timeline && look.timeline == *tenure_->timeline + 1) RecordTimelineEnd(poll);
   }
-  rival.timeline = look.timeline.value_or(0);
-  if (look.position) rival.written.Add(poll.member.poll.last.middle(), *look.position, look.next_transaction);
+  rival.timeline = look.timeline;
+  RecordPosition(rival.written, look, poll.member.poll.last);
 }
 
 // A rival has stepped down once it responds as a standby or is down.
@@ -251,15 +267,14 @@ void FailoverHistory::DetectEndOfRival(const Poll& poll) {
   if (found == rivals_.end() || found->second.written.size() == 0 || !HasStopped(poll.member)) return;
   Rival rival = std::move(found->second);
   rivals_.erase(found);
-  const int leader_timeline = tenure_ ? tenure_->timeline : 0;
-  const bool had_newer_history = rival.timeline > leader_timeline;
+  const auto leader_timeline = tenure_ ? tenure_->timeline : std::nullopt;
+  const bool had_newer_history = IsLater(rival.timeline, leader_timeline);
   const std::string kind = had_newer_history ? "timeline_regression" : "split_brain";
   RecordIncident(kind, had_newer_history ? poll.service.last_holder() : poll.label, poll);
 
   FormerLeader former = FormerLeaderOf(std::move(rival.written), poll.member.writes, poll.member.poll.last);
   former.whole = rival.complete;
-  // Two timelines with the same number both began where the preceding one ended.
-  const int ended_timeline = std::min(rival.timeline, leader_timeline) - (rival.timeline == leader_timeline ? 1 : 0);
+  const auto ended_timeline = LastSharedTimeline(rival.timeline, leader_timeline);
   RecordLoss({std::move(former), ended_timeline, poll.id.site, false, kind, {}}, poll);
 }
 
@@ -274,7 +289,8 @@ void FailoverHistory::RecordLoss(OpenLoss loss, const Poll& poll) {
 }
 
 void FailoverHistory::ReportLoss(Service& service) {
-  const auto fork = open_loss_ ? wal_.timeline_ends.Of(open_loss_->ended_timeline) : std::nullopt;
+  if (!open_loss_ || !open_loss_->ended_timeline) return;
+  const auto fork = wal_.timeline_ends.Of(*open_loss_->ended_timeline);
   if (!fork) return;
   const Loss loss = LossOf(open_loss_->departure, *fork);
   if (open_loss_->failover && !service.failovers().empty()) {

@@ -39,7 +39,7 @@ class FailoverHistory {
   struct Tenure {
     Instant since;
     double start_unix_seconds = 0;
-    int timeline = 0;
+    std::optional<int> timeline;
   };
 
   // Evaluates the last SQL poll of a member. `before` is the member's state before that poll. Returns whether the
@@ -64,7 +64,7 @@ class FailoverHistory {
   // Discards WAL positions and timelines, which mean nothing under a new system identifier.
   void Reset(ClusterIdentity::Change change);
   // The leader's timeline survives a restart, as a JSON number.
-  JsonValue Save() const { return tenure_ ? tenure_->timeline : saved_timeline_; }
+  JsonValue Save() const { return tenure_ ? tenure_->timeline.value_or(0) : saved_timeline_; }
   void Restore(JsonView saved) { saved_timeline_ = saved.Integer().value_or(0); }
 
   const MemberId& leader() const { return leader_; }               // The last one seen.
@@ -94,13 +94,13 @@ class FailoverHistory {
   // A second primary beside the leader. Its writes are lost when it steps down.
   struct Rival {
     WalRing written;
-    int timeline = 0;
+    std::optional<int> timeline;
     bool complete = false;  // It was seen as a standby before, so `written` covers all of its writes.
   };
   // The loss of the last failover or incident. It is reported again until the point of divergence is exact.
   struct OpenLoss {
     FormerLeader departure;
-    int ended_timeline = 0;
+    std::optional<int> ended_timeline;
     std::string site;       // Its Patroni will report where that timeline ended.
     bool failover = false;  // It is the loss of the last failover.
     std::string incident;   // Unless empty, it is the loss of the last incident of this kind.

@@ -127,6 +127,7 @@ struct Member {
   bool Writable() const { return sql && sql->Writable(); }  // It had the role of a primary in the last poll.
   bool TakesWrites() const;                                 // Writes succeeded there, too.
   bool HasReceiver(Instant now) const;                      // It is a standby that is connected to its upstream server.
+  bool MayHaveReceiver(Instant now) const { return HasReceiver(now) || (sql && sql->in_recovery && sql->hides_receiver); }
 };
 
 // Whether both members led to the same server when they last responded.

@@ -8,14 +8,15 @@ std::optional<Prospect> ProspectWithoutResponse(const ClusterSnapshot& cluster, 
   const MemberSnapshot* leader = cluster.leader();
   if (leader == nullptr || !leader->responds) return std::nullopt;
   // The exporter reaches the leader only through a route, so its own path to the standby is in doubt too.
-  if (!leader->sql->direct_path_error.empty()) return Prospect{};
+  if (!leader->sql->direct_path_error.empty() || leader->sql->hides_senders) return Prospect{};
   if (leader->activity.At(cluster.now.at) == nullptr || !m.Fresh(cluster.now.at)) return std::nullopt;
   return IsInconclusive(m.sql->answer) || m.lag.is_fed_unseen ? Prospect{} : Prospect{false, &cause::kNoResponse};
 }
 
 std::optional<int> UnlistedCandidates(const ClusterSnapshot& cluster, const MemberSnapshot& leader) {
   const Activity* activity = leader.activity.At(cluster.now.at);
-  if (!leader.responds || activity == nullptr || cluster.leads_elsewhere) return std::nullopt;
+  if (!leader.responds || activity == nullptr || leader.sql->hides_senders || cluster.leads_elsewhere)
+    return std::nullopt;
   // The operator has declared a standby, so a sender whose details are hidden is taken for it.
   if (cluster.leading_site().expected_members > 1) return static_cast<int>(activity->senders.size());
   const std::optional<int> standbys = StreamingStandbys(*activity);
@@ -26,7 +27,8 @@ std::optional<int> UnlistedCandidates(const ClusterSnapshot& cluster, const Memb
 
 bool IsDisconnected(const ClusterSnapshot& cluster, const MemberSnapshot& member) {
   const Activity* activity = member.activity.At(cluster.now.at);
-  return member.RespondsAsStandby() && !member.sql->archive_fed && activity != nullptr && !activity->has_receiver;
+  return member.RespondsAsStandby() && !member.sql->archive_fed && activity != nullptr && !activity->has_receiver &&
+         !member.sql->hides_receiver;
 }
 
 std::optional<Prospect> ProspectBySql(const ClusterSnapshot& cluster, const MemberSnapshot& member) {

@@ -52,6 +52,7 @@ const Cause& CauseOfLag(const ClusterSnapshot& cluster, const MemberSnapshot& m)
   }
   if (activity->replay_conflict) return cause::kReplayBlocked;
   if (!lacks_wal) return cause::kReplaySlow;
+  if (m.sql->hides_receiver) return cause::kDataOld;
   return activity->has_receiver ? cause::kReceivesLate : cause::kNotStreaming;
 }
 

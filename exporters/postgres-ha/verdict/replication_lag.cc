@@ -27,8 +27,8 @@ bool MayBeFedUnseen(const MemberId& id, const Members& members, const WalRing& w
 // differ if the timelines do, or if the member is a second primary or shares a remote site with one.
 std::optional<Range> ForkOf(const MemberId& id, const Members& members, const FailoverHistory& history) {
   const auto timeline = SureTimeline(members.at(id));
-  if (!timeline || !history.tenure()) return std::nullopt;
-  const int leader_timeline = history.tenure()->timeline;
+  if (!timeline || !history.tenure() || !history.tenure()->timeline) return std::nullopt;
+  const int leader_timeline = *history.tenure()->timeline;
   const TimelineEnds& ends = history.wal().timeline_ends;
   if (*timeline != leader_timeline) return ends.Of(std::min(*timeline, leader_timeline));
   const MemberId& leader = history.leader();

@@ -103,7 +103,7 @@ bool HasUpstream(const ClusterSnapshot& cluster, const MemberSnapshot& m) {
 bool IsSetUpAsStandby(const ClusterSnapshot& cluster, const SiteSnapshot& site) {
   if (IsConfiguredToLead(site)) return false;
   if (site.standby_cluster || (site.reported.config && site.reported.config->standby_cluster == true)) return true;
-  const auto was_no_standby = [](const MemberSnapshot& m) { return m.sql && !m.wal.replayed; };
+  const auto was_no_standby = [](const MemberSnapshot& m) { return m.sql && !m.sql->in_recovery && !m.wal.replayed; };
   if (site.patroni.empty() && !AnyOnSite(cluster, site, was_no_standby)) return true;
   const auto lacks_upstream = [&](const MemberSnapshot& m) { return m.sql && !HasUpstream(cluster, m); };
   const auto has_upstream = [&](const MemberSnapshot& m) { return HasUpstream(cluster, m); };
