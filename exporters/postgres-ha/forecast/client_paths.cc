@@ -58,6 +58,19 @@ void CheckProxyEntries(const Scenario& s, const SiteOptions& site, const MemberS
   }
 }
 
+// Returns whether the statistics are known of each HAProxy that would serve the clients.
+bool HasProxyStatistics(const Scenario& s, const SiteOptions& site) {
+  bool any_remains = false, any_responds = false;
+  for (auto& haproxy : site.haproxies) {
+    if (s.LosesHaproxy(haproxy.name())) continue;
+    const auto status = std::ranges::find(s.cluster.haproxies, haproxy.name(), &HaproxyStatus::name);
+    if (status == s.cluster.haproxies.end()) return false;
+    any_remains = true;
+    any_responds |= status->responded;
+  }
+  return any_responds || !any_remains;
+}
+
 const Backend* BackendOf(const Scenario& s, const MemberSnapshot& member, Backend::Kind kind) {
   const auto found = std::ranges::find_if(
       s.cluster.backends, [&](const Backend& backend) { return backend.member == member.id && backend.kind == kind; });
@@ -162,6 +175,9 @@ MemberList ReadersOf(const Scenario& s, const SiteOptions& site) {
 }  // namespace
 
 void CheckWaysToCandidates(const Scenario& s, const SiteOptions& site, const MemberList& candidates, Checklist& list) {
+  if (!site.routes.empty() && !HasProxyStatistics(s, site))
+    list.Unknown(kCandidatePath, "It is unknown whether HAProxy would send clients to the new leader.",
+                 "Check the exporter's access to HAProxy's statistics.");
   for (const MemberSnapshot* candidate : candidates) {
     if (!site.routes.empty()) CheckProxyEntries(s, site, *candidate, list);
     CheckBackends(s, *candidate, list);

@@ -26,6 +26,9 @@ bool CheckClusterState(const ClusterSnapshot& cluster, Checklist& list) {
     list.Failed(kName, "The cluster is down already.", leader->poll.last.end);
   else if (cluster.state.split_brain)
     list.Unknown(kName, "The cluster has two leaders.", "Follow the runbook of PostgresSplitBrain.");
+  else if (!leader->Writable())
+    list.Unknown(kName, "Another server than " + leader->label + " accepts writes, and the exporter cannot poll it.",
+                 "See the causes on the status page.");
   else {
     list.Met(kName, leader->label + " is the leader and accepts writes.", leader->poll.last.end);
     return true;
@@ -149,7 +152,7 @@ StoreLoss ManualFailover(const Scenario& s, bool only_other_sites, Checklist& li
   const MemberSnapshot* best = BestForManualPromotion(
       s.cluster, [&](auto& m) { return s.Survives(m) && !(only_other_sites && m.id.site == s.site.name); });
   if (best == nullptr) return {only_other_sites ? " No standby is left on another site." : " No standby is left."};
-  list.ExpectLoss(best->lag.loss_seconds);
+  list.ExpectLoss(MostLossSeconds(s.cluster, *best));
   return {" An operator must promote " + best->label + ".", After::kByHand};
 }
 
@@ -230,9 +233,16 @@ void CheckCandidatesAreReady(const Scenario& s, const MemberList& candidates, Ch
   const MemberSnapshot& leader = *s.cluster.leader();
   for (const MemberSnapshot* candidate : candidates) {
     const MemberSnapshot& m = *candidate;
-    if (m.lag.diverged_bytes > 0 || (SureTimeline(m) && SureTimeline(m) != SureTimeline(leader)))
+    if (m.lag.diverged_bytes > 0 || m.lag.on_leaders_timeline.IsNo())
       return list.Unknown(kName, m.label + " may be chosen, and is not on the leader's timeline.",
                           "Wait until it streams from the leader. If it has diverged, see PostgresMemberDiverged.");
+    if (m.lag.on_leaders_timeline.IsUnknown())
+      return list.Unknown(
+          kName, m.label + " may be chosen, and is not known to be on the leader's timeline.",
+          "Wait until it streams from the leader, or has replayed a checkpoint of it. Otherwise read its log." +
+              AdviceOnGrant(s.cluster));
+    if (!m.lag.replay_seconds || !m.lag.loss_seconds)
+      return list.Unknown(kName, m.label + " may be chosen, and its lag is unknown.", "See the status page.");
     if (HasStoppedReceiving(m))
       return list.Unknown(kName, m.label + " may be chosen, and has stopped receiving WAL.", "Check its WAL receiver.");
     if (m.lags || m.server.replay_delay_seconds > 0)
@@ -241,12 +251,22 @@ void CheckCandidatesAreReady(const Scenario& s, const MemberList& candidates, Ch
     if (const Cause* why = WhyNoNewSession(m))
       return list.Unknown(kName, m.label + " may be chosen, and new sessions fail there: " + std::string(why->is) + ".",
                           "See the status page" + OrExcludeIt(s));
+    if (s.site.canary_interval > Duration::zero() && m.canary.up != true && !m.canary.properties)
+      return list.Unknown(kName, m.label + " may be chosen, and no new session has been tested there.",
+                          "Wait for canary_interval, and check that the exporter can open new sessions there.");
     if (const MemberSnapshot* other = StandbyThatCannotFollow(s, m))
       return list.Unknown(
           kName,
           m.label + " may be chosen, and has higher limits than " + other->label + ", which could not follow it.",
           "Give all members the same max_connections, max_worker_processes, max_wal_senders, "
           "max_prepared_transactions and max_locks_per_transaction.");
+  }
+  for (auto& m : s.cluster.members) {
+    // Without Patroni, a standby that responds is in doubt by design: it is delayed, or fed from an archive.
+    const bool lacks_evidence = WouldBePromoted(m).IsUnknown() && (!m.responds || m.patroni.entry);
+    if (s.Survives(m) && lacks_evidence)
+      return list.Unknown(kName, "It is unknown whether " + m.label + " may be chosen, and whether it is ready.",
+                          "Check the exporter's access to it" + OrExcludeIt(s));
   }
   list.Met(kName, "Every candidate is on the leader's timeline and replays promptly.", leader.poll.last.end);
 }
@@ -316,7 +336,7 @@ void CheckWithoutLeader(const Scenario& s, Checklist& list) {
   const MemberList candidates = EligibleMembers(s);
   if (!CheckCandidate(s, candidates, list)) return;
   const MemberSnapshot* successor = candidates.at(0);
-  list.ExpectLoss(successor->lag.loss_seconds);
+  list.ExpectLoss(MostLossSeconds(s.cluster, *successor));
   StoreLoss on_store_loss;
   if (StoreKeepsMajority(s).IsNo()) on_store_loss = ManualFailover(s, true, list);
   on_store_loss.consequence.insert(0, ", so there is no automatic failover.");

@@ -39,10 +39,13 @@ ReportCell LagCell(const MemberSnapshot& m) {
           m.server.replay_delay_seconds > 0 ? "delayed by " + RoundedInWords(m.server.replay_delay_seconds) : ""};
 }
 
+bool IsKnownToFollow(const MemberSnapshot& m) { return !m.lag.may_have_unknown_fork && !(m.lag.diverged_bytes > 0); }
+
 ReportCell CandidateCell(const MemberSnapshot& m) {
   if (!m.prospect) return {""};
   if (m.prospect->promoted.IsUnknown()) return {"unknown"};
-  if (m.prospect->promoted.IsYes()) return {"yes"};
+  if (m.prospect->promoted.IsYes())
+    return {IsKnownToFollow(m) ? "yes" : "yes, but it is not known to have the leader's history"};
   const Cause* why = m.prospect->why_not;
   if (why == &cause::kNoManager) return {"only manually"};
   const bool by_design = why == &cause::kOtherSite || why == &cause::kUnlisted;
@@ -248,13 +251,12 @@ SurvivalCard NextCardWhileUp(const ClusterSnapshot& cluster, const std::vector<F
 
 // While no leader is known to work, the card says which member could be promoted now.
 SurvivalCard NextCardWithoutLeader(const ClusterSnapshot& cluster) {
-  const bool is_down = cluster.state.up == false;
-  if (auto* promoted = is_down ? MemberBeingPromoted(cluster) : nullptr)
+  if (cluster.state.up != false) return CardFor(Survival::kUnknown);  // So is every forecast.
+  if (auto* promoted = MemberBeingPromoted(cluster))
     return CardTitled(Survival::kUnknown, promoted->label + " is being promoted");
   const Candidates candidates = CandidatesOf(cluster);
   const MemberSnapshot* best = candidates.first;
-  const bool is_undecided = is_down ? !cluster.needs_operator : candidates.unknown;
-  if (best == nullptr && is_undecided) return CardFor(Survival::kUnknown);
+  if (best == nullptr && !cluster.needs_operator) return CardFor(Survival::kUnknown);
   if (best == nullptr)
     return CardTitled(Survival::kNo, "No member can be promoted", candidates.rows, NoCandidateRunbook(cluster));
   if (IsPromotionOverdue(cluster))
@@ -263,17 +265,12 @@ SurvivalCard NextCardWithoutLeader(const ClusterSnapshot& cluster) {
             Survival::kUnknown};
 
   const Tri commits = OutlookForCommits(cluster, *best).continues;
-  const Survival survival = commits.IsUnknown() ? Survival::kUnknown : commits.IsYes() ? Survival::kYes : Survival::kNo;
-  const std::string loss = LossSentence(cluster, *best);
-  if (cluster.state.up != false) {
-    const std::string leader = cluster.leader() ? cluster.leader()->label : "the leader";
-    const std::string failover = best->label + " is promoted automatically. " + loss;
-    return CardFor(survival, {{"If PostgreSQL on " + leader + " fails", failover}});
-  }
+  const Tri works = Both(commits, IsKnownToFollow(*best) ? Tri(true) : Tri());
+  const Survival survival = works.IsUnknown() ? Survival::kUnknown : works.IsYes() ? Survival::kYes : Survival::kNo;
   std::string title = best->label + " can be promoted";
   if (commits.IsNo()) title += ", but commits would then hang";
   if (commits.IsUnknown()) title += ", but it is unknown whether commits would succeed";
-  return CardTitled(survival, title, {{"Data", loss}});
+  return CardTitled(survival, title, {{"Data", LossSentence(cluster, *best)}});
 }
 
 // Servers that are not set up to survive the loss of the leader's machine are complete as they are, so that is no

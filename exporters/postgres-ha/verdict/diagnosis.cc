@@ -339,7 +339,7 @@ std::vector<Diagnosis> CausesOf(const ClusterSnapshot& cluster) {
 
 ExpectedLoss LossIfPromoted(const ClusterSnapshot& cluster, const MemberSnapshot& member) {
   // A leader that is out of reach may go on writing, so the time of an outage counts, too.
-  if (const auto seconds = member.lag.loss_seconds) return {.at_most_seconds = std::ceil(*seconds)};
+  if (const auto seconds = MostLossSeconds(cluster, member)) return {.at_most_seconds = std::ceil(*seconds)};
   const MemberSnapshot* leader = cluster.leader();
   if (leader == nullptr || !leader->writes.last_writable || !member.lag.received_all_seen) return {};
   return {.complete_until = leader->writes.last_writable->end};

@@ -88,13 +88,10 @@ Loss LossOf(const FormerLeader& d, Range fork) {
   Loss loss;
   auto position = d.written.last_position();
   if (!position) return loss;
-  if (d.goodbye && *position <= fork.high) {
-    loss.seconds = loss.low_seconds = loss.high_seconds = 0;
-    loss.bytes = loss.low_bytes = loss.high_bytes = 0;
-    return loss;
-  }
   SetBytes(d, fork, *position, loss);
   SetSeconds(d, fork, loss);
   if (d.was_out_of_sight) loss.seconds = loss.bytes = std::nullopt;
+  if (d.goodbye && *position <= fork.high) loss.seconds = loss.low_seconds = loss.bytes = loss.low_bytes = 0;
+  if (d.goodbye && *position <= fork.low) loss.high_seconds = loss.high_bytes = 0;
   return loss;
 }

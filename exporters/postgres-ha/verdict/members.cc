@@ -130,6 +130,8 @@ void RecordPoll(Member& m, const SqlLook& look, PollTime time) {
   if (look.activity) m.activity.See(*look.activity, time.end, m.poll.fresh_for + std::chrono::seconds(10));
   if (look.health) m.health.See(*look.health, time.end, kHealthHolds);
   if (m.server.system_identifier != look.system_identifier) m.wal.flushed.reset();
+  const bool has_restarted = m.server.start_unix_seconds != look.start_unix_seconds;
+  m.wal.least_timeline = has_restarted ? look.timeline : std::max(m.wal.least_timeline, look.timeline);
   const auto before = m.wal.furthest();
   RecordWal(m.wal, look);
   if (m.wal.furthest() != before) m.wal.advanced_at = time.end;
@@ -191,10 +193,11 @@ bool IsStreamedTo(const Member& m, Instant now) {
   return m.wal.streamed_at && now - *m.wal.streamed_at < kHolds;
 }
 
-std::optional<int> SureTimeline(const Member& m) {
+std::optional<int> SureTimeline(const Member& m, int leader_timeline) {
   if (!m.sql || m.sql->answer != Answer::kAnswered) return std::nullopt;
   if (!m.sql->in_recovery) return m.sql->timeline;
   if (m.sql->receiving_timeline) return m.sql->receiving_timeline;
+  if (m.wal.least_timeline == leader_timeline) return leader_timeline;
   // Nothing came since it was known.
   bool same = m.wal.timeline_position && m.wal.furthest() == m.wal.timeline_position;
   return same ? std::optional<int>(m.wal.timeline) : std::nullopt;

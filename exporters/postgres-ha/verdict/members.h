@@ -64,6 +64,7 @@ struct WalProgress {
   // The timeline that was last known for certain, and the position at that time.
   int timeline = 0;
   std::optional<long long> timeline_position;
+  std::optional<int> least_timeline;  // The latest that the running server has shown, if only in its last checkpoint.
 
   std::optional<long long> furthest() const { return std::max(received, replayed); }
 };
@@ -165,8 +166,9 @@ Roles RolesAt(const Members& members, Instant now);
 // wal_sender_timeout after the standby's machine has failed.
 bool IsStreamedTo(const Member& member, Instant now);
 
-// The timeline that the member's WAL is of, if it is sure; pg_control_checkpoint is not.
-std::optional<int> SureTimeline(const Member& member);
+// The timeline that the member's WAL is of, if it is sure. A standby's last checkpoint may be minutes old, so it proves
+// only that the standby has reached `leader_timeline`. That is all the evidence for one that is fed from an archive.
+std::optional<int> SureTimeline(const Member& member, int leader_timeline);
 
 // The server that answered, whatever the address: its data set and the start of its postmaster. "" if none did.
 std::string ServerOf(const SqlLook& look);

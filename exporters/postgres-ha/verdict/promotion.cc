@@ -111,6 +111,16 @@ CommitOutlook OutlookWithoutManager(const ClusterSnapshot& cluster, const Member
   return {satisfied, awaits_timeout ? SenderTimeoutSeconds(cluster) : 0};
 }
 
+// Whether the standby is sure to have each commit that the leader has confirmed. A manager promotes only such a one.
+bool HasEveryCommit(const ClusterSnapshot& cluster, const MemberSnapshot& standby) {
+  const MemberSnapshot* leader = cluster.leader();
+  const auto setting = leader ? ParseSynchronousStandbys(leader->server.synchronous_standby_names) : std::nullopt;
+  if (!setting || !setting->Matches(standby.id.name)) return false;
+  const auto may_confirm = [&](auto& m) { return &m != leader && m.IsDistinct() && setting->Matches(m.id.name); };
+  const bool is_chosen = ManagesSynchronousStandbys(cluster.leading_site()) && WouldBePromoted(standby).IsYes();
+  return is_chosen || std::ranges::count_if(cluster.members, may_confirm) <= setting->required;
+}
+
 }  // namespace
 
 Tri WouldBePromoted(const MemberSnapshot& member) { return member.prospect ? member.prospect->promoted : Tri(false); }
@@ -138,7 +148,9 @@ const MemberSnapshot* BestForManualPromotion(const ClusterSnapshot& cluster,
     const bool remote = m.id.site != cluster.leading_site_name;
     const bool cascaded = remote && cluster.site(m.id.site).standby_cluster && m.patroni.entry &&
                           m.patroni.entry->role != "standby_leader";
-    return std::tuple(cascaded, whole_seconds(m.lag.received_all_seen, m.lag.loss_seconds),
+    // An exporter that has never seen the leader can still compare the standbys.
+    const long long furthest = cluster.leader() == nullptr ? m.wal.furthest().value_or(0) : 0;
+    return std::tuple(cascaded, whole_seconds(m.lag.received_all_seen, m.lag.loss_seconds), -furthest,
                       whole_seconds(m.lag.replayed_all_seen, m.lag.replay_seconds), remote);
   };
   const MemberSnapshot* best = nullptr;
@@ -153,6 +165,14 @@ const MemberSnapshot* BestForManualPromotion(const ClusterSnapshot& cluster,
 
 const MemberSnapshot* BestOnOtherSite(const ClusterSnapshot& cluster) {
   return BestForManualPromotion(cluster, [&](auto& m) { return !cluster.leading_site().SharesClusterWith(m.id.site); });
+}
+
+// Polls cannot show a lag that is shorter than their interval.
+std::optional<double> MostLossSeconds(const ClusterSnapshot& cluster, const MemberSnapshot& standby) {
+  const auto seconds = standby.lag.loss_seconds;
+  if (!seconds || standby.lag.may_have_unknown_fork) return std::nullopt;
+  return HasEveryCommit(cluster, standby) ? *seconds
+                                          : std::max(*seconds, Seconds(cluster.leading_site().look_interval));
 }
 
 bool HasStoppedReceiving(const MemberSnapshot& standby) {

@@ -23,6 +23,9 @@ const MemberSnapshot* BestForManualPromotion(const ClusterSnapshot& cluster,
 // The best standby outside the leader's Patroni cluster, or null.
 const MemberSnapshot* BestOnOtherSite(const ClusterSnapshot& cluster);
 
+// The most writes that a failover to the standby would lose, in seconds. Absent if that is unknown.
+std::optional<double> MostLossSeconds(const ClusterSnapshot& cluster, const MemberSnapshot& standby);
+
 // Whether the standby lacks WAL and has received none for some seconds.
 bool HasStoppedReceiving(const MemberSnapshot& standby);
 

@@ -31,6 +31,9 @@ struct ReplicationLag {
   bool replayed_all_seen = false;
   // The WAL that is not part of the leader's history. Zero means that none is proven.
   std::optional<double> diverged_bytes;
+  Tri on_leaders_timeline;
+  // The member responds, and may have left the leader's history anywhere. So the figures are only lower bounds.
+  bool may_have_unknown_fork = false;
 };
 
 ReplicationLag LagOf(const MemberId& id, const Members& members, const FailoverHistory& history, Instant now);

@@ -142,7 +142,7 @@ TEST(PostgresForecast, HealthyClusterSurvivesEachMachine) {
   const Forecast leader = c.Without("10.0.0.1");
   EXPECT_EQ(leader.why, "pg2 is promoted automatically.");
   EXPECT_EQ(leader.seconds, 50);
-  EXPECT_EQ(leader.lost_seconds, 0);
+  EXPECT_EQ(leader.lost_seconds, 0.25);  // An asynchronous standby may lack what was written since the last poll.
   EXPECT_EQ(leader.within_objectives, true);
   EXPECT_EQ(c.Without("on-premise").why,
             "There is no automatic failover to another site. An operator must promote pgc1.");

@@ -65,9 +65,10 @@ TEST(Loss, AfterAGoodbyeIsNothingUnlessPositionsProveIt) {
   for (Range fork : {Range{1'060'100, 1'060'100}, Range{1'059'000, 1'060'100}}) {
     Loss loss = LossOf(d, fork);
     EXPECT_EQ(loss.bytes, 0);
-    EXPECT_EQ(loss.high_bytes, 0);
     EXPECT_EQ(loss.seconds, 0);
-    EXPECT_EQ(loss.high_seconds, 0);
+    // The upper bounds are 0 only if the successor is known to have had everything.
+    EXPECT_EQ(loss.high_bytes == 0, fork.exact());
+    EXPECT_EQ(loss.high_seconds == 0, fork.exact());
   }
   EXPECT_EQ(LossOf(d, {1'058'000, 1'058'000}).low_bytes, 2000);
 }
