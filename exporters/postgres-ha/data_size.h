@@ -22,6 +22,9 @@ struct DatabaseSize {
   bool is_template = false;
   // All rows that the server's statistics have seen added. It is known with `rows`, and falls when they begin anew.
   std::optional<double> inserted_rows = {};
+  // The size of the tables, as far as ANALYZE has not seen it. The server forgets their rows in a crash or failover.
+  // It is measured only while the rows seem to be gone, because that takes a lock on each table for a moment.
+  std::optional<double> unanalysed_bytes = {};
   bool is_too_large = false;  // It is a user's database, and has no `bytes` because measuring it has timed out.
   bool operator==(const DatabaseSize&) const = default;
 };

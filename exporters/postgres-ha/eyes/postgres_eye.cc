@@ -285,8 +285,9 @@ void PostgresEye::ReadWhatIsDue(const SqlLook& look, Instant poll_begin, const D
   const bool measures_all = survey_.IsDue(ServerOf(look), now, look.position);
   if (!measures_all && !(survey_.is_rare() && own_survey_.IsDue(ServerOf(look), now, look.position))) return;
   SizeSurvey& survey = measures_all ? survey_ : own_survey_;
-  const auto answers = PollBetween({survey.NextStep()}, deadline, [&](const Responses& sizes, SqlLook& measured) {
-    if (ServerOf(measured) == ServerOf(look)) measured.size = survey.Record(sizes.back(), Clock::now());
+  const bool doubts_rows = board_->With([&](const DataSet& d) { return d.data().DoubtsRows(session_.connection().database()); });
+  const auto answers = PollBetween({survey.NextStep(doubts_rows)}, deadline, [&](const Responses& sizes, SqlLook& measured) {
+    if (ServerOf(measured) == ServerOf(look)) measured.size = survey.RecordStep(sizes, Clock::now());
   });
   // A step that outlasts the poll's deadline is too slow, too. If that ends the survey, the next poll reports it.
   if (!answers.ok()) unreported_size_ = survey.Record(answers.status(), Clock::now());

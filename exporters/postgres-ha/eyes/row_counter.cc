@@ -9,8 +9,10 @@ void PostFailedCount(const std::string& database, const absl::Status& failure, D
 
 absl::Status CountRowsOf(Connection& connection, DataSetBoard& board, const Deadline& deadline) {
   const Instant begin = Clock::now();
-  const auto empty_bytes = board.With([](const DataSet& set) { return set.data().empty_bytes(); });
-  const absl::StatusOr<SizeLook> measured = MeasureDatabase(connection, deadline, empty_bytes);
+  const auto [empty_bytes, doubts_rows] = board.With([&](const DataSet& set) {
+    return std::pair(set.data().empty_bytes(), set.data().DoubtsRows(connection.database()));
+  });
+  const absl::StatusOr<SizeLook> measured = MeasureDatabase(connection, deadline, empty_bytes, doubts_rows);
   if (measured.ok())
     board.Post({{"rows", begin, Clock::now()}, {}, *measured});
   else

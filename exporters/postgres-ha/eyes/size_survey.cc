@@ -46,6 +46,22 @@ constexpr char kNameQuery[] =
     "select oid, datname, null, null, null, null, false, datistemplate, null, null, null from pg_catalog.pg_database"
     " where oid > '%d' and (%s) order by oid limit 1";
 
+// An empty table may have a page, and so may the index of its TOAST table. Measuring a table would wait for its lock.
+constexpr Statement kUnanalysedBytes = {
+    "unanalysed_bytes",
+    "select coalesce(sum(greatest(0, case when reltuples <= 0 then pg_table_size(oid) - 2 * 8192"
+    "   else pg_relation_size(oid) - 8192 * relpages::bigint end)), 0)"
+    " from (select oid, reltuples, relpages from pg_catalog.pg_class"
+    "   where relkind = 'r' and oid >= 16384 and relpersistence = 'p' and oid not in (select relation"
+    "     from pg_catalog.pg_lock_status() where mode = 'AccessExclusiveLock' and relation is not null)"
+    "   order by relpages limit 1000) as tables",
+    false};
+
+std::optional<double> OnlyNumberOf(const absl::StatusOr<Rows>& response) {
+  const bool is_one = response.ok() && response->rows.size() == 1 && response->rows[0].size() == 1;
+  return is_one ? ToNumber(response->rows[0][0]) : std::nullopt;
+}
+
 // The databases that initdb creates are never half copied or half dropped, and the smallest has only the catalogs.
 double EmptyBytesOf(const std::map<std::string, DatabaseSize>& databases) {
   std::vector<std::pair<bool, double>> sizes;
@@ -82,12 +98,18 @@ bool SizeSurvey::IsDue(const std::string& server, Instant now, std::optional<lon
   return now >= (is_idle ? due_ + kFurtherPauseWithoutWrites : due_);
 }
 
-std::vector<Statement> SizeSurvey::NextStep() {
+std::vector<Statement> SizeSurvey::NextStep(bool doubts_rows) {
   const char* own = empty_bytes_ ? "datname = current_database()" : "oid < 16384 or datname = current_database()";
   const char* which = extent_ == DataSize::Extent::kAll ? "true" : own;
   query_ = failed_.contains(last_oid_) ? absl::StrFormat(kNameQuery, last_oid_, which)
                                        : absl::StrFormat(kSizesQuery, last_oid_, which, step_);
-  return {{"size_limit", set_limit_.c_str(), false}, {"sizes", query_.c_str(), false}};
+  std::vector<Statement> step = {{"size_limit", set_limit_.c_str(), false}, {"sizes", query_.c_str(), false}};
+  if (doubts_rows) step.push_back(kUnanalysedBytes);
+  return step;
+}
+
+std::optional<DataSize> SizeSurvey::RecordStep(std::span<const absl::StatusOr<Rows>> responses, Instant now) {
+  return Record(responses[1], now, responses.size() > 2 ? OnlyNumberOf(responses[2]) : std::nullopt);
 }
 
 // A failed step is repeated for one database at a time, and then for only the name of the one that fails.
@@ -105,7 +127,8 @@ std::optional<DataSize> SizeSurvey::RecordFailure(const absl::Status& error, Ins
   return size;
 }
 
-std::optional<DataSize> SizeSurvey::Record(const absl::StatusOr<Rows>& response, Instant now) {
+std::optional<DataSize> SizeSurvey::Record(const absl::StatusOr<Rows>& response, Instant now,
+                                           std::optional<double> unanalysed_bytes) {
   is_under_way_ = true;
   if (!response.ok()) return RecordFailure(response.status(), now);
   const auto failure = failed_.find(last_oid_);
@@ -129,6 +152,7 @@ std::optional<DataSize> SizeSurvey::Record(const absl::StatusOr<Rows>& response,
                                                       .is_used = row[6] == "t",
                                                       .is_template = row[7] == "t",
                                                       .inserted_rows = ToNumber(row[10])};
+    if (database.rows) database.unanalysed_bytes = unanalysed_bytes;
     if (failure == failed_.end()) continue;
     failure->second.oid = *oid;
     size_.errors[name] = ErrorOf(failure->second.error);
@@ -163,17 +187,17 @@ DataSize SizeSurvey::Finish(Instant now) {
 }
 
 absl::StatusOr<SizeLook> MeasureDatabase(Connection& connection, const Deadline& deadline,
-                                         std::optional<double> empty_bytes) {
+                                         std::optional<double> empty_bytes, bool doubts_rows) {
   SizeSurvey survey(kLongestMeasurement / 2, DataSize::Extent::kOwnDatabase, empty_bytes);
   // A pooler sends all statements of one group to the same server.
-  std::vector<Statement> group = survey.NextStep();
+  std::vector<Statement> group = survey.NextStep(doubts_rows);
   group.insert(group.begin(), kServerStart);
   const auto responses = connection.Run({group}, deadline.AtMost(kLongestMeasurement));
   if (!responses.ok()) return responses.status();
-  if (absl::Status error = FirstErrorOf(*responses); !error.ok()) return error;
-  const std::vector<Row>& server = responses->front()->rows;
-  const auto start = server.size() == 1 && server[0].size() == 1 ? ToNumber(server[0][0]) : std::nullopt;
-  const DataSize measured = survey.Record(responses->back(), Clock::now()).value_or(DataSize());
+  const auto essential = std::span(*responses).first(responses->size() - (doubts_rows ? 1 : 0));
+  if (absl::Status error = FirstErrorOf(essential); !error.ok()) return error;
+  const auto start = OnlyNumberOf(responses->front());
+  const DataSize measured = survey.RecordStep(std::span(*responses).subspan(1), Clock::now()).value_or(DataSize());
   for (auto& [name, size] : measured.databases)
     if (start && size.rows && size.bytes)
       return SizeLook{

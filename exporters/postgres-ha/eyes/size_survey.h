@@ -20,10 +20,14 @@ class SizeSurvey {
   // `server` is the result of ServerOf(). The survey of another server begins at once. It is repeated less often while
   // the WAL position stays the same, because only a change of the files themselves can then alter the size.
   bool IsDue(const std::string& server, Instant now, std::optional<long long> position = std::nullopt);
-  // The statements of the next step. They are one group, and are valid until the next call.
-  std::vector<Statement> NextStep();
-  // Takes the response to the last of those statements. Returns the size once the survey is over.
-  std::optional<DataSize> Record(const absl::StatusOr<Rows>& response, Instant now);
+  // The statements of the next step. They are one group, and are valid until the next call. With `doubts_rows`, a
+  // further one measures DatabaseSize::unanalysed_bytes, and may fail by itself.
+  std::vector<Statement> NextStep(bool doubts_rows = false);
+  // Takes the responses to those statements. Returns the size once the survey is over.
+  std::optional<DataSize> RecordStep(std::span<const absl::StatusOr<Rows>> responses, Instant now);
+  // The same for the response that has the sizes, or the error of the connection.
+  std::optional<DataSize> Record(const absl::StatusOr<Rows>& response, Instant now,
+                                 std::optional<double> unanalysed_bytes = std::nullopt);
   // Whether it takes too long to report a loss in time. The exporter's own database then needs a survey of its own.
   bool is_rare() const;
 
@@ -55,4 +59,4 @@ class SizeSurvey {
 
 // Measures the database of an open session, in one round trip and within two seconds.
 absl::StatusOr<SizeLook> MeasureDatabase(Connection& connection, const Deadline& deadline,
-                                         std::optional<double> empty_bytes = std::nullopt);
+                                         std::optional<double> empty_bytes = std::nullopt, bool doubts_rows = false);

@@ -82,6 +82,10 @@ class DataWatch {
   bool IsCountDue(const std::string& database, Instant now) const;
   // Whether that should not wait for its turn, because the database may have been emptied or reloaded.
   bool NeedsCountNow(const std::string& database) const;
+  // Whether the next count needs DatabaseSize::unanalysed_bytes.
+  bool DoubtsRows(const std::string& database) const {
+    return databases_.DoubtsRows(databases_.NameAtServer(database));
+  }
   // The size of an empty database on the leader, if a survey has found it. A count then need not measure the templates.
   std::optional<double> empty_bytes() const { return empty_bytes_; }
 

@@ -36,6 +36,7 @@ JsonValue SaveSize(const std::optional<DatabaseSize>& size) {
   if (size->is_used) saved.emplace_back("used", true);
   if (size->is_template) saved.emplace_back("template", true);
   if (size->inserted_rows) saved.emplace_back("inserted", size->inserted_rows);
+  if (size->unanalysed_bytes) saved.emplace_back("unanalysed_bytes", size->unanalysed_bytes);
   if (size->is_too_large) saved.emplace_back("too_large", true);
   return saved;
 }
@@ -50,6 +51,7 @@ DatabaseSize RestoreSize(JsonView saved) {
           .is_used = saved["used"].Bool().value_or(false),
           .is_template = saved["template"].Bool().value_or(false),
           .inserted_rows = saved["inserted"].Number(),
+          .unanalysed_bytes = saved["unanalysed_bytes"].Number(),
           .is_too_large = saved["too_large"].Bool().value_or(false)};
 }
 

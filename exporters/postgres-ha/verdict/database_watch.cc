@@ -74,6 +74,15 @@ void CountAnew(DatabaseHistory& history, const DatabaseSize& present) {
   }
 }
 
+// Whether only the count of the rows shows a collapse, and it may lack enough rows to contradict that.
+bool IsCollapseInDoubt(const DatabaseHistory& history) {
+  const std::optional<DatabaseSize>& present = history.present;
+  const bool has_other_proof = history.was_dropped || history.has_new_tables;
+  return present && !has_other_proof && HasCollapsed(*present, history.usual) &&
+         RatioOf(present->unanalysed_bytes, history.usual.bytes) >= kCollapsedRatio &&
+         RatioOfBytes(*present, history.usual) >= kCollapsedRatio;
+}
+
 }  // namespace
 
 bool HasCollapsed(const DatabaseSize& present, const DatabaseSize& usual) {
@@ -183,6 +192,18 @@ bool DatabaseWatch::IsCountUrgent(const std::string& name) const {
          (history->second.may_be_reload || (awaited != awaited_counts_.end() && awaited->second.is_urgent));
 }
 
+bool DatabaseWatch::DoubtsRows(const std::string& name) const {
+  const auto found = histories_.find(name);
+  return found != histories_.end() && (found->second.may_be_reload || Uncountable().contains(name));
+}
+
+std::map<std::string, double> DatabaseWatch::Uncountable() const {
+  std::map<std::string, double> sizes;
+  for (auto& [name, history] : histories_)
+    if (!history.lost_since && IsCollapseInDoubt(history)) sizes[name] = history.present->unanalysed_bytes.value();
+  return sizes;
+}
+
 // Clients need a declared database under its name.
 void DatabaseWatch::FollowRenames(const DataSize& size) {
   std::map<long long, std::string> vanished;
@@ -238,14 +259,16 @@ void DatabaseWatch::Judge(const std::string& name, History& history, double now)
   const bool was_lost = history.lost_since || ((history.was_dropped || history.has_new_tables) && HoldsData(usual));
   const bool is_repaired =
       !has_nothing && IsRepaired(*history.present, history.latest.value_or(usual), history.has_new_tables);
-  const bool is_lost = is_gone || (was_lost && !is_repaired);
+  // A loss that has been reported lasts until it is repaired.
+  const bool is_in_doubt = (!history.lost_since || history.may_be_reload) && IsCollapseInDoubt(history);
+  const bool is_lost = !is_in_doubt && (is_gone || (was_lost && !is_repaired));
   history.lost_since = is_lost ? std::optional(history.lost_since.value_or(now)) : std::nullopt;
   history.was_dropped &= is_lost;
   history.has_new_tables &= is_lost;
   history.may_be_rotation &= is_lost && !is_gone && !history.was_dropped;
   history.was_last &= is_lost && !history.may_be_reload;
   history.may_be_reload = is_lost && now - *history.lost_since < kReloadSeconds;
-  if (!is_lost && history.present) UpdateUsualSize(history, now);
+  if (!is_lost && !is_in_doubt && history.present) UpdateUsualSize(history, now);
 }
 
 void DatabaseWatch::UpdateUsualSize(History& history, double now) {

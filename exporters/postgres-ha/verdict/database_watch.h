@@ -65,6 +65,10 @@ class DatabaseWatch {
   std::string NameAtServer(const std::string& alias) const;
   // Whether only the next count of its rows can show that the database is lost, or back.
   bool IsCountUrgent(const std::string& name) const;
+  // Whether its rows have just seemed to go, or still seem so, which tables that were never analysed may explain.
+  bool DoubtsRows(const std::string& name) const;
+  // The databases in which such tables leave it open whether the data is lost, with the size of those tables.
+  std::map<std::string, double> Uncountable() const;
 
   int revision() const { return revision_; }
   JsonValue Save() const;

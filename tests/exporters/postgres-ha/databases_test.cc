@@ -310,6 +310,26 @@ TEST_F(Databases, CountOfResetStatisticsConfirmsNoEarlierShrinking) {
   }
 }
 
+TEST_F(Databases, TablesThatWereNeverAnalysedAreNotTakenForEmpty) {
+  const std::tuple<double, double, bool> cases[] = {{7e6, 6e6, false}, {7e6, 0, true}, {0.3e6, 0.3e6, true}};
+  for (const auto& [size_bytes, unanalysed_bytes, pages] : cases) {
+    set.emplace(options);
+    Shop(20e6, 20'000);
+    Run(1);
+    EXPECT_FALSE(set->data().DoubtsRows("shop"));
+    Shop(size_bytes, 3, 4);
+    Run(15);
+    ASSERT_TRUE(set->data().DoubtsRows("shop"));
+    databases()["shop"].unanalysed_bytes = unanalysed_bytes;
+    EXPECT_EQ(After(46).contains(kPage), pages) << size_bytes;
+    if (pages) continue;
+    EXPECT_THAT(RowOf(Page().now, "Why"), HasSubstr("run ANALYZE"));
+    Shop(size_bytes, 7000, 4);
+    EXPECT_THAT(After(46), IsEmpty());
+    EXPECT_EQ(Page().now.grade, Grade::kGood);
+  }
+}
+
 TEST_F(Databases, OwnOneThatIsDroppedIsTheOnlyCause) {
   Run(1);
   SqlLook server = std::exchange(leader(), Failed(Answer::kDenied));

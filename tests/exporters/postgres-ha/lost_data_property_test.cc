@@ -87,14 +87,9 @@ class OrdinaryWork : public WatchedCluster {
       table.counted_rows = factor * table.rows;
     }
   }
-  // The method names the page for a drop that leaves only tables whose rows the server has forgotten.
-  bool MayDropOldest() const {
-    const auto has_known_rows = [](const Table& table) { return table.analysed_rows + table.counted_rows > 0; };
-    return !IsPurge(tables_.front().rows) && std::any_of(tables_.begin() + 1, tables_.end(), has_known_rows);
-  }
   // The manual names the page for replacing half of the tables at once.
   void RotatePartitions() {
-    for (int drops = Below((tables_.size() + 1) / 2); drops > 0 && MayDropOldest(); --drops)
+    for (int drops = Below((tables_.size() + 1) / 2); drops > 0 && !IsPurge(tables_.front().rows); --drops)
       tables_.erase(tables_.begin());
     AddTables(Below(2) * Below(30));
   }
@@ -121,16 +116,19 @@ class OrdinaryWork : public WatchedCluster {
   }
   void Survey() {
     DatabaseSize shop{.oid = kFirstUserOid, .bytes = 0, .tables = static_cast<double>(tables_.size()), .rows = 0};
+    double unanalysed_bytes = 0;
     std::ranges::sort(tables_, {}, &Table::oid);
     for (const Table& table : tables_) {
       *shop.bytes += kCatalogBytesPerTable + table.stored_rows * kRowBytes;
       *shop.rows += std::max(table.analysed_rows, table.counted_rows);
+      unanalysed_bytes += std::max(0.0, table.stored_rows - table.analysed_rows) * kRowBytes;
       shop.oldest_table_oids.push_back(table.oid);
     }
     shop.newest_table_oid = tables_.back().oid;
     shop.inserted_rows = inserted_rows_;
     databases()["shop"] = shop;
     Run(1);
+    if (set->data().DoubtsRows("shop")) databases()["shop"].unanalysed_bytes = unanalysed_bytes;
     at += 50;  // That outlasts the wait for a reload.
     Run(1);
     for (Table& table : tables_)  // Autovacuum analyses a table once a tenth of it has changed.

@@ -488,6 +488,23 @@ def rows_forgotten_in_crash(trial: Trial) -> None:
     trial.expect_page(PAGE, shop.OBSERVATION)
 
 
+@TABLE.add
+def staging_table_dropped_after_crash(trial: Trial) -> None:
+    """Only the staging table was analysed. The others have rows that the server has forgotten, until they are truncated."""
+    shop = Shop(trial, table("staging", 2 * ROWS), "analyze staging")
+    shop.host.kill("postgres")
+    shop.server.start()
+    await_survey(shop, rows=2 * ROWS)
+    shop.sql("drop table staging", "insert into orders values (0, 'after the crash')")
+    until("the status asks for ANALYZE", lambda: "run ANALYZE" in trial.status(), 90, pause=1)
+    await_survey(shop, tables=1)
+    assert "danger" not in trial.levels() and PAGE not in trial.alerts("pending") | trial.alerts()
+    shop.sql("analyze")
+    until("the status is good", trial.is_good, 60, pause=1)
+    shop.sql("truncate orders")
+    trial.expect_page(PAGE, "has lost nearly all of its data")
+
+
 def await_unwatched(trial: Trial, words: str) -> None:
     """The ticket itself waits for ten minutes."""
     until(f"the status says {words}", lambda: words in trial.status(), 240, pause=2)
