@@ -53,10 +53,17 @@ const Cause kDiskFull = RefusedWrites("disk_full", "it cannot write a file, most
 const Cause kCommitsHang =
     RefusedWrites("commits", "commits hang or fail",
                   "Follow the runbook to find out whether commits wait for a synchronous standby or for the WAL disk.");
-const Cause kNewSessionsFail =
-    RefusedWrites("new_sessions", "new sessions hang or are refused, while open sessions work",
-                  "Follow the runbook to find out what blocks them.", "PostgresHungPostmaster");
+const Cause kNewSessionsHang = RefusedWrites(
+    "new_sessions", "new sessions hang", "Follow the runbook to find out what blocks them.", "PostgresHungPostmaster");
 
+constexpr char kOwnError[] = "refuses sessions with an error of its own";
+constexpr char kActOnError[] = "Act on that error, and read its log. Delete nothing in the data directory.";
+const Cause kNewSessionsRefused = RefusedWrites("new_sessions", kOwnError, kActOnError);
+const Cause kNewSessionsDropped = RefusedWrites("new_sessions", "new sessions break off",
+                                                "Read its log, and that of any pooler or proxy in front of it.");
+const Cause kDatabaseClosed =
+    RefusedWrites("new_sessions", "the application's database has CONNECTION LIMIT 0",
+                  "Find out who set that limit. It may keep clients away from a migration or a restore.");
 const Cause kNoSessionLeft =
     RefusedWrites("new_sessions", "has reached max_connections, or its pooler's limit",
                   "End idle sessions, as the runbook describes.", "PostgresConnectionsNearLimit");
@@ -70,7 +77,7 @@ const Cause kCommitsUnconfirmed = RefusedWrites(
     "commits", "commits wait for a synchronous standby that no longer confirms them",
     "Check that standby at its console, and repair it. If it was promoted, this server must not accept writes again.");
 const std::vector<const Cause*> kWriteRefusals = {&kReadOnly, &kFewSynchronous, &kNoTransactionIds,
-                                                  &kDiskFull, &kCommitsHang,    &kNewSessionsFail};
+                                                  &kDiskFull, &kCommitsHang,    &kNewSessionsHang};
 
 const Cause kTwoLeaders{"two_leaders", "accepts writes at the same time as another member",
                         "First block clients from one of them. The runbook explains how to choose.",
@@ -285,6 +292,13 @@ const Cause kReadOnlyHidden{
 const Cause kAlwaysReadOnly{"read_only_database",
                             "the application's database is read-only, and was never seen writable", "",
                             "PostgresNoLeader", FaultLevel::kNote};
+const Cause kReadOnlyWithExemption =
+    Ticket("read_only_database", "the application's database is read-only, except for some roles",
+           "Check that the application's role is exempt. With the key application, the exporter checks that.",
+           "PostgresNoLeader");
+const Cause kOnlySuperusers =
+    Ticket("logins_refused", "has CONNECTION LIMIT 0, so it admits only superusers",
+           "Check that the application is a superuser, or raise that limit.", "PostgresNoLeader");
 const Cause kDataOld = Lag("its replication lag exceeds the objective", "");
 const Cause kWritePortFails = FailedWritePort("write_port_astray", "does not reach the leader", "");
 const Cause kReadPortFails{"read_port_astray", "does not reach a replica", "", "PostgresReadRouteDown",
@@ -507,10 +521,9 @@ const Cause kRpoAtRisk{"rpo_at_risk", "its best standby lacks more writes than t
 const Cause kHistoryDiverged{"diverged", "has WAL that the leader never had",
                              "Pause any failover manager, and save its writes before it is rewound.",
                              "PostgresMemberDiverged", FaultLevel::kDanger};
-const Cause kStandbyHangs{"new_sessions", "new sessions hang, while open sessions work", "", "PostgresHungPostmaster",
-                          FaultLevel::kDanger};
-const Cause kStandbyRefuses{"new_sessions", "refuses new sessions, while open sessions work", "",
-                            "PostgresSessionsRefused", FaultLevel::kDanger};
+const Cause kStandbyHangs{"new_sessions", "new sessions hang, while the exporter's open session works", "",
+                          "PostgresHungPostmaster", FaultLevel::kDanger};
+const Cause kStandbyRefuses{"new_sessions", "refuses new sessions", "", "PostgresSessionsRefused", FaultLevel::kDanger};
 const Cause kFewMembers{"few_members", "fewer of its members follow the leader than expected", "",
                         "PostgresStandbyMissing", FaultLevel::kDefect};
 // PostgresStandbyMissing needs a leader that some exporter sees.
@@ -563,8 +576,7 @@ const Cause kPollStarting =
     FailedPoll("starting", "accepts no connections: it is starting or stopping, or hot_standby is off");
 const Cause kPollFull = FailedPoll("full", "has reached max_connections, or its pooler's limit",
                                    "End idle sessions, as the runbook describes.", "PostgresConnectionsNearLimit");
-const Cause kPollFailing = FailedPoll("failing", "refuses sessions with an error of its own",
-                                      "Act on that error, and read its log. Delete nothing in the data directory.");
+const Cause kPollFailing = FailedPoll("failing", kOwnError, kActOnError);
 const Cause kPollDenied = FailedPoll("denied", "rejects the exporter's login",
                                      "Correct the exporter's user, password, database or certificates, or its entry in "
                                      "pg_hba.conf. If these have not changed, check whether other clients can connect.",

@@ -11,14 +11,18 @@
 namespace cause {
 
 // Why a primary accepts no writes. The names are the reasons of postgres_ha_writes_refused.
-extern const Cause kReadOnly, kFewSynchronous, kNoTransactionIds, kDiskFull, kCommitsHang, kNewSessionsFail;
-// A variant of kNewSessionsFail for a server that is full.
+extern const Cause kReadOnly, kFewSynchronous, kNoTransactionIds, kDiskFull, kCommitsHang, kNewSessionsHang;
+// The variants of kNewSessionsHang for a login that ends with the server's error, or without one.
+extern const Cause kNewSessionsRefused, kNewSessionsDropped;
+// A variant of kNewSessionsRefused for CONNECTION LIMIT 0.
+extern const Cause kDatabaseClosed;
+// A variant of kNewSessionsRefused for a server that is full.
 extern const Cause kNoSessionLeft;
-// A variant of kNewSessionsFail for clients that verify the certificate.
+// A variant of kNewSessionsRefused for clients that verify the certificate.
 extern const Cause kCertificateExpired;
 // The variant of kCommitsHang for sessions that are seen to wait for a standby.
 extern const Cause kCommitsUnconfirmed;
-// A variant of kNewSessionsFail for a session that is admitted, and meets damage.
+// A variant of kNewSessionsRefused for a session that is admitted, and meets damage.
 extern const Cause kDatabaseDamaged;
 extern const std::vector<const Cause*> kWriteRefusals;
 
@@ -69,6 +73,8 @@ bool ConcernsCandidate(const Cause& why);  // Whether it is one of those.
 // Problems while writes work.
 extern const Cause kDirectPathFails, kReadOnlyHidden, kDataOld, kWritePortFails, kReadPortFails;
 extern const Cause kReadPortLacksReplica, kAlwaysReadOnly;
+// The variants of kReadOnly and kDatabaseClosed for an application that may be exempt.
+extern const Cause kReadOnlyWithExemption, kOnlySuperusers;
 // Why clients wait or fail while the leader accepts writes.
 extern const Cause kLockQueue, kPoolExhausted, kTlsDistrusted, kApplicationCannotConnect, kApplicationRejected,
     kApplicationTimesOut, kApplicationStatementFails, kApplicationReadOnly, kSequenceExhausted, kApplicationLockedOut,

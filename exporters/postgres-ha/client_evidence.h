@@ -45,6 +45,19 @@ struct LoginBarrier {
   Reason reason;
 };
 
+// Whether the application's database has CONNECTION LIMIT 0, and what its clients do then. Times are the server's.
+struct LimitLook {
+  bool is_zero = false;
+  double unix_seconds = 0, start_unix_seconds = 0;  // Of this poll, and of the postmaster.
+  // The rest is read only after the limit was found to be zero.
+  std::optional<bool> is_superuser = {};  // The exporter is.
+  // The latest ones among the open sessions of superusers. Exporters do not count.
+  std::optional<double> login_unix_seconds = {}, statement_unix_seconds = {};
+  std::optional<long long> logins = {};  // Absent if an exporter's logins would be among them.
+  // With and without the catalogs. They are absent while a client that is no superuser has a session.
+  std::optional<long long> written_rows = {}, written_table_rows = {};
+};
+
 // What the statistics of a server say about its health.
 struct ServerHealth {
   struct Slot {
@@ -112,4 +125,5 @@ struct ApplicationLook {
   HostPort address = {};
   std::optional<double> writable_server = {};  // The start time of the server, if the session could have written there.
   std::map<std::string, std::string> errors = {};  // See SqlLook.
+  bool is_local_error = false;                     // The check has not left the exporter's host.
 };

@@ -110,7 +110,8 @@ SiteOptions ReadSiteDefaults(Fields& defaults, Fields& watch, Fields& heartbeat)
   site.canary_interval = watch.Time("canary_interval", 15s, 0s, 1h);
   if (site.canary_interval > 0s && site.canary_interval < 1s)
     watch.Error("canary_interval", "must be at least 1s, or 0s to switch that check off");
-  site.tests_disk = watch.Bool("disk_test", true);
+  if (watch.String("disk_test") == "auto") site.disk_test = DiskTest::kAfterFailedWrites;
+  else if (!watch.Bool("disk_test", true)) site.disk_test = DiskTest::kNever;
   site.heartbeat_interval = heartbeat.Time("interval", 1s, 100ms, 1h);
   if (!heartbeat.Bool("enabled", false)) site.heartbeat_interval = 0s;
   else if (site.canary_interval == 0s) heartbeat.Error("enabled", "needs watch.canary_interval");

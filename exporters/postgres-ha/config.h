@@ -110,6 +110,9 @@ struct ProbeOptions {
 // Whether a label of this name may be added to every series of /probe.
 bool IsSeriesLabelName(const std::string& name);
 
+// When the test login makes the server write a temporary file.
+enum class DiskTest { kNever, kAfterFailedWrites, kAlways };
+
 struct SiteOptions {
   std::string name;                   // label target_site
   std::vector<std::string> patroni;   // http://host:port; one is enough
@@ -122,7 +125,7 @@ struct SiteOptions {
   bool read_only_accepts_primary = false;
   Duration route_interval{}, canary_interval{};  // of fresh sessions; canary 0: none
   Duration heartbeat_interval{};        // 0: none
-  bool tests_disk = true;               // The canary makes the server write a temporary file.
+  DiskTest disk_test = DiskTest::kAlways;
   std::vector<HaproxyOptions> haproxies;
   EtcdOptions etcd;
   TargetLabels labels;                // of its members in /discovery

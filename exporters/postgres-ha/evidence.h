@@ -91,7 +91,8 @@ struct SqlLook {
   bool is_leaving = false;              // A lasting session is about to move there.
   bool bars_role = false;               // See BarsFromDatabase().
   bool defaults_to_read_only = false;   // This session's transactions do, whoever has set that.
-  bool has_limit_of_zero = false;       // The configured database has. It is read after a limit has refused the test login.
+  std::optional<LimitLook> limit = {};  // Of the configured database. It is read with the activity.
+  std::string exempt_role = {};         // It may write in that database, although the server is read-only.
   // The error of each further query that this poll has made, by what the query monitors. It is empty after a success.
   std::map<std::string, std::string> errors = {};
   // Whether it has the role of the one that is written to.
@@ -148,6 +149,11 @@ struct CanaryLook {
   ReadOnlyBy read_only_by = ReadOnlyBy::kUnknown;    // It is known only on a primary, in the configured database.
   std::string damage = {};                           // The error with which the count of its rows has met damage.
   std::map<std::string, std::string> errors = {};    // see SqlLook
+  std::string exempt_role = {};                      // `read_only_by` does not apply to it.
+  bool meets_limit = false;                          // A connection limit of the role or the database has refused it.
+  std::optional<LimitLook> limit = {};               // It is read only while the polls find the limit to be zero.
+  bool disk_is_unknown = false;                      // There was no test, or it has proven nothing.
+  std::string disk_error = {};
 };
 
 // A commit on a member that takes writes.

@@ -78,7 +78,7 @@ void AddMembers(const BoardPointer& board, const DataSet& d, const SiteOptions& 
       const QueryTimeout timeout = site.query_timeout.AtLeast(kLoginTimeout);
       AddAtSite(targets, d, site, kCanaryTarget, label, timeout)
           .Make<CanaryEye>(board, id, WithTimeout(connection, timeout), site.canary_interval, site.heartbeat_interval,
-                           site.tests_disk, site.probe.direct && connection.may_fall_back);
+                           site.disk_test, site.probe.direct && connection.may_fall_back);
     }
     if (!member.patroni.api_url.empty())
       AddAtSite(targets, d, site, kPatroniTarget, label)

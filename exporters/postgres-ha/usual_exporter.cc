@@ -340,7 +340,7 @@ absl::StatusOr<UsualConfiguration> ReadUsualConfiguration() {
                          " through /discovery on the exporter's own port");
   }
   // Each poll counts as a commit in the user's graphs, and each test of the disk as a temporary file.
-  const std::string watch = MapOf("watch", {"interval: 1s", "disk_test: false"});
+  const std::string watch = MapOf("watch", {"interval: 1s", "disk_test: auto"});
   return UsualConfiguration{.yaml = WithAdvisedKeys({ListOf("clusters", clusters), watch}),
                             .targets = targets,
                             .warnings = warnings,

@@ -2,6 +2,8 @@
 
 #include <tuple>
 
+#include "exporters/postgres-ha/eyes/database_access.h"
+
 using namespace std::chrono_literals;
 
 namespace {
@@ -34,6 +36,20 @@ constexpr Statement kRoom = {
     "     || set_config('temp_tablespaces', '', true) as small offset 0) as own,"
     "   lateral generate_series(1, 3000 + 0 * length(small))) end"};
 
+void ReadDiskTest(const absl::StatusOr<Rows>& result, CanaryLook& canary) {
+  canary.disk_full = FailedAs(result.status()) == Answer::kFailing;
+  canary.disk_untested = result.ok() && result->rows == std::vector<Row>{{std::nullopt}};
+  canary.disk_is_unknown = canary.disk_untested || (!result.ok() && !canary.disk_full);
+  (canary.disk_full ? canary.disk_error : canary.errors["free disk space"]) = ErrorOf(result.status());
+}
+
+// Returns whether the latest transactions from this ID on were all rolled back. Only one that writes gets an ID, so the
+// rollbacks of readers do not count.
+std::string FailedWritesQuery(long long first_transaction) {
+  return "select bool_and(txid_status(id) <> 'committed') from (select txid_snapshot_xmax(txid_current_snapshot())"
+         " as next) as own, generate_series(greatest(next - 100, " + std::to_string(first_transaction) + "), next - 1) as id";
+}
+
 // Whether a poll in that database would have met the same. Only a login can meet a hanging postmaster or a full server.
 bool ConcernsPolls(const SqlLook& login) {
   const bool pool_fails = login.waits_for_pool || login.pooler_lacks_server;
@@ -44,14 +60,14 @@ bool ConcernsPolls(const SqlLook& login) {
 }  // namespace
 
 CanaryEye::CanaryEye(std::shared_ptr<DataSetBoard> board, MemberId member,
-                     ConnectionOptions options, Duration interval, Duration heartbeat_interval, bool tests_disk,
+                     ConnectionOptions options, Duration interval, Duration heartbeat_interval, DiskTest disk_test,
                      bool serves_scrapes)
     : board_(std::move(board)),
       member_(std::move(member)),
       eye_("canary " + member_.site + "/" + member_.name),
       interval_(interval),
       heartbeat_interval_(heartbeat_interval),
-      tests_disk_(tests_disk && interval > 0s),
+      disk_test_(interval > 0s ? disk_test : DiskTest::kNever),
       session_(options, heartbeat_interval > 0s ? kGiveUpHeartbeat : kGiveUp) {
   if (serves_scrapes && interval > 0s && heartbeat_interval == 0s) handover_.emplace(std::move(options));
 }
@@ -74,8 +90,9 @@ Instant CanaryEye::NextLogin() const {
     if (holds_up_pooler || owes_heartbeat || watches_database) interval = std::min(interval, kLongestHoldUp);
     const bool may_have_moved =
         member != d.members().all().end() && session_.MoveFrom(member->second.server.start_unix_seconds) == Move::kPossible;
+    const bool may_be_closed = d.limit().is_zero() && !d.limit().admits_clients();
     const LoginPace::Request request{.check = LoginPace::Check::kCanary, .member = member_, .last = begun_,
-                                     .interval = interval, .has_failed = refused_ || may_have_moved};
+                                     .interval = interval, .has_failed = refused_ || may_have_moved || may_be_closed};
     return d.logins().NextLogin(request, Clock::now());
   });
 }
@@ -117,35 +134,53 @@ absl::Status CanaryEye::OpenNew(const Deadline& deadline) {
   const bool describes = is_compared && !in_trouble_ && !session_.connection().open();
   if (session_.connection().shares_session()) properties_ = {};  // Each session of a pool has settings of its own.
   auto statements = describes ? properties_.Statements() : StatementGroups();
-  if (tests_disk_) statements.insert(statements.begin(), {kRoom});
+  const bool tests_disk = disk_test_ == DiskTest::kAlways ||
+                          (disk_test_ != DiskTest::kNever && board_->With([&](const DataSet& d) { return d.WasDiskFull(member_); }));
+  if (tests_disk) statements.insert(statements.begin(), {kRoom});
   auto answers = heartbeat_interval_ > 0s ? session_.SeeAnd(statements, deadline, look)
                                           : session_.SeeRoleAnd(statements, deadline, look);
   PropertyReader::Result described;
-  if (describes && answers.ok()) described = properties_.Read(std::span(*answers).subspan(tests_disk_ ? 1 : 0));
+  if (describes && answers.ok()) described = properties_.Read(std::span(*answers).subspan(tests_disk ? 1 : 0));
   owes_properties_ = answers.ok() && !in_trouble_ && (!is_compared || described.is_outdated);
-  const bool has_tested = tests_disk_ && answers.ok();
-  const absl::Status room = has_tested ? answers->at(0).status() : absl::OkStatus();
-  const bool disk_full = FailedAs(room) == Answer::kFailing;
-  const bool disk_untested = has_tested && room.ok() && answers->at(0)->rows == std::vector<Row>{{std::nullopt}};
-  CanaryLook canary{.answer = look.answer, .seconds = Seconds(Clock::now() - begun_), .disk_full = disk_full,
+  CanaryLook canary{.answer = look.answer, .seconds = Seconds(Clock::now() - begun_),
                     .waits_for_pool = look.waits_for_pool, .error = look.error, .properties = described.properties,
-                    .disk_untested = disk_untested, .database_refuses = look.database_refuses, .bars_role = look.bars_role};
-  if (has_tested) canary.errors["free disk space"] = disk_full ? "" : ErrorOf(room);
+                    .database_refuses = look.database_refuses, .bars_role = look.bars_role, .disk_is_unknown = true};
+  const bool is_too_many = SqlState(std::string(answers.status().message())) == "53300";
+  canary.meets_limit = look.answer == Answer::kLimited || (look.answer == Answer::kFailing && is_too_many);
+  if (answers.ok() && tests_disk) {
+    ReadDiskTest(answers->at(0), canary);
+  } else if (answers.ok() && disk_test_ == DiskTest::kAfterFailedWrites && HaveWritesFailed(deadline)) {
+    const auto tested = session_.connection().Run({{kRoom}}, deadline);
+    ReadDiskTest(tested.ok() ? tested->front() : tested.status(), canary);
+  }
   if (answers.ok() && !look.in_recovery) ExamineDatabase(look, deadline, canary);
-  const auto [is_closed, refuses_writes, polls_use_fallback] = board_->With([&](const DataSet& d) {
-    return std::tuple(d.HasLimitOfZero(member_), d.FaultOfDatabase(member_, canary) != nullptr, PollsUseFallback(d));
+  const auto [answer, refuses_writes, polls_use_fallback] = board_->With([&](const DataSet& d) {
+    return std::tuple(d.AnswerForClients(canary, Clock::now()), d.FaultOfDatabase(member_, canary, Clock::now()) != nullptr,
+                      PollsUseFallback(d));
   });
-  if (is_closed && canary.answer == Answer::kLimited) canary.answer = Answer::kFailing;
   const bool is_reported = !IsSwitchedOff() || ConcernsPolls(look);
   if (is_reported) Post(begun_, canary);
   NoteShutdown(look);
   // Given up after its minute, it begins anew with the next look.
   pending_ = look.answer == Answer::kTimeout && session_.connection().fd() >= 0;
-  refused_ = is_reported && (disk_full || refuses_writes || Classify(MetBy(canary.answer), kReached) == Result::kFail);
+  refused_ = is_reported && (canary.disk_full || refuses_writes || Classify(MetBy(answer), kReached) == Result::kFail);
   beating_ = heartbeat_interval_ > 0s && look.Writable() && KeepForHeartbeat(polls_use_fallback, deadline);
   if (handover_) HandOver(look, deadline);
   if (!pending_ && !beating_) session_.connection().EndLogin(polls_use_fallback, deadline);
-  return disk_full ? room : answers.status();
+  return canary.disk_full ? absl::UnavailableError(canary.disk_error) : answers.status();
+}
+
+// Whether clients have tried to write since the previous login, and none of them has committed.
+bool CanaryEye::HaveWritesFailed(const Deadline& deadline) {
+  const auto next = board_->With([&](const DataSet& d) {
+    return d.AnswersSql(member_, Clock::now()) ? d.members().all().at(member_).sql->next_transaction : std::nullopt;
+  });
+  const auto first = std::exchange(next_transaction_, next);
+  if (!first || next <= first) return false;
+  const std::string query = FailedWritesQuery(*first);
+  const auto responses = session_.connection().Run({{{"failed_writes", query.c_str(), false}}}, deadline);
+  // If the server does not say, the test decides.
+  return responses.ok() && (!responses->front().ok() || responses->front()->rows == std::vector<Row>{{"t"}});
 }
 
 void CanaryEye::ExamineDatabase(const SqlLook& login, const Deadline& deadline, CanaryLook& canary) {
@@ -155,10 +190,28 @@ void CanaryEye::ExamineDatabase(const SqlLook& login, const Deadline& deadline, 
     if (leads) PostFailedCount(connection.configured_database(), absl::PermissionDeniedError(*refusal), *board_);
     return;
   }
-  const auto read_only_by = login.defaults_to_read_only ? session_.AskWhyReadOnly(deadline) : ReadOnlyBy::kNothing;
-  canary.read_only_by = read_only_by.value_or(ReadOnlyBy::kUnknown);
-  canary.errors["the database's read-only setting"] = ErrorOf(read_only_by.status());
+  if (board_->With([&](const DataSet& d) { return d.NamesDatabase(member_); })) ExamineAccess(login, deadline, canary);
   if (leads) canary.damage = rows_.Count(*board_, connection, deadline, early_by_);
+}
+
+void CanaryEye::ExamineAccess(const SqlLook& login, const Deadline& deadline, CanaryLook& canary) {
+  constexpr char kOfReadOnly[] = "the database's read-only setting";
+  Connection& connection = session_.connection();
+  const std::string& database = session_.database_at_server();
+  if (!connection.open()) return;
+  const auto read_only_by = AskWhyReadOnly(connection, database, login.defaults_to_read_only, deadline);
+  canary.read_only_by = read_only_by.value_or(login.defaults_to_read_only ? ReadOnlyBy::kUnknown : ReadOnlyBy::kNothing);
+  canary.errors[kOfReadOnly] = ErrorOf(read_only_by.status());
+  if (read_only_by.ok() && *read_only_by != ReadOnlyBy::kNothing) {
+    const auto role = AskForExemptRole(connection, database, deadline);
+    canary.exempt_role = role.value_or("");
+    canary.errors[kOfReadOnly] = ErrorOf(role.status());
+  }
+  if (!connection.open() || !board_->With([](const DataSet& d) { return d.limit().is_zero(); })) return;
+  const LimitQuery query(database, /*is_zero=*/true);
+  const auto responses = connection.Run({query.statements()}, deadline);
+  if (responses.ok()) canary.limit = LimitQuery::Read(*responses);
+  canary.errors[LimitQuery::kSubject] = ErrorOf(responses.ok() ? FirstErrorOf(*responses) : responses.status());
 }
 
 // Behind a pooler, the session may have the only place in the pool. Of a name's addresses, the scrape needs a certain one.
@@ -236,7 +289,7 @@ Next CanaryEye::Look(const Deadline& deadline) {
   const auto [answers, asked] = board_->With([&](const DataSet& d) {
     // The database of the polls decides what this login has to do.
     const bool is_settled = d.AnswersSql(member_, now) && !d.members().all().at(member_).sql->is_leaving;
-    return std::pair(is_settled, d.IsSecondOpinionWanted(member_, now) || d.HasLimitOfZero(member_));
+    return std::pair(is_settled, d.IsSecondOpinionWanted(member_, now));
   });
   refused_ = refused_ || asked;
   if (beat_hangs_) {

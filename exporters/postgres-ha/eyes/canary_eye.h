@@ -29,13 +29,15 @@
 class CanaryEye : public Collector {
  public:
   CanaryEye(std::shared_ptr<DataSetBoard> board, MemberId member, ConnectionOptions options,
-            Duration interval, Duration heartbeat_interval, bool tests_disk, bool serves_scrapes);
+            Duration interval, Duration heartbeat_interval, DiskTest disk_test, bool serves_scrapes);
   Next Look(const Deadline& deadline) override;
   void Leave(const Deadline& deadline) override;
 
  private:
   absl::Status OpenNew(const Deadline& deadline);
+  bool HaveWritesFailed(const Deadline& deadline);
   void ExamineDatabase(const SqlLook& login, const Deadline& deadline, CanaryLook& canary);
+  void ExamineAccess(const SqlLook& login, const Deadline& deadline, CanaryLook& canary);
   bool KeepForHeartbeat(bool polls_use_fallback, const Deadline& deadline);
   void HandOver(const SqlLook& login, const Deadline& deadline);
   absl::Status Beat(const Deadline& deadline);
@@ -52,7 +54,8 @@ class CanaryEye : public Collector {
   const MemberId member_;
   const std::string eye_;
   const Duration interval_, heartbeat_interval_;
-  const bool tests_disk_;
+  const DiskTest disk_test_;
+  std::optional<long long> next_transaction_;  // At the previous login.
   std::optional<LoginHandover> handover_;
   Duration early_by_{};  // A scrape has asked for the present login this long before it was due.
   Session session_;

@@ -130,7 +130,9 @@ absl::Status ApplicationEye::Check(const Deadline& deadline, ApplicationLook& lo
     if (status.ok()) RecordSequence(*read->at(1));
   }
   // A sequence that was exhausted from the start may be unused, and must not hide other failures.
-  if (!has_worked_) ignores_exhaustion_ = is_exhausted();
+  if (!has_worked_)
+    ignores_exhaustion_ =
+        is_exhausted() && !board_->With([](const DataSet& set) { return set.clients().LackedSequence(); });
   ignores_exhaustion_ = ignores_exhaustion_ && is_exhausted();
   if (!is_exhausted() || ignores_exhaustion_) return absl::OkStatus();
   look.result = CheckResult::kSequenceExhausted;
@@ -156,9 +158,9 @@ Next ApplicationEye::Look(const Deadline& deadline) {
   status_ = Check(deadline, look);
   const bool is_pending = connection_->answer() == Answer::kTimeout;
   // A shortage of the exporter's descriptors or memory says nothing about the application.
-  const bool is_local = MetBy(connection_->answer()) == PollOutcome::kLocalError;
+  look.is_local_error = MetBy(connection_->answer()) == PollOutcome::kLocalError;
   has_worked_ = has_worked_ || status_.ok();
-  look.has_worked = !is_local && board_->With([](const DataSet& set) { return set.ApplicationHasWorked(); });
+  look.has_worked = !look.is_local_error && board_->With([](const DataSet& set) { return set.ApplicationHasWorked(); });
   look.error = ServerWords(std::string(status_.message()));
   look.sequence = sequence_;
   board_->Post({{"application", begin, Clock::now()}, {}, std::move(look)});

@@ -389,7 +389,10 @@ absl::Status Connection::Proceed(const Deadline& deadline) {
   if (PQstatus(conn) != CONNECTION_OK) {
     std::string message = PQerrorMessage(conn);
     const Answer answer = ConnectFailure(message, database());
-    const bool may_serve_others = BarsFromDatabase(message) || (answer == Answer::kLimited && RefusesDatabase(message));
+    const bool is_at_limit = answer == Answer::kLimited && RefusesDatabase(message);
+    // A pooler may send the fallback to another server, which only a move has ruled out.
+    const bool may_stand_in =
+        has_moved_ ? is_at_limit || BarsFromDatabase(message) : is_at_limit && stands_in_at_limit_ && !pooled();
     if (takes_options_ && DeclinesOptions(message)) {
       takes_options_ = false;
     } else if (stands_in_ && (answer == Answer::kDenied || answer == Answer::kFailing || RefusesDatabase(message))) {
@@ -397,7 +400,7 @@ absl::Status Connection::Proceed(const Deadline& deadline) {
       fallback_error_ = ServerWords(OneLine(ServerMessage(message, kMaxPostgresMessageBytes)));
     } else if (options_.may_fall_back && !was_admitted_ && !barred_ && BarsFromDatabase(message)) {
       barred_ = message;
-    } else if (has_moved_ && !uses_fallback() && !fallback_error_ && may_serve_others) {
+    } else if (may_stand_in && !uses_fallback() && !fallback_error_) {
       stands_in_ = true;
     } else {
       // If the fallback is refused too, the operator should read about the database that the configuration names.

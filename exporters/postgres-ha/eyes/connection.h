@@ -118,6 +118,8 @@ class Connection {
   // Chooses the database of the next login, and ends a session in the other one. A failed login to the fallback is
   // followed by one to the configured database. It does nothing without ConnectionOptions::may_fall_back.
   void UseFallback(bool is_wanted);
+  // Lets the fallback stand in if the configured database is at its connection limit, even before the first login.
+  void StandInAtLimit() { stands_in_at_limit_ = options_.may_fall_back; }
   // Takes over what `other` has learnt about the server, which saves logins that would be refused.
   void Imitate(const Connection& other);
   // Continues with the open session of `successor`, in place of this one.
@@ -220,6 +222,7 @@ class Connection {
   std::optional<std::string> barred_;  // How the server refused the configured database, while the fallback is in use.
   bool stands_in_ = false;
   bool has_moved_ = false;  // So the fallback may stand in at once if the database is full or bars the role.
+  bool stands_in_at_limit_ = false;
   std::optional<std::string> fallback_error_;
   Instant fallback_barred_until_ = Instant::min();
   std::optional<Abandoned> abandoned_;

@@ -3,6 +3,7 @@
 #include <sstream>
 
 #include "exporters/postgres-ha/eyes/client_eyes.h"
+#include "exporters/postgres-ha/eyes/database_access.h"
 #include "exporters/postgres-ha/eyes/show_details.h"
 
 using namespace std::chrono_literals;
@@ -102,7 +103,9 @@ PostgresEye::PostgresEye(std::shared_ptr<DataSetBoard> board, MemberId member,
       shutdown_test_(WithTimeout(options, timeout)),
       session_(WithTimeout(std::move(options), timeout)),
       survey_(std::min<Duration>(timeout.limit / 3, 1s)),
-      own_survey_(std::min<Duration>(timeout.limit / 3, 1s), DataSize::Extent::kOwnDatabase) {}
+      own_survey_(std::min<Duration>(timeout.limit / 3, 1s), DataSize::Extent::kOwnDatabase) {
+  session_.connection().StandInAtLimit();
+}
 
 Next PostgresEye::Look(const Deadline& due) {
   const auto [begin, deadline] = BeginPoll(*board_, eye_, due, usual_timeout_);
@@ -126,6 +129,12 @@ Next PostgresEye::Look(const Deadline& due) {
     more.push_back(ActivityStatements());
     activity_due_ = NextMoment(begin, kActivityInterval);
   }
+  // A failure takes the rest of its group with it. Sharing that of the activity saves a transaction, while it works.
+  const auto limit = activity && reads_limit_ && begin >= limit_due_
+                         ? std::optional(LimitQuery(session_.database_at_server(), has_limit_of_zero_))
+                         : std::nullopt;
+  if (limit && !has_read_activity_) more.emplace_back();
+  if (limit) std::ranges::copy(limit->statements(), std::back_inserter(more.back()));
   const bool logins = activity && distrusted_;
   if (logins) more.push_back({kLogins});
   auto answers = session_.SeeAnd(more, deadline, look);
@@ -142,6 +151,15 @@ Next PostgresEye::Look(const Deadline& due) {
     look.activity = ReadActivity(responses);
     look.errors[kOfActivity] = ErrorOf(FirstErrorOf(responses));
   }
+  if (status.ok() && limit) {
+    const std::size_t first = first_activity_answer + ActivityStatements().size();
+    const auto responses = std::span(*answers).subspan(first, limit->statements().size());
+    look.limit = LimitQuery::Read(responses);
+    look.errors[LimitQuery::kSubject] = ErrorOf(FirstErrorOf(responses));
+    has_read_activity_ = look.activity.has_value();
+    const bool has_failed = !responses[0].ok() && !absl::IsAborted(responses[0].status());
+    if (has_failed) limit_due_ = begin + kDetailsInterval;  // The server logs each failure.
+  }
   if (logins && look.activity && answers->back().ok() && !answers->back()->rows.empty())
     look.activity->logins = ToInteger(answers->back()->rows[0].at(0));
   if (status.ok() && asks_name) {
@@ -151,7 +169,6 @@ Next PostgresEye::Look(const Deadline& due) {
   }
   look.address = address_;
   look.own_name = own_name_;
-  look.has_limit_of_zero = has_limit_of_zero_;
   look.heartbeats = HeartbeatsTold(session_.connection());
   // Only the errors count, because the sizes may be those of another server by now.
   if (const auto size = status.ok() ? std::exchange(unreported_size_, std::nullopt) : std::nullopt)
@@ -159,10 +176,12 @@ Next PostgresEye::Look(const Deadline& due) {
   board_->Post({{eye_, begin, Clock::now()}, member_, look});
   session_.GiveWay(look, deadline);
   if (responded) ReadWhatIsDue(look, begin, deadline);
-  if (look.answer == Answer::kAnswered) ExamineRefusal(deadline);
+  if (look.answer == Answer::kAnswered) ExamineRefusal();
   TestForShutdown(look, deadline.AtMost(kLongestWaitBetweenPolls));
   RenewSharedSession(begin);
   board_->With([&](const DataSet& d) {
+    reads_limit_ = d.NamesDatabase(member_);
+    has_limit_of_zero_ = d.limit().is_zero();
     distrusted_ = d.clients().Distrusts(member_, Clock::now());
     replicates_ = !d.members().IsAlone() || !look.synchronous_standby_names.empty();
   });
@@ -191,13 +210,11 @@ Instant PostgresEye::NextPoll(const SqlLook& look, Instant begin) const {
 // Polls in the fallback must not show a server as up if its database is gone, so they return and report that. If the
 // role has no slot left for the test login, only they can watch the configured database. But a database that is full, or
 // bars only the exporter's role, may well serve the application.
-void PostgresEye::ExamineRefusal(const Deadline& deadline) {
+void PostgresEye::ExamineRefusal() {
   Connection& connection = session_.connection();
-  const auto refusal = board_->With([&](const DataSet& d) { return d.canaries().RefusalOf(member_); });
-  if (!refusal) has_limit_of_zero_ = false;
-  if (!refusal || !connection.open() || std::exchange(refusal_examined_, refusal->at) >= refusal->at) return;
-  has_limit_of_zero_ = refusal->by_limit && session_.AskForLimitOfZero(deadline).value_or(has_limit_of_zero_);
-  if (refusal->needs_polls && !has_limit_of_zero_) connection.UseFallback(false);
+  const auto refused_at = board_->With([&](const DataSet& d) { return d.canaries().RefusalForPolls(member_); });
+  if (!refused_at || !connection.open() || std::exchange(refusal_examined_, *refused_at) >= *refused_at) return;
+  if (!has_limit_of_zero_) connection.UseFallback(false);
 }
 
 // Only a login reveals a smart shutdown. If the canary makes too few, this one stands in while the server has no other
@@ -247,7 +264,6 @@ absl::StatusOr<Responses> PostgresEye::PollBetween(const StatementGroups& more, 
   }
   look.address = address_;
   look.own_name = own_name_;
-  look.has_limit_of_zero = has_limit_of_zero_;
   look.heartbeats = HeartbeatsTold(session_.connection());
   if (!IsTimeout(look.answer))
     board_->Post({{eye_, begin, Clock::now()}, member_, std::move(look)});

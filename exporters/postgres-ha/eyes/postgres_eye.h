@@ -28,7 +28,7 @@ class PostgresEye : public Collector {
   void ReadWhatIsDue(const SqlLook& look, Instant poll_begin, const Deadline& deadline);
   Instant NextPoll(const SqlLook& look, Instant begin) const;
   void RenewSharedSession(Instant now);
-  void ExamineRefusal(const Deadline& deadline);
+  void ExamineRefusal();
   void TestForShutdown(const SqlLook& look, const Deadline& deadline);
 
   const std::shared_ptr<DataSetBoard> board_;
@@ -39,7 +39,8 @@ class PostgresEye : public Collector {
   Connection shutdown_test_;
   Instant shutdown_tested_ = Clock::now(), last_login_ = Instant::min();
   Instant refusal_examined_ = Instant::min();
-  bool has_limit_of_zero_ = false, has_other_roles_ = false;
+  bool reads_limit_ = false, has_limit_of_zero_ = false, has_read_activity_ = true, has_other_roles_ = false;
+  Instant limit_due_ = Instant::min();
   Session session_;
   SizeSurvey survey_, own_survey_;
   std::optional<DataSize> unreported_size_;

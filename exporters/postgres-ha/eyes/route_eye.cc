@@ -66,7 +66,8 @@ Next RouteEye::LookFresh(const Deadline& deadline) {
       last_login_ = begin;
       // The exporter's own right to the database says nothing about the route.
       connection.UseFallback(board_->With([&](const DataSet& d) {
-        return d.canaries().BarsRole(d.history().leader()) && !d.routes().Kept(site_.site, kind_).is_confined;
+        const bool is_barred = d.canaries().BarsRole(d.history().leader()) || (d.limit().is_zero() && !d.limit().IsClosed(begin));
+        return is_barred && !d.routes().Kept(site_.site, kind_).is_confined;
       }));
     }
     const SqlLook landed = Poll(deadline);

@@ -5,6 +5,7 @@
 
 #include "common/net/lookup.h"
 #include "common/net/net.h"
+#include "exporters/postgres-ha/eyes/database_access.h"
 #include "exporters/postgres-ha/verdict/members.h"
 
 namespace {
@@ -102,15 +103,7 @@ const Statement* ShortWatchFor(const Row& row, const SqlLook& look) {
 
 constexpr Statement kRole = {"role",
                              "select pg_catalog.pg_is_in_recovery(), extract(epoch from pg_postmaster_start_time()),"
-                             " current_setting('default_transaction_read_only')"};
-
-// Returns two values: the setting of the database with this name, and the source of the session's own setting.
-std::string ReadOnlyQuery(const std::string& database) {
-  return "select (select pg_catalog.split_part(entry, '=', 2)::boolean from pg_catalog.pg_db_role_setting"
-         "   join pg_catalog.pg_database as d on d.oid = setdatabase, pg_catalog.unnest(setconfig) as entry"
-         "   where setrole = 0 and entry like 'default_transaction_read_only=%' and datname = " + database + "),"
-         " source from pg_catalog.pg_settings where name = 'default_transaction_read_only'";
-}
+                             " current_setting('default_transaction_read_only'), current_database()"};
 
 // The start of the postmaster tells the servers behind one address apart.
 std::string ProcessOf(double start_unix_seconds) {
@@ -163,32 +156,17 @@ absl::StatusOr<Row> Session::AskOneRow(const Statement& statement, std::size_t c
   return OneRow(responses.ok() ? responses->front() : responses.status(), columns);
 }
 
-absl::StatusOr<ReadOnlyBy> Session::AskWhyReadOnly(const Deadline& deadline) {
-  const std::string query = ReadOnlyQuery("pg_catalog.current_database()");
-  const auto row = AskOneRow({"read_only_source", query.c_str(), false}, 2, deadline);
-  if (!row.ok()) return row.status();
-  const std::string source = row->at(1).value_or("");
-  if (row->at(0) == "t" || source == "database") return ReadOnlyBy::kDatabase;
-  const bool is_own = source == "user" || source == "database user" || source == "client" || source == "session";
-  return is_own ? ReadOnlyBy::kNothing : ReadOnlyBy::kServer;
-}
-
-absl::StatusOr<bool> Session::AskForLimitOfZero(const Deadline& deadline) {
-  const std::string query = "select bool_or(datconnlimit = 0) from pg_catalog.pg_database where datname = " +
-                            SqlLiteral(database_at_server_);
-  const auto row = AskOneRow({"connection_limit", query.c_str(), false}, 1, deadline);
-  if (!row.ok()) return row.status();
-  return row->at(0) == "t";
-}
-
 // The configured database may override the server's setting, which a session elsewhere or an older one does not show.
 absl::Status Session::ApplyExemption(const Deadline& deadline, SqlLook& look) {
   if (!look.read_only || look.in_recovery) return absl::OkStatus();
-  const std::string query = ReadOnlyQuery(SqlLiteral(database_at_server_));
-  const auto row = AskOneRow({"read_only_exemption", query.c_str(), false}, 2, deadline);
-  if (connection_.answer() != Answer::kAnswered) return row.status();
-  if (row.ok()) is_exempt_ = row->at(0) == "f";
+  const auto is_on = AskForReadOnlyDefault(connection_, database_at_server_, deadline);
+  if (connection_.answer() != Answer::kAnswered) return is_on.status();
+  if (is_on.ok()) is_exempt_ = *is_on == false;
   look.read_only = !is_exempt_;
+  if (is_exempt_) return absl::OkStatus();
+  const auto role = AskForExemptRole(connection_, database_at_server_, deadline);
+  if (connection_.answer() != Answer::kAnswered) return role.status();
+  look.exempt_role = exempt_role_ = role.value_or(exempt_role_);
   return absl::OkStatus();
 }
 
@@ -232,10 +210,11 @@ absl::StatusOr<Responses> Session::AskRole(StatementGroups groups, const Deadlin
   groups.insert(groups.begin(), {kRole});
   auto results = connection_.Run(groups, deadline);
   if (!results.ok()) return results;
-  const auto row = OneRow(results->at(0), 3);
+  const auto row = OneRow(results->at(0), 4);
   if (!row.ok()) return row.status();
   look.in_recovery = row->at(0) == "t";
   look.defaults_to_read_only = row->at(2) == "on";
+  if (!connection_.uses_fallback()) database_at_server_ = row->at(3).value_or("");
   NoteNewSession(connection_.Where(), ProcessOf(ToNumber(row->at(1)).value_or(0)));
   results->erase(results->begin());
   return results;

@@ -32,10 +32,8 @@ class Session {
   // Like SeeAnd(), but of the server's state `look` gets only the role. The whole poll costs a new session 3 ms of the
   // server's CPU time, because its caches of the catalogs are empty.
   absl::StatusOr<Responses> SeeRoleAnd(const StatementGroups& more, const Deadline& deadline, SqlLook& look);
-  // For an open session whose transactions default to read-only.
-  absl::StatusOr<ReadOnlyBy> AskWhyReadOnly(const Deadline& deadline);
-  // Whether the configured database has CONNECTION LIMIT 0. A refused login cannot tell that from a full database.
-  absl::StatusOr<bool> AskForLimitOfZero(const Deadline& deadline);
+  // The server's name for the configured database, which a pooler may translate.
+  const std::string& database_at_server() const { return database_at_server_; }
   // For a session that is kept, after `look` has been posted: ends or renews it if an operator may be waiting for it.
   void GiveWay(const SqlLook& look, const Deadline& deadline);
   // Ends the session if the polls have announced a lock on their database since it began, and returns whether it did.
@@ -64,6 +62,7 @@ class Session {
   const bool is_route_;
   std::string database_at_server_;  // The configured one, whose name a pooler may translate.
   bool is_exempt_ = false;          // That database was last seen to set default_transaction_read_only to off.
+  std::string exempt_role_;         // Likewise for a role.
   Instant not_before_ = Instant();  // a statement was refused: none before
   absl::Status refusal_;
   int seen_ = 0;        // the session that was answered last

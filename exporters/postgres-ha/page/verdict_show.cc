@@ -109,7 +109,7 @@ void ShowMetrics(const ClusterSnapshot& cluster, Samples& out) {
     ShowMember(options.name, member, now, out);
   }
   cluster.postgres.Show(now, holders, out);
-  for (auto& found : CausesOf(cluster)) ShowCauses("postgres", options.name, {found.ToFound()}, out);
+  for (auto& found : CausesOf(cluster)) ShowCauses("postgres", options.name, {Quoting(found)}, out);
   if (cluster.postgres.Known(now)) out.Add(kWritableMembers, {options.name}, writable);
   kDataSet.Add(out, {options.name}, cluster);
   ShowLag(cluster, out);

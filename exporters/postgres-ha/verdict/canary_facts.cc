@@ -10,6 +10,7 @@ namespace {
 constexpr Duration kPassing = 5s;
 constexpr Duration kResultHolds = 1min;
 constexpr Known kKept{.reached = true};
+using Check = WriteTrouble::Check;
 
 bool GotThere(Answer answer) {
   switch (answer) {
@@ -33,7 +34,9 @@ void Record(FailureRun& run, PollOutcome met, Instant begin, Instant end) {
 
 const Cause* CauseOfFailedSession(Answer answer) {
   if (answer == Answer::kBadCertificate) return &cause::kCertificateExpired;
-  return answer == Answer::kFull ? &cause::kNoSessionLeft : &cause::kNewSessionsFail;
+  if (answer == Answer::kFull) return &cause::kNoSessionLeft;
+  if (IsTimeout(answer)) return &cause::kNewSessionsHang;
+  return answer == Answer::kUnreachable ? &cause::kNewSessionsDropped : &cause::kNewSessionsRefused;
 }
 
 }  // namespace
@@ -81,28 +84,42 @@ bool CanaryFacts::Fails(const MemberId& member, Instant at) const {
   return found != seen_.end() && found->second.sessions.Continues(at);
 }
 
-std::optional<CanaryFacts::Refusal> CanaryFacts::RefusalOf(const MemberId& member) const {
+bool CanaryFacts::HasFailedSince(const MemberId& member, Instant since) const {
+  return seen_.contains(member) && seen_.at(member).sessions.last_failure > since;
+}
+
+std::optional<Instant> CanaryFacts::RefusalForPolls(const MemberId& member) const {
   const auto found = seen_.find(member);
   const CanaryLook* last = found == seen_.end() ? nullptr : found->second.attempt.Last();
   if (last == nullptr || last->bars_role) return std::nullopt;
+  const bool needs_polls = last->database_refuses ? !last->meets_limit : found->second.stays_limited;
+  return needs_polls ? std::optional(found->second.attempt.end()) : std::nullopt;
+}
+
+const Cause* CanaryFacts::FaultOfDatabase(const MemberId& member) const {
+  return seen_.contains(member) ? seen_.at(member).fault_of_database : nullptr;
+}
+
+std::optional<Instant> CanaryFacts::PassedAt(const MemberId& member, Check check) const {
+  const auto found = seen_.find(member);
+  if (found == seen_.end()) return std::nullopt;
   const Checks& seen = found->second;
-  // A limit of 0 turns the answer into kFailing.
-  const bool by_limit = last->answer == Answer::kLimited || last->answer == Answer::kFailing;
-  if (!by_limit && !last->database_refuses) return std::nullopt;
-  return Refusal{.at = seen.attempt.end(),
-                 .by_limit = by_limit,
-                 .needs_polls = last->database_refuses ? !by_limit : seen.stays_limited};
+  const FailureRun& run = check == Check::kDisk        ? seen.disk
+                          : check == Check::kDatabase  ? seen.database
+                          : check == Check::kHeartbeat ? seen.commits
+                                                       : seen.sessions;
+  return run.since ? std::nullopt : run.last_ok;
 }
 
 std::optional<WriteTrouble> CanaryFacts::TroubleOf(const MemberId& member, Instant at) const {
   auto found = seen_.find(member);
   if (found == seen_.end()) return std::nullopt;
   const Checks& seen = found->second;
-  if (seen.disk.Persists(at)) return WriteTrouble{seen.disk, &cause::kDiskFull};
-  if (seen.database.Persists(at)) return WriteTrouble{seen.database, seen.fault_of_database};
-  if (seen.commits.Persists(at)) return WriteTrouble{seen.commits, &cause::kCommitsHang};
+  if (seen.disk.Persists(at)) return WriteTrouble{seen.disk, &cause::kDiskFull, Check::kDisk};
+  if (seen.database.Persists(at)) return WriteTrouble{seen.database, seen.fault_of_database, Check::kDatabase};
+  if (seen.commits.Persists(at)) return WriteTrouble{seen.commits, &cause::kCommitsHang, Check::kHeartbeat};
   if (!seen.sessions.Persists(at) || seen.Contradicted()) return seen.refusals.Trouble(at);
-  return WriteTrouble{seen.sessions, CauseOfFailedSession(seen.canary.Last()->answer)};
+  return WriteTrouble{seen.sessions, CauseOfFailedSession(seen.canary.Last()->answer), Check::kLogins};
 }
 
 void CanaryFacts::Step(const MemberId& member, const CanaryLook& met, Instant begin, Instant end, bool beside_poll) {
@@ -124,7 +141,7 @@ void CanaryFacts::Step(const MemberId& member, const CanaryLook& met, Instant be
   if (!GotThere(look.answer) && !hung) return;
   seen.refusals.Observe(look.answer, {begin, end});
   Record(seen.sessions, MetBy(look.answer), begin, end);
-  if (look.answer == Answer::kAnswered)
+  if (look.answer == Answer::kAnswered && !look.disk_is_unknown)
     Record(seen.disk, look.disk_full ? PollOutcome::kRefusingWork : PollOutcome::kWorking, begin, end);
   seen.canary.See(look, end, kResultHolds);
 }
@@ -154,6 +171,8 @@ CanaryStatus CanaryFacts::StatusOf(const MemberId& member, const SiteOptions& in
   if (auto* attempt = seen.attempt.At(now)) {
     status.is_read_only = attempt->read_only_by == ReadOnlyBy::kDatabase && seen.fault_of_database == nullptr;
     status.damage = attempt->damage;
+    status.disk_error = attempt->disk_error;
+    status.exempt_role = attempt->exempt_role;
     status.failed_queries = seen.failed_queries.Lasting(now);
   }
   const bool has_canary = intervals.canary_interval > 0s;  // Otherwise the logins only count rows.

@@ -20,7 +20,9 @@ struct FailureRun {
 
 // A member refuses or stalls the new sessions or the commits of all clients.
 struct WriteTrouble : FailureRun {
-  const Cause* cause;  // One of cause::kWriteRefusals.
+  enum class Check { kLogins, kIntermittentLogins, kDisk, kDatabase, kHeartbeat, kStandbyWaits, kDiskWaits };
+  const Cause* cause;  // One of cause::kWriteRefusals, or a variant.
+  Check check;         // What has found it.
 };
 
 // The new sessions that a member refuses between others that it accepts, as at its connection limit. A slow login does
@@ -34,7 +36,7 @@ class IntermittentRefusals {
   FailureWindow window_;
   std::optional<Instant> first_;  // The first refusal after a minute without one.
   Instant last_poll_;
-  WriteTrouble trouble_{{}, nullptr};  // Its `since` is set once the refusals have added up.
+  WriteTrouble trouble_{{}, nullptr, WriteTrouble::Check::kIntermittentLogins};  // Its `since` is set once the refusals have added up.
 };
 
 // The current results of the canary and the heartbeat of one member. Absent values are unknown.
@@ -44,8 +46,8 @@ struct CanaryStatus {
   // Set if the last new session failed, whether or not that proves anything about other clients.
   std::optional<CanaryLook> failure;
   bool disk_full = false, disk_untested = false;
-  bool is_read_only = false;  // The configured database is, and that is no fault.
-  std::string damage;         // See CanaryLook.
+  bool is_read_only = false;                    // The configured database is, and that is no outage.
+  std::string damage, disk_error, exempt_role;  // See CanaryLook.
   std::map<std::string, std::string> failed_queries;  // With their errors.
   std::optional<double> heartbeat_failures, commit_seconds;
   std::optional<Instant> committed;
@@ -68,13 +70,14 @@ class CanaryFacts {
   void HearOfSession(const MemberId& member, const std::string& way, Answer answer, Instant begin);
   // Whether new sessions to the member fail.
   bool Fails(const MemberId& member, Instant at) const;
-  // The last new session, if it has met a limit or found no database.
-  struct Refusal {
-    Instant at;
-    bool by_limit = false;
-    bool needs_polls = false;  // There is no such database, or the role has repeatedly had no slot for the login.
-  };
-  std::optional<Refusal> RefusalOf(const MemberId& member) const;
+  bool HasFailedSince(const MemberId& member, Instant since) const;
+  // When the last new session ended, if it found no such database, or if the role has repeatedly had no slot for it.
+  std::optional<Instant> RefusalForPolls(const MemberId& member) const;
+  // What the last new session that was admitted has found.
+  bool WasDiskFull(const MemberId& member) const { return seen_.contains(member) && seen_.at(member).disk.since; }
+  const Cause* FaultOfDatabase(const MemberId& member) const;
+  // The start of the last such check, if it has succeeded.
+  std::optional<Instant> PassedAt(const MemberId& member, WriteTrouble::Check check) const;
   // Absent without one, and until it has lasted too long for a moment's load.
   std::optional<WriteTrouble> TroubleOf(const MemberId& member, Instant at) const;
   CanaryStatus StatusOf(const MemberId& member, const SiteOptions& intervals, Instant now) const;

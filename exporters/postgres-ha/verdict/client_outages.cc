@@ -33,13 +33,13 @@ ClientOutages::ClientOutages(const DataSetOptions& options) : service_(ClientSer
 
 void ClientOutages::Configure(const DataSetOptions& options) { service_.Configure(ClientServiceOptions(options)); }
 
-void ClientOutages::Observe(const std::vector<Blockage>& blockages, Instant end, const Now& now) {
+void ClientOutages::Observe(const std::vector<Blockage>& blockages, bool is_awaited, Instant end, const Now& now) {
   if (!first_round_) first_round_ = end;
   service_.Looked(end);
   const auto blockage =
       std::ranges::find_if(blockages, [&](auto& each) { return each.IsOutage() && each.last_seen > accounted_until_; });
   if (blockage == blockages.end()) {
-    if (IsRestored() && end - *first_round_ < BlockedClients::kTimeToRecognise) return;
+    if (IsRestored() && (is_awaited || end - *first_round_ < BlockedClients::kTimeToRecognise)) return;
     if (service_.open_outage() && last_blocked_) RecordShare(service_, Result::kOk, *last_blocked_, end, now);
     // A queue that is only a note may yet become an outage.
     Instant served_until = end;

@@ -13,7 +13,8 @@ class ClientOutages {
   void Configure(const DataSetOptions& options);
 
   // Call one of these after each poll round. `blockages` begins with the one that explains the others.
-  void Observe(const std::vector<Blockage>& blockages, Instant end, const Now& now);
+  // An outage from the state file goes on while the check that had found it `is_awaited`.
+  void Observe(const std::vector<Blockage>& blockages, bool is_awaited, Instant end, const Now& now);
   void ObserveOtherOutage(Instant end, const Now& now);
 
   const Service& service() const { return service_; }

@@ -18,6 +18,9 @@ constexpr Duration kOldestState = std::chrono::minutes(10);
 // PgBouncer reads its clock once in each turn of its loop.
 constexpr double kPoolerClockSlackSeconds = 0.5;
 
+constexpr char kApplicationKey[] = "application";
+constexpr char kSequenceHead[] = "sequence";
+
 bool IsSameTransaction(const LockQueue& a, const LockQueue& b) {
   return a.pid == b.pid && a.transaction_start == b.transaction_start;
 }
@@ -26,6 +29,7 @@ std::string HeadOf(const LockQueue& queue) { return std::to_string(queue.pid) + 
 
 std::string HeadOf(const Blockage& blockage) {
   if (blockage.layer == Layer::kLocks) return HeadOf(std::get<StandingQueue>(blockage.detail));
+  if (blockage.cause == &cause::kSequenceExhausted) return kSequenceHead;
   const auto* pool = std::get_if<PoolerLook::Pool>(&blockage.detail);
   return pool != nullptr ? pool->last_response : "";
 }
@@ -78,10 +82,11 @@ void BlockedClients::Configure(const DataSetOptions& options) {
   });
   failed_queries_ = {};
   application_role_ = options.application ? "role " + options.application->connection.user : "";
+  if (!options.application) earlier_.erase(kApplicationKey);
 }
 
 void BlockedClients::Add(const std::string& key, Span span, Blockage blockage) {
-  span.begin = std::min(span.begin, TakeEarlier(key, "").value_or(span.begin));
+  span.begin = std::min(span.begin, TakeEarlier(key, HeadOf(blockage)).value_or(span.begin));
   Record& record = records_[key];
   const bool was_known = BlockedTime(record, span.end) >= client_wait();
   record.latest = std::move(blockage);
@@ -131,10 +136,19 @@ void BlockedClients::Restore(JsonView saved, Instant saved_at, Instant now) {
     const double seconds = std::clamp(blockage["seconds"].Number().value_or(0), 0.0, kLongestSeconds);
     earlier_[std::string(key)] = {std::string(blockage["head"].String().value_or("")), saved_at - FromSeconds(seconds)};
   }
+  if (application_role_.empty()) earlier_.erase(kApplicationKey);
+}
+
+bool BlockedClients::AwaitsApplication() const { return earlier_.contains(kApplicationKey); }
+
+bool BlockedClients::LackedSequence() const {
+  if (AwaitsApplication()) return earlier_.at(kApplicationKey).head == kSequenceHead;
+  return records_.contains(kApplicationKey) && records_.at(kApplicationKey).latest.cause == &cause::kSequenceExhausted;
 }
 
 void BlockedClients::Expire(Instant now) {
-  if (now - restored_at_ > kTimeToRecognise) earlier_.clear();
+  if (now - restored_at_ > kTimeToRecognise)
+    std::erase_if(earlier_, [](auto& item) { return item.first != kApplicationKey; });
   std::erase_if(records_, [&](auto& item) { return now - item.second.spans.back().end > kWindow; });
   std::erase_if(queues_, [&](auto& item) { return now - item.second.last_seen > kReportHolds; });
   std::erase_if(pools_, [&](auto& item) { return now - item.second.last_seen > kOverAfter; });
@@ -250,7 +264,10 @@ void BlockedClients::Observe(const ApplicationLook& look, PollTime time) {
   application_seconds_ = Seconds(time.end - time.begin);
   for (auto& [subject, error] : look.errors) failed_queries_.Record(subject, error, time.end);
   const Cause* failure = CauseOf(look);
-  if (failure == nullptr || failure == &cause::kApplicationUnverified) return;
+  if (failure == nullptr || failure == &cause::kApplicationUnverified) {
+    if (!look.is_local_error) earlier_.erase(kApplicationKey);
+    return;
+  }
   Blockage blockage{Layer::kApplication, failure, application_role_, look.error};
   // A short check may fall between two reports of the server.
   if (failure == &cause::kApplicationTimesOut && leader_queue_.Last() &&
@@ -258,7 +275,8 @@ void BlockedClients::Observe(const ApplicationLook& look, PollTime time) {
     blockage.cause = &cause::kApplicationLockedOut;
     blockage.detail = StandingQueue{leader_queue_.Last()->second};
   }
-  Add("application", {{since, time.end}, time.end}, std::move(blockage));
+  Add(kApplicationKey, {{since, time.end}, time.end}, std::move(blockage));
+  earlier_.erase(kApplicationKey);
 }
 
 ClientsStatus BlockedClients::Status(Instant now) const {

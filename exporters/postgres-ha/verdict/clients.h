@@ -58,12 +58,16 @@ class BlockedClients {
   void Observe(const MemberId& id, const std::string& label, const SqlLook& look, PollTime time);
   void Observe(const PoolerLook& look, PollTime time);
   void Observe(const ApplicationLook& look, PollTime time);
+  // The application's check is not made while the leader or the write port is down, so its last result no longer holds.
+  void SkipApplication() { application_.Forget(); }
   // Takes the result of one of the exporter's new sessions, at a member or at kWritePort.
   void ObserveLogin(const MemberId& where, Answer answer, const std::string& error, Instant end);
   bool Distrusts(const MemberId& where, Instant now) const;
   ClientsStatus Status(Instant now) const;
 
   // A new process that finds the same blockage counts on from its beginning.
+  bool AwaitsApplication() const;  // That check had failed, and has had no result since.
+  bool LackedSequence() const;     // The reason was an exhausted sequence.
   int revision() const { return revision_; }
   JsonValue Save(Instant now) const;
   void Restore(JsonView saved, Instant saved_at, Instant now);

@@ -93,6 +93,7 @@ Causes OfRejectingPort(const ClusterSnapshot& cluster, RouteKind kind) {
       return {kind == RouteKind::kReadOnly ? Diagnosis{&cause::kReadPortUnresolved, "read port", session.error}
                                            : Diagnosis{&cause::kWritePortUnresolved, "write port", session.error}};
     if (session.state != RouteState::kDenied) continue;
+    if (session.answer == Answer::kLimited && cluster.admits_only_superusers) continue;
     if (kind == RouteKind::kReadOnly) return {{&cause::kRouteUnverified, "read port", session.error}};
     return {{cluster.write_port_has_worked ? &cause::kWritePortRejects : &cause::kRouteUnverified, "write port",
              session.error}};
@@ -133,6 +134,20 @@ Causes OfBlockedClients(const ClusterSnapshot& cluster) {
   for (auto& blockage : cluster.clients.blockages)
     std::visit([&](auto& detail) { causes.push_back({blockage.cause, blockage.who, detail}); }, blockage.detail);
   return causes;
+}
+
+std::string ApplicationsDatabase(const ClusterSnapshot& cluster) {
+  return "database " + cluster.leading_site().connection.database;
+}
+
+// Only a database that has become read-only raises the ticket, but a read-only server always does.
+Causes OfReadOnlyDefault(const ClusterSnapshot& cluster, const MemberSnapshot& m) {
+  if (!m.responds || !m.TakesWrites()) return {};
+  const bool is_by_design = m.canary.is_read_only && !cluster.database_was_writable;
+  const std::string& role = !m.sql->exempt_role.empty() || is_by_design ? m.sql->exempt_role : m.canary.exempt_role;
+  if (!role.empty()) return {{&cause::kReadOnlyWithExemption, m.label, "such as " + role}};
+  if (is_by_design) return {{&cause::kAlwaysReadOnly, m.label}};
+  return {};
 }
 
 const Cause& CauseOfBarrier(LoginBarrier::Reason reason) {
@@ -178,7 +193,9 @@ Causes OfServerHealth(const ClusterSnapshot& cluster, const MemberSnapshot& m) {
   if (health->lacks_pg_monitor)
     causes.push_back({cluster.has_patroni ? &cause::kDetailsHidden : &cause::kDetailsNotShown, m.label});
   if (m.id == cluster.last_leader)
-    for (auto& barrier : health->barriers) causes.push_back({&CauseOfBarrier(barrier.reason), barrier.subject});
+    for (auto& barrier : health->barriers)
+      if (!cluster.admits_only_superusers || barrier.subject != ApplicationsDatabase(cluster))
+        causes.push_back({&CauseOfBarrier(barrier.reason), barrier.subject});
   Append(causes, OfExceededLimits(cluster, m, *health));
   for (auto& slot : health->slots) {
     const bool is_near_limit =
@@ -205,6 +222,7 @@ Causes OfImpossibleChecks(const ClusterSnapshot& cluster) {
   Causes causes;
   for (auto& m : cluster.members) {
     if (!m.responds || !m.canary.failure || m.canary.up == false) continue;
+    if (m.canary.failure->meets_limit && cluster.admits_only_superusers) continue;
     const Answer answer = m.canary.failure->answer;
     causes.push_back({IsRefusal(MetBy(answer)) ? cause::Of(answer) : &cause::kNewSessionsUnknown, m.label,
                       m.canary.failure->error, &cause::kNewSessionsUnknown});
@@ -248,8 +266,8 @@ Causes OfServers(const ClusterSnapshot& cluster) {
       causes.push_back({&cause::kDirectPathFails, m.label, m.sql->direct_path_error});
   for (auto& m : cluster.members)
     if (m.responds && m.Writable() && m.sql->hides_read_only) causes.push_back({&cause::kReadOnlyHidden, m.label});
-  for (auto& m : cluster.members)
-    if (m.responds && m.TakesWrites() && m.canary.is_read_only) causes.push_back({&cause::kAlwaysReadOnly, m.label});
+  for (auto& m : cluster.members) Append(causes, OfReadOnlyDefault(cluster, m));
+  if (cluster.admits_only_superusers) causes.push_back({&cause::kOnlySuperusers, ApplicationsDatabase(cluster)});
   Append(causes, OfRedundancy(cluster));
   for (auto& m : cluster.members)
     if (m.responds && m.IsDistinct()) Append(causes, OfServerHealth(cluster, m));

@@ -4,6 +4,7 @@
 #include <cmath>
 
 #include "absl/strings/match.h"
+#include "common/utf8.h"
 #include "exporters/postgres-ha/verdict/plain_standbys.h"
 #include "exporters/postgres-ha/verdict/promotion.h"
 #include "exporters/postgres-ha/verdict/takeover.h"
@@ -139,9 +140,11 @@ Causes OfRefusedWrites(const ClusterSnapshot& cluster) {
     if (m.refusal == &cause::kNoSessionLeft && queue != cluster.clients.lock_queues.end() &&
         queue->second.waiting >= cluster.options.objectives.lock_queue_sessions)
       causes.push_back({&cause::kLockQueue, m.label, queue->second});
-    const bool quote =
-        m.refusal == &cause::kNewSessionsFail && m.canary.failure && !IsTimeout(m.canary.failure->answer);
+    const bool is_rejection = m.refusal == &cause::kNewSessionsRefused || m.refusal == &cause::kNewSessionsDropped ||
+                              m.refusal == &cause::kDatabaseClosed;
+    const bool quote = is_rejection && m.canary.failure && !IsTimeout(m.canary.failure->answer);
     causes.push_back({m.refusal, m.label, quote ? m.canary.failure->error : ""});
+    if (m.refusal == &cause::kDiskFull) causes.back().detail = m.canary.disk_error;
     if (m.refusal == &cause::kDatabaseDamaged) causes.back().detail = m.canary.damage;
     if (m.refusal == &cause::kReadOnly && !m.sql->read_only) causes.back().detail = "in the application's database";
     if (m.refusal != &cause::kCommitsUnconfirmed && m.refusal != &cause::kFewSynchronous) continue;
@@ -265,7 +268,37 @@ bool ConcernsDatabase(const std::string& error) {
          LacksDatabase(error);
 }
 
+// Process IDs and the names of temporary files would give each error a series of its own.
+std::string WithoutLongNumbers(std::string_view text) {
+  constexpr std::size_t kMostDigits = 3;  // Addresses stay whole.
+  std::string stable;
+  for (std::size_t at = 0; at < text.size();) {
+    const std::size_t digits = std::min(text.find_first_not_of("0123456789", at), text.size()) - at;
+    const std::size_t length = std::max<std::size_t>(digits, 1);
+    stable += digits > kMostDigits ? "N" : text.substr(at, length);
+    at += length;
+  }
+  return stable;
+}
+
 }  // namespace
+
+// The error of the application's statement may quote a row, so it stays on the status page.
+Found Quoting(const Diagnosis& found) {
+  constexpr std::size_t kMaxQuotedBytes = 160;
+  const auto quoted = {&cause::kNewSessionsRefused, &cause::kNewSessionsDropped,       &cause::kDatabaseDamaged,
+                       &cause::kDiskFull,           &cause::kApplicationCannotConnect, &cause::kApplicationRejected,
+                       &cause::kWritePortRejects,   &cause::kPoolerLacksServer,        &cause::kPortDrops,
+                       cause::Of(Answer::kFailing), cause::Of(Answer::kDenied),        &cause::kDatabaseDenied,
+                       &cause::kLoginLost};
+  Found result = found.ToFound();
+  const auto* error = std::get_if<std::string>(&found.detail);
+  if (error == nullptr || error->empty() || std::ranges::count(quoted, found.cause) == 0) return result;
+  std::string_view words = *error;
+  for (const std::string_view more : {" DETAIL:", " HINT:", " CONTEXT:"}) words = words.substr(0, words.find(more));
+  result.wording = std::string(found.cause->is) + " (" + Abbreviate(WithoutLongNumbers(words), kMaxQuotedBytes) + ")";
+  return result;
+}
 
 Causes OfStoreOutage(const EtcdHealth& etcd) {
   Causes causes;

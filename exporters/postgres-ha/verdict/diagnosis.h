@@ -11,6 +11,10 @@ inline void Append(Causes& causes, const Causes& more) { causes.insert(causes.en
 // Returns why the data set is down, degraded or in an unknown state. The cause that explains the most comes first.
 std::vector<Diagnosis> CausesOf(const ClusterSnapshot& cluster);
 
+// Like ToFound(), for a label that the alerts repeat. If the server has refused a login or one of the exporter's own
+// tests, the text includes a short and stable form of its words.
+Found Quoting(const Diagnosis& found);
+
 // A member that rejects only the exporter explains no outage, so the two kinds are listed separately.
 enum class PollFailure { kAffectsClients, kRejectsExporter };
 Causes OfFailedPolls(const ClusterSnapshot& cluster, PollFailure kind);

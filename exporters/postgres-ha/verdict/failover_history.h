@@ -64,7 +64,8 @@ class FailoverHistory {
   // Discards WAL positions and timelines, which mean nothing under a new system identifier.
   void Reset(ClusterIdentity::Change change);
   // The leader's timeline survives a restart, as a JSON number.
-  JsonValue Save() const { return tenure_ ? tenure_->timeline.value_or(0) : saved_timeline_; }
+  long long timeline() const { return tenure_ ? tenure_->timeline.value_or(0) : saved_timeline_; }
+  JsonValue Save() const { return timeline(); }
   void Restore(JsonView saved) { saved_timeline_ = saved.Integer().value_or(0); }
 
   const MemberId& leader() const { return leader_; }               // The last one seen.

@@ -171,6 +171,8 @@ void Routes::ObserveReadPort(const std::string& site, const RouteLook& look, con
   const auto watched = watched_.find({site, look.route, look.fresh});
   if (look.route != RouteKind::kReadOnly || watched == watched_.end()) return;
   RoutePolls& w = watched->second;
+  // An earlier process would have closed the outage if the port had merely lacked a replica.
+  if (!w.state && site == leading && judged_.at(look.route).service.open_outage()) w.has_served = true;
   // Clients may depend on a port of the leading site that has worked.
   const bool is_in_use = w.has_served && site == leading;
   // The member has no role for a moment while it is promoted or demoted.

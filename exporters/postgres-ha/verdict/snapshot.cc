@@ -101,7 +101,6 @@ MemberSnapshot DataSet::SnapshotOfMember(const MemberId& id, const Now& now) con
   m.lag = stuck_standbys_.Lag(id, members_.all(), history_, now.at);
   m.lags = m.lag.replay_seconds > members_.options().objectives.replication_lag_seconds + m.server.replay_delay_seconds;
   m.canary = write_checks_.canaries.StatusOf(id, members_.options().sites.front(), now.at);
-  m.canary.is_read_only &= NamesDatabase(id);
   m.store_contact_unix_seconds = patroni_.StoreContactOf(id, now.at);
   return m;
 }
@@ -138,6 +137,8 @@ ClusterSnapshot DataSet::Snapshot(const Now& now) const {
     cluster.clients.blockages.push_back(*std::move(blockage));
   cluster.data = data_.Status(now);
   cluster.login_has_worked = login_.has_worked();
+  cluster.database_was_writable = writable_database_.has_worked();
+  cluster.admits_only_superusers = limit_.admits_clients();
   cluster.unresolvable = members_.names().Unresolvable(now.at);
   cluster.watched_since_unix_seconds = watched_since_unix_seconds_.value_or(now.unix_seconds);
   for (auto& [address, backend] : backends_.all()) cluster.backends.push_back(backend);

@@ -95,7 +95,7 @@ struct Diagnosis {
   };
   const Cause* cause;
   std::string who = {};  // As in Found.
-  // A string is an error message. It may quote a server, so it never becomes a label.
+  // A string is an error message. It may quote a server, so only Quoting() puts it into a label.
   std::variant<std::string, ExpectedLoss, Since, Lag, StandingQueue, PoolerLook::Pool, MissingData, LostDatabase>
       detail = {};
   const Cause* judged_as = nullptr;  // As in Found.
@@ -140,6 +140,8 @@ struct ClusterSnapshot {
   std::vector<FailoverPhase> failover_phases = {};
   DataStatus data = {};
   bool login_has_worked = false;
+  bool database_was_writable = false;          // See VerifiedCheck.
+  bool admits_only_superusers = false;         // See DatabaseLimit::admits_clients().
   std::vector<std::string> unresolvable = {};  // See ServerNames.
   double watched_since_unix_seconds = 0;       // By this process, or by an earlier one whose state it has.
 

@@ -27,6 +27,7 @@ DataSet::DataSet(DataSetOptions options) : availability_(options), routes_(optio
 }
 
 void DataSet::Configure(DataSetOptions options) {
+  if (options.sites.front().connection.database != members_.options().sites.front().connection.database) limit_.Forget();
   availability_.Configure(options);
   routes_.Configure(options);
   client_outages_.Configure(options);
@@ -114,11 +115,7 @@ void DataSet::Observe(const Evidence& e, const Now& now) {
   if (auto* pooler = std::get_if<PoolerLook>(&e.seen)) clients_.Observe(*pooler, {e.begin, e.end});
   if (auto* backend = std::get_if<BackendLook>(&e.seen))
     backends_.Observe(*backend, members_.LandedOn(backend->landed), e.end);
-  if (auto* application = std::get_if<ApplicationLook>(&e.seen)) {
-    clients_.Observe(*application, {e.begin, e.end});
-    if (application->result == ApplicationLook::Result::kWorks) application_.Succeeded();
-    if (auto login = routes_.ConfirmedBy(*application, {e.begin, e.end})) Observe(*login, std::get<RouteLook>(login->seen), now);
-  }
+  if (auto* application = std::get_if<ApplicationLook>(&e.seen)) Observe(e, *application, now);
   if (auto* size = std::get_if<SizeLook>(&e.seen)) data_.ObserveCount(*size, now);
   std::erase_if(blind_looks_, [&](auto& item) { return item.first == e.eye || !item.second.At(e.end); });
   if (auto* blind = std::get_if<BlindLook>(&e.seen)) {
@@ -166,6 +163,7 @@ void DataSet::Observe(const Evidence& e, const SqlLook& polled, const Now& now) 
   if (former_id != id) history_.Rename(former_id, id);
   if (e.member != id) history_.Forget(e.member);
   const Member& member = members_.all().at(id);
+  if (ServesExemptRole(look, e.end)) look.read_only = false;
   look.read_only |= look.hides_read_only && patroni_.IsReadOnly(id.site, now);
   const std::string database = look.uses_fallback ? kFallbackDatabase : options().Site(id.site)->connection.database;
   const PollTime time{e.begin, e.end};
@@ -175,12 +173,12 @@ void DataSet::Observe(const Evidence& e, const SqlLook& polled, const Now& now) 
   const auto change = members_.ObserveSql(id, look, time, last_leader);
   if (change != ClusterIdentity::Change::kNone) history_.Reset(change);
   logins_.ObservePoll(id, look, e.end);
-  // The test login must confirm it at once.
-  if (look.has_limit_of_zero && !(before.sql && before.sql->has_limit_of_zero)) ++looks_revision_;
+  if (!member.server.foreign) ObserveLimit(id, look.limit, e.end);
   if (ReachedHost(look)) availability_.ObserveContact(e.begin);
   availability_.ObserveUpstream(members_, e.end, now);
 
   write_checks_.commit_waits.Observe(id, look, history_.wal().written, time);
+  if (look.answer == Answer::kAnswered) write_checks_.ObservePoll(members_, id, postgres().open_outage().has_value(), e.end);
   const auto trouble = look.answer == Answer::kAnswered ? write_checks_.TroubleOf(members_, id, e.end) : std::nullopt;
   members_.SetTrouble(id, trouble ? trouble->cause : nullptr);
 
@@ -212,16 +210,55 @@ void DataSet::Observe(const Evidence& e, const SqlLook& polled, const Now& now) 
     data_.ObserveLogin(look, database, now);
   }
   history_.IgnoreHeartbeats(id, look.heartbeats);
+  const Service* write_port = routes_.service(RouteKind::kReadWrite);
+  const bool is_up = postgres().state() == OutageWatch::State::kUp && postgres().Known(now);
+  if (!is_up || (write_port && write_port->open_outage())) clients_.SkipApplication();
 }
 
-void DataSet::Observe(const Evidence& e, const CanaryLook& look, const Now& now) {
+// The setting also fences a former leader. Once another server has taken over, an exempt role does not make it one again.
+bool DataSet::ServesExemptRole(const SqlLook& look, Instant now) const {
+  const auto leads = [&](auto& item) {
+    const Member& m = item.second;
+    return m.Answers(now) && m.Writable() && !m.server.foreign && ServerOf(*m.sql) != ServerOf(look) &&
+           m.sql->timeline >= look.timeline;
+  };
+  const bool is_outdated = look.timeline && *look.timeline < history_.timeline();
+  return look.read_only && !look.exempt_role.empty() && !is_outdated && std::ranges::none_of(members_.all(), leads);
+}
+
+// A standby has the leader's limit, only later.
+void DataSet::ObserveLimit(const MemberId& id, const std::optional<LimitLook>& look, Instant end) {
+  if (id != history_.leader() && !history_.leader().name.empty()) return;
+  if (!NamesDatabase(id)) return limit_.Forget();
+  const bool was_zero = limit_.is_zero();
+  if (look) limit_.Observe(*look, end);
+  if (limit_.is_zero() != was_zero) ++looks_revision_;  // The test login must confirm it at once.
+}
+
+void DataSet::Observe(const Evidence& e, const ApplicationLook& look, const Now& now) {
+  clients_.Observe(look, {e.begin, e.end});
+  if (look.result == ApplicationLook::Result::kWorks) {
+    application_.Succeeded();
+    const auto& check = options().application;
+    if (check && check->connection.database == LeadingSite().connection.database) limit_.ObserveLogin(e.begin);
+  }
+  if (auto login = routes_.ConfirmedBy(look, {e.begin, e.end})) Observe(*login, std::get<RouteLook>(login->seen), now);
+}
+
+void DataSet::Observe(const Evidence& e, const CanaryLook& met, const Now& now) {
   CanaryFacts& canaries = write_checks_.canaries;
+  ObserveLimit(e.member, met.limit, e.end);
+  CanaryLook look = met;
+  look.answer = AnswerForClients(met, e.end);
   const bool beside_poll = AnswersSql(e.member, e.end) && !members_.all().at(e.member).sql->yields_to_pool;
   canaries.Step(e.member, look, e.begin, e.end, beside_poll);
   logins_.ObserveCanary(e.member, look.answer, e.end);
   clients_.ObserveLogin(e.member, look.answer, look.error, e.end);
   for (auto& other : members_.OtherNames(e.member)) canaries.HearOfSession(other, e.eye, look.answer, e.begin);
-  if (look.answer == Answer::kAnswered) canaries.StepDatabase(e.member, FaultOfDatabase(e.member, look), e.begin, e.end);
+  const Cause* fault = FaultOfDatabase(e.member, look, e.end);
+  const bool admits_clients = limit_.is_zero() ? limit_.admits_clients() || (look.limit && look.limit->is_superuser == false)
+                                               : look.answer == Answer::kAnswered;
+  if (fault != nullptr || admits_clients) canaries.StepDatabase(e.member, fault, e.begin, e.end);
   if (e.member != history_.leader()) return;
   if (look.read_only_by == ReadOnlyBy::kNothing) writable_database_.Succeeded();
   if (!look.error.empty()) data_.ObserveFailedCount(LeadingSite().connection.database, look.error, now);
@@ -235,17 +272,22 @@ bool DataSet::NamesDatabase(const MemberId& id) const {
   return !name.empty() && name != "template1" && (name != kFallbackDatabase || data_.IsDeclared(name));
 }
 
-bool DataSet::HasLimitOfZero(const MemberId& id) const {
-  const auto member = members_.all().find(id);
-  return member != members_.all().end() && member->second.sql && member->second.sql->has_limit_of_zero &&
-         NamesDatabase(id);
+Answer DataSet::AnswerForClients(const CanaryLook& look, Instant now) const {
+  if (!look.meets_limit || !limit_.is_zero()) return look.answer;
+  return limit_.IsClosed(now) ? Answer::kFailing : Answer::kLimited;
 }
 
 // The polls report a read-only server, unless a setting of the fallback hides it from them.
-const Cause* DataSet::FaultOfDatabase(const MemberId& id, const CanaryLook& look) const {
+const Cause* DataSet::FaultOfDatabase(const MemberId& id, const CanaryLook& look, Instant now) const {
   const auto member = members_.all().find(id);
   if (member == members_.all().end() || !member->second.Writable() || !NamesDatabase(id)) return nullptr;
+  // A pooler may also admit an ordinary role, to a session that it had opened before.
+  const bool limit_applies = look.meets_limit || (look.limit && look.limit->is_superuser == true);
+  if (limit_applies && limit_.IsClosed(now)) return &cause::kDatabaseClosed;
   if (!look.damage.empty()) return &cause::kDatabaseDamaged;
+  if (look.answer != Answer::kAnswered || !look.exempt_role.empty()) return nullptr;
+  if (look.read_only_by == ReadOnlyBy::kUnknown && canaries().FaultOfDatabase(id) == &cause::kReadOnly)
+    return &cause::kReadOnly;
   const bool has_become_read_only = look.read_only_by == ReadOnlyBy::kDatabase && writable_database_.has_worked();
   return has_become_read_only || look.read_only_by == ReadOnlyBy::kServer ? &cause::kReadOnly : nullptr;
 }
@@ -276,6 +318,7 @@ void DataSet::Observe(const Evidence& e, const RouteLook& polled, const Now& now
   const Landing landed_on = members_.LandedOn(polled.landed);
   const MemberId landed = IdOf(members_.all(), options(), landed_on.member);
   RouteLook look = routes_.Judge(e.member.site, polled, e.end);
+  if (ServesExemptRole(look.landed, e.end)) look.landed.read_only = false;
   if (look.fresh) write_checks_.canaries.HearOfSession(landed, e.eye, look.landed.answer, e.begin);
   if (write_checks_.TroubleOf(members_, landed, e.end)) look.landed.commits_hang = true;
   const bool is_used = e.member.site == LeadingSite().name || LeadingSite().routes.empty();
@@ -324,7 +367,7 @@ void DataSet::FinishRound(const Availability::RoundResult& round, Instant end, c
   if (postgres().open_outage() || (write_port && write_port->open_outage()))
     client_outages_.ObserveOtherOutage(end, now);
   else if (postgres().Summary(now).up == true)
-    client_outages_.Observe(clients_.Status(end).blockages, end, now);
+    client_outages_.Observe(clients_.Status(end).blockages, clients_.AwaitsApplication(), end, now);
 }
 
 void DataSet::ExplainOutage(Instant end, const Now& now) {
@@ -337,10 +380,11 @@ void DataSet::ExplainOutage(Instant end, const Now& now) {
     failover_ruled_out_since_.reset();
   else if (!failover_ruled_out_since_)
     failover_ruled_out_since_ = end;
-  outage_.Update(CausesOf(cluster), cluster.IsSingleServer());
-  if (outage_.causes().empty()) return;
-  const Diagnosis& first = outage_.causes().front();
-  availability_.service().Explain(now.Unix(end), (first.who.empty() ? "" : first.who + ": ") + std::string(first.cause->is));
+  const Causes causes = CausesOf(cluster);
+  outage_.Update(causes, cluster.IsSingleServer());
+  if (outage_.causes().empty() || causes.empty() || causes.front().cause == &cause::kWritesResume) return;
+  const Found first = Quoting(causes.front());
+  availability_.service().Explain(now.Unix(end), (first.who.empty() ? "" : first.who + ": ") + std::string(first.is()));
 }
 
 void DataSet::PollFaster(Instant from) {
@@ -399,7 +443,8 @@ int DataSet::DetailsRevision() const {
   return history_.incidents().revision() + outage_.revision() + members_.identity().revision() + discovered_.revision() +
          expected_.revision() + members_.names().revision() + write_port_.revision() + application_.revision() +
          data_.revision() + login_.revision() + clients_.revision() + stuck_standbys_.revision() +
-         unlisted_standby_.revision() + availability_.revision() + writable_database_.revision();
+         unlisted_standby_.revision() + availability_.revision() + writable_database_.revision() +
+         write_checks_.revision() + limit_.revision();
 }
 
 JsonObject DataSet::SaveDetails(const Now& now) const {
@@ -411,7 +456,8 @@ JsonObject DataSet::SaveDetails(const Now& now) const {
           {"data", data_.Save()}, {"login", login}, {"watched_since", watched_since_unix_seconds_},
           {"blocked_clients", clients_.Save(now.at)}, {"stuck_standbys", stuck_standbys_.Save(now.at)},
           {"unlisted_standby", unlisted_standby_.Save()}, {"is_standby", availability_.is_standby()},
-          {"verified_writable", writable_database_.Save()}};
+          {"verified_writable", writable_database_.Save()}, {"write_trouble", write_checks_.Save(now.at)},
+          {"limit_of_zero", limit_.Save()}};
 }
 
 void DataSet::RestoreDetails(JsonView file, const Now& now) {
@@ -421,12 +467,14 @@ void DataSet::RestoreDetails(JsonView file, const Now& now) {
   history_.Restore(file["leader_timeline"]);
   application_.Restore(file["verified_application"]);
   writable_database_.Restore(file["verified_writable"]);
+  limit_.Restore(file["limit_of_zero"], now.at);
   data_.Restore(file["data"], now);
   login_.Restore(file["login"]["verified"]);
   unlisted_standby_.Restore(file["unlisted_standby"]);
   availability_.RestoreIsStandby(file["is_standby"].Bool().value_or(false));
   watched_since_unix_seconds_ = file["watched_since"].Number();
   if (const auto saved_at = SavedAt(file, now)) {
+    write_checks_.Restore(file["write_trouble"], *saved_at);
     clients_.Restore(file["blocked_clients"], *saved_at, now.at);
     stuck_standbys_.Restore(file["stuck_standbys"], *saved_at, now.at);
   }

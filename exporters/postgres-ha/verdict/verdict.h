@@ -8,6 +8,7 @@
 #include "exporters/postgres-ha/verdict/availability.h"
 #include "exporters/postgres-ha/verdict/client_outages.h"
 #include "exporters/postgres-ha/verdict/corroboration.h"
+#include "exporters/postgres-ha/verdict/database_limit.h"
 #include "exporters/postgres-ha/verdict/diagnosis.h"
 #include "exporters/postgres-ha/verdict/failover_history.h"
 #include "exporters/postgres-ha/verdict/login_pace.h"
@@ -23,6 +24,7 @@
 //   Membership        which members exist, and what was last observed of each
 //   Availability      whether any member accepts writes
 //   WriteChecks       whether new sessions and commits work on a primary
+//   DatabaseLimit     whether CONNECTION LIMIT 0 keeps the application out
 //   FailoverHistory   which member leads, and what failovers and incidents lost
 //   StuckStandbys     which lag and divergence an earlier process knew
 //   UnlistedStandby   whether the only member should have a standby
@@ -72,10 +74,14 @@ class DataSet final : public ServiceVerdict {
   LoginStall StallOf(const LoginPace::Route& route, Instant pending_since, Instant now) const;
   // Whether new sessions fail by another name of the member's server: then this one is to try, too.
   bool IsSecondOpinionWanted(const MemberId& id, Instant now) const;
-  // Whether the polls have found the application's database closed by CONNECTION LIMIT 0.
-  bool HasLimitOfZero(const MemberId& id) const;
-  // Why the application's database accepts no writes although this new session was admitted, or null.
-  const Cause* FaultOfDatabase(const MemberId& id, const CanaryLook& look) const;
+  // Whether the configured database is the application's, and not merely one to log in to.
+  bool NamesDatabase(const MemberId& id) const;
+  const DatabaseLimit& limit() const { return limit_; }
+  // What this new session means for the clients, who may or may not be exempt from the limit that it has met.
+  Answer AnswerForClients(const CanaryLook& look, Instant now) const;
+  // Why the application's database accepts no writes, as far as this new session shows, or null.
+  const Cause* FaultOfDatabase(const MemberId& id, const CanaryLook& look, Instant now) const;
+  bool WasDiskFull(const MemberId& id) const { return write_checks_.WasDiskFull(id); }
   // Whether the member's address may have moved while its session stayed open: Patroni does not list the member, and
   // another one leads to the same server.
   bool MayHaveMoved(const MemberId& id) const;
@@ -87,8 +93,10 @@ class DataSet final : public ServiceVerdict {
   void Observe(const Evidence& evidence, const PatroniLook& look, const Now& now);
   void Observe(const Evidence& evidence, const RouteLook& look, const Now& now);
   void Observe(const Evidence& evidence, const CanaryLook& look, const Now& now);
+  void Observe(const Evidence& evidence, const ApplicationLook& look, const Now& now);
+  void ObserveLimit(const MemberId& id, const std::optional<LimitLook>& look, Instant end);
+  bool ServesExemptRole(const SqlLook& look, Instant now) const;
   void RecallMembers(const std::string& site, Instant now);
-  bool NamesDatabase(const MemberId& id) const;
   void FinishRound(const Availability::RoundResult& round, Instant end, const Now& now);
   void ReportLostWrites();
   void PollFaster(Instant from);
@@ -115,6 +123,7 @@ class DataSet final : public ServiceVerdict {
   DiscoveredServers discovered_;
   DiscoveredServers expected_;  // Those of them that Patroni has listed, and that are not retired.
   WriteChecks write_checks_;
+  DatabaseLimit limit_;
   BlockedClients clients_;
   FailoverHistory history_;
   StuckStandbys stuck_standbys_;

@@ -2,6 +2,8 @@
 #include <map>
 #include <optional>
 
+#include "common/json.h"
+#include "common/text/json_writer.h"
 #include "exporters/postgres-ha/verdict/canary_facts.h"
 #include "exporters/postgres-ha/verdict/membership.h"
 #include "exporters/postgres-ha/verdict/wal_ring.h"
@@ -14,6 +16,8 @@ class CommitWaits {
   // `written` holds the leader's WAL positions over time.
   void Observe(const MemberId& member, const SqlLook& look, const WalRing& written, PollTime time);
   std::optional<WriteTrouble> TroubleOf(const MemberId& member, Instant now) const;
+  // Until when commits are known to have completed, unless they are stuck now.
+  std::optional<Instant> PassedAt(const MemberId& member, WriteTrouble::Check check) const;
   void KeepOnly(const Members& members);
 
  private:
@@ -28,11 +32,32 @@ class CommitWaits {
 
 // The checks that find a primary which responds on the open session and still fails its clients. A result applies to
 // the server, whichever of its names was checked.
-struct WriteChecks {
+//
+// These checks need seconds to prove a fault, and a new process has no results of them. So it carries over the trouble
+// that explains an open outage, until its check has passed or has proven it again.
+class WriteChecks {
+ public:
   CanaryFacts canaries;
   CommitWaits commit_waits;
 
   std::optional<WriteTrouble> TroubleOf(const Membership& members, const MemberId& id, Instant now) const;
   // Why a primary that responds accepts no writes: one of cause::kWriteRefusals, or null if it accepts them.
   const Cause* RefusalOf(const Membership& members, const MemberId& id, Instant now) const;
+  bool WasDiskFull(const MemberId& id) const;
+
+  // Call it for each poll that the member has answered, before TroubleOf().
+  void ObservePoll(const Membership& members, const MemberId& id, bool outage_is_open, Instant end);
+
+  int revision() const { return revision_; }
+  JsonValue Save(Instant now) const;
+  void Restore(JsonView saved, Instant saved_at);
+
+ private:
+  std::optional<WriteTrouble> ProvenTroubleOf(const Membership& members, const MemberId& id, Instant now) const;
+  bool HasPassed(const MemberId& id) const;
+
+  std::optional<WriteTrouble> of_outage_;
+  bool is_carried_ = false;
+  std::optional<Instant> resumed_at_;  // The first poll of a primary after the restart.
+  int revision_ = 0;
 };
