@@ -211,6 +211,13 @@ def pg_incident_library_missing(scene: Scene) -> None:
     server.sql("alter system set session_preload_libraries = absent_library", "select pg_reload_conf()")
 
 
+@setup(pages="PostgresNoLeader", cause="new_sessions", says="error of its own (out of shared memory)", up=0, served=False)
+def pg_incident_lock_table_full(scene: Scene) -> None:
+    """A client leaks advisory locks until every login and statement fails."""
+    with contextlib.suppress(psycopg2.errors.OutOfMemory):
+        hold_sessions(single(scene).address, 1, "select count(pg_advisory_lock(n)) from generate_series(1, 1000000) n")
+
+
 @setup(warns="PostgresNeedsAttention", cause="restarting", says="keeps restarting", up=1, seconds=100)
 def pg_incident_restart_loop(scene: Scene) -> None:
     """A wrong liveness probe restarts the server every 45 s, and each restart takes about a second."""
@@ -250,6 +257,13 @@ def pg_incident_grant_lost(scene: Scene) -> None:
 def pg_incident_role_read_only(scene: Scene) -> None:
     """Only the application's role is made read-only."""
     single(scene, application=APPLICATION).sql("alter role app set default_transaction_read_only = on")
+
+
+@setup(pages=BLOCKED, cause="application read_only_database", says="read-only", up=1, served=False)
+def pg_incident_other_role_exempt(scene: Scene) -> None:
+    """The database is made read-only, and the role that is exempt is not the application's."""
+    single(scene, database="postgres", application=APPLICATION).sql(
+        "alter role visitor set default_transaction_read_only = off", "alter database postgres set default_transaction_read_only = on")
 
 
 @setup(pages=BLOCKED, cause="application", says="login is rejected", up=1, served=False)
