@@ -200,7 +200,7 @@ void CanaryEye::ExamineAccess(const SqlLook& login, const Deadline& deadline, Ca
   const std::string& database = session_.database_at_server();
   if (!connection.open()) return;
   const auto read_only_by = AskWhyReadOnly(connection, database, login.defaults_to_read_only, deadline);
-  canary.read_only_by = read_only_by.value_or(login.defaults_to_read_only ? ReadOnlyBy::kUnknown : ReadOnlyBy::kNothing);
+  canary.read_only_by = read_only_by.value_or(ReadOnlyBy::kUnknown);
   canary.errors[kOfReadOnly] = ErrorOf(read_only_by.status());
   if (read_only_by.ok() && *read_only_by != ReadOnlyBy::kNothing) {
     const auto role = AskForExemptRole(connection, database, deadline);

@@ -77,6 +77,7 @@ absl::StatusOr<ReadOnlyBy> AskWhyReadOnly(Connection& connection, const std::str
 
 // A role's setting for this database overrides that for all, and either applies only at its login. The exporter may use
 // the application's role, as on a managed server. That role owns the database, or may write to a table.
+// Amazon RDS exempts its own role on every server.
 absl::StatusOr<std::string> AskForExemptRole(Connection& connection, const std::string& database,
                                              const Deadline& deadline) {
   const std::string query =
@@ -88,7 +89,7 @@ absl::StatusOr<std::string> AskForExemptRole(Connection& connection, const std::
       " and (rolname <> session_user or pg_has_role(datdba, 'member') or datname = current_database() and exists"
       "   (select from pg_catalog.pg_class as c where relkind = 'r' and c.oid >= 16384"
       "     and has_table_privilege(c.oid, 'insert, update, delete')))"
-      " and datname = " +
+      " and rolname <> 'rdsadmin' and datname = " +
       SqlLiteral(database);
   const auto role = AskForValue(connection, "exempt_role", query, deadline);
   if (!role.ok()) return role.status();
@@ -97,7 +98,7 @@ absl::StatusOr<std::string> AskForExemptRole(Connection& connection, const std::
 
 LimitQuery::LimitQuery(const std::string& database, bool is_zero)
     : limit_(
-          "select datconnlimit = 0, extract(epoch from now()), extract(epoch from pg_postmaster_start_time())"
+          "select bool_or(datconnlimit = 0), extract(epoch from now()), extract(epoch from pg_postmaster_start_time())"
           " from pg_catalog.pg_database where datname = " +
           SqlLiteral(database)),
       clients_(is_zero ? kClientsOfDatabase + SqlLiteral(database) : "") {}

@@ -29,7 +29,7 @@ class LimitQuery {
   LimitQuery(const std::string& database, bool is_zero);
 
   std::vector<Statement> statements() const;
-  // Returns nothing if the limit could not be read, or if there is no such database.
+  // Returns nothing if the limit could not be read. A database that does not exist has no limit.
   static std::optional<LimitLook> Read(std::span<const absl::StatusOr<Rows>> responses);
 
   static constexpr char kSubject[] = "the database's connection limit";  // See SqlLook::errors.

@@ -270,7 +270,7 @@ bool ConcernsDatabase(const std::string& error) {
 
 // Process IDs and the names of temporary files would give each error a series of its own.
 std::string WithoutLongNumbers(std::string_view text) {
-  constexpr std::size_t kMostDigits = 3;  // Addresses stay whole.
+  constexpr std::size_t kMostDigits = 3;  // IPv4 addresses stay whole.
   std::string stable;
   for (std::size_t at = 0; at < text.size();) {
     const std::size_t digits = std::min(text.find_first_not_of("0123456789", at), text.size()) - at;

@@ -262,8 +262,10 @@ def pg_incident_role_read_only(scene: Scene) -> None:
 @setup(pages=BLOCKED, cause="application read_only_database", says="read-only", up=1, served=False)
 def pg_incident_other_role_exempt(scene: Scene) -> None:
     """The database is made read-only, and the role that is exempt is not the application's."""
-    single(scene, database="postgres", application=APPLICATION).sql(
-        "alter role visitor set default_transaction_read_only = off", "alter database postgres set default_transaction_read_only = on")
+    server = Postgres(scene.machine("db1", "postgres"))
+    server.sql("create database shop template postgres", dbname="template1")
+    watch(scene, server, client={"dbname": "shop"}, database="shop", application=APPLICATION | {"database": "shop"})
+    server.sql("alter role visitor set default_transaction_read_only = off", "alter database shop set default_transaction_read_only = on")
 
 
 @setup(pages=BLOCKED, cause="application", says="login is rejected", up=1, served=False)
