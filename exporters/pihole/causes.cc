@@ -24,6 +24,7 @@ constexpr char kKillIfHung[] =
 
 enum Row {
   kInconclusive,
+  kLookupFailed,
   kNoAdsListed,
   kAdsUnanswered,
   kAllNamesBlocked,
@@ -85,6 +86,11 @@ const PiholeCause kCauses[] = {
     {{"inconclusive", "no recent poll has been conclusive",
       "Read the exporter's log, and check the network and the resources of its own machine.", "PiholeNobodyLooking",
       FaultLevel::kDefect, "PiholeNeedsAttention"},
+     kMaybeUnaffected},
+    {{"lookup_failed", "the exporter's resolver fails to look up its name",
+      "Check the resolver of the exporter's machine, which may be one of the Pi-holes. Give the Pi-hole's address "
+      "instead of its name (dns or SENTINEL_DNS).",
+      "PiholeNobodyLooking", FaultLevel::kDefect, "PiholeNeedsAttention"},
      kMaybeUnaffected},
     {{"no_ads_listed", "it resolves names, but blocks none of the well-known ad domains, which may not be on its lists",
       "In the exporter's configuration, set the query of the probe 'blocked' to a name on its lists "
@@ -301,6 +307,7 @@ const Cause kSeveralDown{"several_down", "several Pi-holes do not resolve names"
 const Cause kPaused{"blocking_off", "blocking is disabled, within its objective", "", "", FaultLevel::kNote};
 
 Row OfUnknown(const CauseFacts& f) {
+  if (f.lookup_failed) return kLookupFailed;
   if (f.degradation.queries_refused) return kQueriesRefused;
   if (f.refuses_us) return kRefusesExporter;
   if (!f.known.resolve) return f.was_polled ? kInconclusive : kRows;

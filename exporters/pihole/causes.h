@@ -50,7 +50,8 @@ struct CauseFacts {
   ProbeOutcome upstream = ProbeOutcome::kPassed;  // The outcome of the query that only an upstream can answer.
   std::vector<std::string> upstreams, refused_routers;
   bool was_polled = false;
-  bool unsent = false;  // No query left this host, for lack of a route or an address.
+  bool unsent = false;         // No query left this host, for lack of a route or an address.
+  bool lookup_failed = false;  // In the last poll, for the name of the Pi-hole itself.
   bool refuses_us = false;
   bool never_responded = false;   // Over DNS, so its silence proves nothing.
   std::string api_error;          // Of its last poll.

@@ -26,6 +26,7 @@ struct DnsLook {
   // One query between two polls has passed (eyes/poll_times.h). Only chaos_sent is set then.
   bool is_spot_check = false;
   bool should_block_ads = false;  // See ListedNames::ShouldBeBlockedAfterRestart().
+  std::vector<std::string> addresses = {};  // Of the server, if it is configured by a name that has resolved.
 };
 
 // One poll of the API. What it could not learn is absent from the snapshot, never old: parts that

@@ -6,6 +6,7 @@
 
 #include "common/endpoint/cidr.h"
 #include "common/system/errors.h"
+#include "common/system/network_fault.h"
 #include "common/text/strings.h"
 
 using namespace std::chrono_literals;
@@ -191,7 +192,8 @@ ProbeSeen JudgeAnswer(const ProbeOptions& probe, const DnsOutcome& outcome) {
   seen.transport = probe.transport;
   seen.sent = outcome.sent;
   if (!outcome.answer.ok()) {
-    seen.outcome = Failure(outcome.answer.status());
+    seen.lookup_failed = NetworkFaultOf(outcome.answer.status()) == NetworkFault::kLookupFailed;
+    seen.outcome = seen.lookup_failed ? ProbeOutcome::kLocalError : Failure(outcome.answer.status());
     seen.unsent = outcome.sent == 0 && probe.transport == DnsTransport::kUdp &&
                   seen.outcome != ProbeOutcome::kConnectionRefused;
     return seen;

@@ -93,6 +93,7 @@ struct ProbeSeen {
   bool refused = false;      // by its own word, not because it has nobody to ask (EDE 14)
   bool refuses_us = false;   // and others not: see JudgeRefusals
   bool unsent = false;       // nothing left this host: no route, or its name is not found
+  bool lookup_failed = false;  // The resolver gave neither an address of the Pi-hole nor "no such name".
   std::string address;       // the first one in the answer
   bool late = false;         // The answer took longer than the probe's timeout.
   // How the probe failed before a query for another name took its place.

@@ -30,6 +30,7 @@ ApiClient::ApiClient(const ApiOptions& options, std::string user_agent)
 ApiState ApiClient::StateOfError(const absl::Status& status) const {
   // Every client that verifies the certificate fails, whatever CA it trusts.
   if (NetworkFaultOf(status) == NetworkFault::kCertificateExpired) return ApiState::kBadResponse;
+  if (NetworkFaultOf(status) == NetworkFault::kLookupFailed) return ApiState::kUnreachable;
   switch (status.code()) {
     case absl::StatusCode::kDeadlineExceeded:
       return http_.connected() || silent_ >= kProof ? ApiState::kTimeout : ApiState::kNoConnection;
@@ -49,7 +50,7 @@ ApiState ApiClient::StateOfError(const absl::Status& status) const {
 // With what may be behind it, where a connection was taken and closed again.
 absl::Status ApiClient::Explained(const Request& request, const absl::Status& status) const {
   const bool is_login = request.method == "POST";  // It has a fixed time limit.
-  if (absl::IsDeadlineExceeded(status) && !is_login)
+  if (absl::IsDeadlineExceeded(status) && !is_login && state_ != ApiState::kUnreachable)
     return Reworded(status, std::string(status.message()) +
                                 (options_.drop_in ? " (see TIMEOUT or api.timeout)" : " (see api.timeout)"));
   if (absl::IsPermissionDenied(status) && state_ == ApiState::kTlsError)

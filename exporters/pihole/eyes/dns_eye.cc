@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "common/net/distance.h"
+#include "common/net/net.h"
 #include "common/system/network_fault.h"
 #include "exporters/pihole/causes.h"
 #include "exporters/pihole/verdict/judge_look.h"
@@ -20,7 +21,7 @@ absl::Status StatusOf(const std::vector<DnsOutcome>& outcomes) {
     if (outcome.answer.ok()) return absl::OkStatus();
     if (first.ok()) first = outcome.answer.status();
   }
-  if (!absl::IsDeadlineExceeded(first)) return first;
+  if (!absl::IsDeadlineExceeded(first) || NetworkFaultOf(first) == NetworkFault::kLookupFailed) return first;
   return Reworded(first, std::string(first.message()) + " (see the timeout of the probes, or SENTINEL_PROBES_TIMEOUT)");
 }
 
@@ -208,6 +209,8 @@ Next DnsEye::Look(const Deadline& due) {
     api_tells_ = piholes.tells_cache(pihole_, now);
   });
   DnsLook look = Ask(deadline, begin);
+  // The queries have just looked the name up, so this does not wait.
+  if (!IsNumeric(server_.host)) look.addresses = Resolve(server_.host, Deadline::In(0s)).value_or(look.addresses);
   absl::Status status = look.status;
   const Instant end = Clock::now();
   board_->Post({{eye_, begin, end}, pihole_, std::move(look)});

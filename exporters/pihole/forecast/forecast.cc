@@ -113,6 +113,8 @@ class DnsChecklist {
       list.Failed("route_serves", route.name + " does not resolve names even now.", route.polled);
       return std::nullopt;
     }
+    if (route.resolves.IsUnknown())
+      list.Unknown("route_serves", "It is unknown whether " + route.name + " resolves names.", kSeeStatusPage);
     if (holder == nullptr) {
       list.Unknown("route_holder", "It is unknown which Pi-hole holds " + route.name + ".",
                    "Wait for the next poll, and keep intervals.chaos above 0s. A load balancer cannot be forecast.");
@@ -152,7 +154,7 @@ class DnsChecklist {
     std::vector<std::string> uncertain;
     for (auto& pihole : snapshot_.piholes) {
       if (gone_.Has(pihole.name) || (only != nullptr && only != &pihole)) continue;
-      if (pihole.filters && !pihole.degradation.any() && !pihole.repeated_outages)
+      if (pihole.filters && !pihole.degradation.any() && !pihole.repeated_outages && !pihole.is_api_unseen)
         healthy.push_back(&pihole);
       else if (pihole.filters || !pihole.state)
         uncertain.push_back(pihole.name);
@@ -200,7 +202,7 @@ class DnsChecklist {
   void CheckSettings(const PiholeSnapshot* holder, const PiholeSnapshot* only, Checklist& list) const {
     std::vector<const PiholeSnapshot*> successors;
     for (auto& pihole : snapshot_.piholes)
-      if (pihole.filters && !gone_.Has(pihole.name) && (only == nullptr || only == &pihole))
+      if ((pihole.filters || !pihole.state) && !gone_.Has(pihole.name) && (only == nullptr || only == &pihole))
         successors.push_back(&pihole);
     for (auto& pihole : snapshot_.piholes)
       if (gone_.Has(pihole.name) && (holder == nullptr || holder == &pihole))

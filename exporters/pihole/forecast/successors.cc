@@ -62,10 +62,15 @@ DifferenceEffect WorstEffect(const ServerComparison& comparison) {
   return comparison.differences.empty() ? DifferenceEffect::kHarmless : comparison.differences.at(0).effect;
 }
 
-// A difference must not vanish because the API that showed it has failed.
+// A difference must not vanish because the API that showed it has failed, also before a restart of the exporter.
 bool HasLostSightOfSettings(const PiholeSnapshot& pihole, Instant now) {
   const Part<PiholeSettings>& settings = pihole.api.snapshot().settings;
-  return pihole.filters && settings.interval > Duration::zero() && settings.Fresh(now) == nullptr;
+  return pihole.is_api_unseen || (settings.interval > Duration::zero() && settings.Fresh(now) == nullptr);
+}
+
+// Without its upstream, a Pi-hole still serves the local names.
+bool ServesNothing(const PiholeSnapshot& pihole) {
+  return pihole.resolves.IsNo() && pihole.state != PiholeState::kUpstreamDead;
 }
 
 void AssumeWhatSettingsHide(const PiholeSnapshot& lost, const PiholeSnapshot& successor, Instant now, Checklist& list) {
@@ -83,13 +88,16 @@ void CheckReplacements(const PiholeSnapshot& lost, const std::vector<const Pihol
                        const PiholesSnapshot& snapshot, Checklist& list) {
   const Instant now = snapshot.now.at;
   std::optional<ServerComparison> worst;
+  bool is_partial = false;
   for (const PiholeSnapshot* successor : successors) {
     if (successor->lists_incomplete && !lost.lists_incomplete)
       list.Unknown("lists_loaded", successor->name + " has not loaded all its lists.", "Run pihole -g there.");
-    for (const PiholeSnapshot* pihole : {&lost, successor})
-      if (lost.filters && HasLostSightOfSettings(*pihole, now))
-        list.Unknown("settings_known", "The settings of " + pihole->name + " cannot be read.",
-                     "Restore the exporter's access to its API.");
+    for (const PiholeSnapshot* pihole : {&lost, successor}) {
+      if (ServesNothing(lost) || !HasLostSightOfSettings(*pihole, now)) continue;
+      list.Unknown("settings_known", "The settings of " + pihole->name + " cannot be read.",
+                   "Restore the exporter's access to its API.");
+      is_partial = true;
+    }
     auto [comparison, uncompared] = ReplacementOf(lost, *successor, snapshot);
     if (uncompared.size() > std::size(kNeededComponents))
       list.Assume("The other Pi-holes have the settings and lists of " + lost.name + ": not all are compared.");
@@ -100,7 +108,7 @@ void CheckReplacements(const PiholeSnapshot& lost, const std::vector<const Pihol
     const bool has_evidence = comparison.observed || !comparison.differences.empty();
     if (has_evidence && (!worst || WorstEffect(comparison) > WorstEffect(*worst))) worst = std::move(comparison);
   }
-  if (worst) CheckDifferences(*worst, list);
+  if (worst && !(is_partial && WorstEffect(*worst) == DifferenceEffect::kHarmless)) CheckDifferences(*worst, list);
 }
 
 std::vector<ServerComparison> ComparisonsWithReference(const PiholesSnapshot& snapshot) {

@@ -11,7 +11,7 @@ namespace {
 
 constexpr std::size_t kMaxCardRows = 6;
 
-// Summarizes the forecasts for the Pi-holes that resolve and block. NameExceptions() adds the other forecasts.
+// Summarizes the forecasts for the Pi-holes that resolve and block, or may. NameExceptions() adds the other forecasts.
 SurvivalCard NextFailureCard(const std::vector<Forecast>& forecasts, const PiholesSnapshot& snapshot) {
   const std::vector<std::string> filtering = snapshot.Filtering();
   if (filtering.empty()) return {};
@@ -20,7 +20,8 @@ SurvivalCard NextFailureCard(const std::vector<Forecast>& forecasts, const Pihol
   const bool many = filtering.size() > kMaxCardRows;
   After worst = After::kWorks;
   for (auto& forecast : forecasts) {
-    if (forecast.by != "part" || std::count(filtering.begin(), filtering.end(), forecast.gone) == 0) continue;
+    const PiholeSnapshot* pihole = forecast.by == "part" ? snapshot.Find(forecast.gone) : nullptr;
+    if (pihole == nullptr || (pihole->state && !pihole->filters)) continue;
     worst = std::max(worst, forecast.after);
     if (many && forecast.after <= After::kTakesOver) continue;
     rows.emplace_back("If " + forecast.gone + " fails", WhyAndRemedy(forecast));

@@ -95,7 +95,7 @@ void ExportRoute(const RouteSnapshot& route, const PiholesSnapshot& snapshot, Sa
 
 void ExportTargets(const PiholesSnapshot& snapshot, Samples& out) {
   const auto fingerprint_of = [](const PiholeSnapshot& one) {
-    return FingerprintOf(one.dns_server.host, std::to_string(one.dns_server.port));
+    return FingerprintOf(one.dns_server.host, std::to_string(one.dns_server.port), one.addresses);
   };
   std::set<std::string> all;
   for (auto& pihole : snapshot.piholes) {

@@ -25,6 +25,19 @@ constexpr std::pair<const char*, const char*> kPathsOfAlerts[] = {
     {"/api/queries", "rate-limited routers"},
 };
 
+bool IsApiUnseen(const ApiFacts& api, Instant now) {
+  constexpr const char* kPathsOfForecasts[] = {"/api/dns/blocking", "/api/stats/summary", "/api/info/messages",
+                                               "/api/lists",        "/api/config",        "/api/groups",
+                                               "/api/clients",      "/api/domains"};
+  const auto fails = [&](const char* path) {
+    const auto& paths = api.snapshot().paths;
+    const bool* succeeds = paths.contains(path) ? paths.at(path).Fresh(now) : nullptr;
+    return succeeds != nullptr && !*succeeds;
+  };
+  const std::optional<ApiState> state = api.state(now);
+  return state != ApiState::kDisabled && (state != ApiState::kOk || std::ranges::any_of(kPathsOfForecasts, fails));
+}
+
 Resolving CountResolving(const auto& snapshots) {
   Resolving count;
   for (const PiholeSnapshot& each : snapshots) {
@@ -69,7 +82,8 @@ CauseFacts Piholes::CauseFactsOf(const Watched& watched, const Now& now) const {
   facts.upstream = watched.dns.Upstream(at);
   facts.upstreams = watched.dns.upstreams();
   facts.refused_routers = watched.warnings.RefusedRouters(at);
-  facts.was_polled = watched.polled.has_value();
+  facts.was_polled = watched.polled || watched.service.open_outage();  // An earlier process has seen that outage.
+  facts.lookup_failed = watched.lookup_failed;
   facts.unsent = watched.unsent;
   facts.refuses_us = watched.dns.refuses_us();
   facts.never_responded = !facts.known.answered && watched.dns.Resolves(at).IsUnknown();
@@ -115,6 +129,7 @@ PiholeSnapshot Piholes::SnapshotOf(const PiholeOptions& options, const Watched& 
   return {
       .name = options.name,
       .dns_server = options.dns,
+      .addresses = watched.addresses,
       .service = watched.service,
       .state = state,
       .state_since_unix_seconds =
@@ -126,6 +141,7 @@ PiholeSnapshot Piholes::SnapshotOf(const PiholeOptions& options, const Watched& 
       .filters = filters,
       .passes_ads = resolves.IsYes() && (facts.known.blocked == ProbeOutcome::kNotBlocked || is_off),
       .may_be_disabled = filters && watched.blocking_off_unix_seconds && facts.known.api != ApiState::kDisabled,
+      .is_api_unseen = IsApiUnseen(watched.api, now.at),
       .degradation = facts.degradation,
       .lists_incomplete = watched.lists_incomplete_since.has_value(),
       .polled = watched.polled,

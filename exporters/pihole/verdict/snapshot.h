@@ -55,6 +55,7 @@ class RouteHolder {
 struct PiholeSnapshot {
   std::string name;
   DnsServer dns_server;
+  std::vector<std::string> addresses;  // Behind its name, as last known.
   Service service;
   std::optional<PiholeState> state;
   std::optional<double> state_since_unix_seconds;  // Absent if the state has changed only because evidence expired.
@@ -65,6 +66,7 @@ struct PiholeSnapshot {
   bool filters = false;          // It is proven to resolve names and to block ads.
   bool passes_ads = false;       // It is proven to resolve names, and those of ads, too, or its blocking is disabled.
   bool may_be_disabled = false;  // Its API reported that last, and the ads that are blocked do not refute it.
+  bool is_api_unseen = false;    // It has an API, but its blocking, warnings, lists or settings cannot be read now.
   Degradation degradation;
   bool lists_incomplete = false;       // This becomes a degradation once it has lasted for objectives.drift.
   std::optional<Instant> polled;       // When the last poll over DNS ended.

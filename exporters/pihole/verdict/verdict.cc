@@ -78,6 +78,7 @@ Piholes::Watched Piholes::Configured(const PiholeOptions& o, bool is_route) {
   const std::string address = ToText(HostPort{o.dns.host, o.dns.port});
   if (address != watched.address) watched.has_resolved = false;
   if (address != watched.address) watched.blocked_ads_unix_seconds = 0;
+  if (address != watched.address) watched.addresses.clear();
   watched.address = address;
   watched.dns.Configure(options_.probes, options_.intervals.chaos);
   watched.degradation.Configure(options_.probes, options_.intervals.dns);
@@ -225,6 +226,8 @@ void Piholes::Step(const PiholeEvidence& e, const DnsLook& seen, Watched& watche
   }
   const DnsLook look = Judged(seen, watched, now);
   watched.error = std::string(look.status.message());
+  watched.lookup_failed = std::ranges::any_of(look.probes, &ProbeSeen::lookup_failed);
+  NoteAddresses(look.addresses, watched);
   const auto blocking = watched.api.blocking(now.at);
   const bool called_healthy = blocking == Blocking::kEnabled || blocking == Blocking::kDisabled;
   const Result proven = watched.dns.Step(look, e.begin, e.end, now, called_healthy);
@@ -329,7 +332,8 @@ Tri Piholes::HasIncompleteLists(const std::string& pihole, Instant now) const {
   });
   // After a restart, the Pi-hole with more names may be the last to respond.
   const bool all_polled = std::ranges::all_of(piholes_, [&](auto& other) { return other.second.api.state(now).has_value(); });
-  return has_fewer || all_polled ? Tri(has_fewer) : Tri();
+  const bool sees_own = watched.api.state(now) == ApiState::kDisabled || watched.api.snapshot().summary.Fresh(now);
+  return has_fewer || (all_polled && sees_own) ? Tri(has_fewer) : Tri();
 }
 
 Degradation Piholes::DegradationOf(const Watched& watched, Instant now) const {
@@ -354,6 +358,13 @@ std::optional<PiholeState> Piholes::StateOfWatched(const Watched& watched, Insta
   facts.useful = facts.useful && !watched.blocks_everything;  // Its upstream is not to blame.
   if (watched.dns.Resolves(now).IsNo() || !watched.Resolves(now).IsNo()) return StateOf(facts);
   return PiholeState::kRateLimited;
+}
+
+void Piholes::NoteAddresses(std::vector<std::string> addresses, Watched& watched) {
+  std::ranges::sort(addresses);
+  if (addresses.empty() || addresses == watched.addresses) return;
+  watched.addresses = std::move(addresses);
+  ++own_saved_revision_;
 }
 
 void Piholes::NoteBlockingOff(Watched& watched, const Now& now) {
@@ -444,6 +455,13 @@ JsonObject Piholes::SaveDetails(const Now& now) const {
     for (auto& [name, watched] : *all)
       if (watched.has_resolved) resolved.emplace_back(name, watched.address);
   details.emplace_back("resolved", resolved);
+  JsonObject lookups;
+  for (auto* all : {&piholes_, &routes_})
+    for (auto& [name, watched] : *all)
+      if (!watched.addresses.empty())
+        lookups.emplace_back(name, JsonObject{{"server", watched.address},
+                                              {"addresses", JsonArray(watched.addresses.begin(), watched.addresses.end())}});
+  if (!lookups.empty()) details.emplace_back("lookups", lookups);
   JsonObject blocked_ads;
   for (auto* all : {&piholes_, &routes_})
     for (auto& [name, watched] : *all)
@@ -481,6 +499,12 @@ void Piholes::RestoreDetails(JsonView file, const Now& now) {
     watched->has_resolved = true;
     watched->blocked_ads_unix_seconds = file["blocked_ads_at"][name].Number().value_or(0);
     watched->dns.NoteReached();
+  }
+  for (auto& [name, lookup] : file["lookups"].Members()) {
+    Watched* watched = Find(std::string(name));
+    if (watched == nullptr || lookup["server"].String() != watched->address) continue;
+    for (const JsonView address : lookup["addresses"].Items())
+      if (plain(address.String())) watched->addresses.emplace_back(*address.String());
   }
   for (auto& [name, watched] : piholes_) {
     const double since = file["lists_incomplete_since"][name].Number().value_or(0);

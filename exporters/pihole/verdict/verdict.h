@@ -86,6 +86,9 @@ class Piholes final : public ServiceVerdict {
     // When the API began to fail, until it fails again after a poll over DNS. That poll may have missed a short crash.
     std::optional<Instant> unconfirmed_api_failure = {};
     std::string address = {};        // Of its DNS server.
+    // Those behind its name at the last successful lookup, also before a restart. They are sorted.
+    std::vector<std::string> addresses = {};
+    bool lookup_failed = false;      // In the last poll.
     bool has_resolved = false;       // For the exporter, also before a restart.
     bool blocks_everything = false;  // Even the names that it used to resolve.
     double blocked_ads_unix_seconds = 0;  // When its lists last blocked well-known ads, also before a restart.
@@ -116,6 +119,7 @@ class Piholes final : public ServiceVerdict {
   std::optional<PiholeState> StateOfWatched(const Watched& watched, Instant now) const;
   void Step(const PiholeEvidence& evidence, const DnsLook& look, Watched& watched, const Now& now);
   CauseFacts CauseFactsOf(const Watched& watched, const Now& now) const;  // Without the upkeep.
+  void NoteAddresses(std::vector<std::string> addresses, Watched& watched);
   void NoteBlockingOff(Watched& watched, const Now& now);
   void NoteState(Watched& watched, const Now& now);
   // The look as it counts: our own fault, when no question to any of them leaves this host.

@@ -4,6 +4,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "common/system/network_fault.h"
 #include "tests/exporters/pihole/replay.h"
 
 namespace verdict_test {
@@ -254,6 +255,58 @@ TEST(PiholesVerdict, OneWithoutARouteIsDown) {
   EXPECT_EQ(State(piholes, 3, "a"), "host_down");
   EXPECT_EQ(Up(piholes, 3, "a"), "0");
   EXPECT_EQ(Up(piholes, 3, "all"), "1");
+}
+
+// A poll of "a" whose queries were not sent, because its name gave this error.
+PiholeEvidence Unresolved(double at, const absl::Status& error, NetworkFault fault) {
+  PiholeEvidence evidence = Dns(at, "a");
+  auto& probes = std::get<DnsLook>(evidence.seen).probes;
+  probes.clear();
+  for (const ProbeOptions& probe : DefaultProbes({}))
+    if (probe.transport == DnsTransport::kUdp) probes.push_back(JudgeAnswer(probe, {WithFault(error, fault)}));
+  return evidence;
+}
+
+TEST(PiholesVerdict, AFailedLookupNeitherBeginsNorEndsAnOutage) {
+  const auto poll = [](Piholes& piholes, double from, const absl::Status& error, NetworkFault fault) {
+    for (double at : {from, from + 1, from + 2}) {
+      Feed(piholes, Dns(at, "b"));
+      Feed(piholes, Unresolved(at, error, fault));
+    }
+    return piholes.Snapshot(NowAt(from + 3)).piholes.at(0);
+  };
+  for (const absl::Status& error : {absl::DeadlineExceededError(""), absl::UnavailableError("")}) {
+    Piholes piholes(ThreePiholes({"a", "b"}));
+    const PiholeSnapshot at_boot = poll(piholes, 0, error, NetworkFault::kLookupFailed);
+    EXPECT_EQ(at_boot.state, std::nullopt);
+    EXPECT_FALSE(at_boot.service.open_outage());
+    EXPECT_EQ(at_boot.diagnoses.at(0).cause->name, "lookup_failed");
+    EXPECT_EQ(poll(piholes, 10, absl::UnavailableError(""), NetworkFault::kNoSuchName).state, PiholeState::kHostDown);
+
+    Piholes restarted(ThreePiholes({"a", "b"}));
+    ASSERT_TRUE(restarted.Restore(piholes.Save(NowAt(13)), NowAt(14)).ok());
+    Feed(restarted, Dns(15, "b"));
+    EXPECT_NE(HeadlineCard(restarted.Snapshot(NowAt(16))).grade, Grade::kGood);
+    EXPECT_TRUE(poll(restarted, 20, error, NetworkFault::kLookupFailed).service.open_outage());
+  }
+}
+
+TEST(PiholesVerdict, ThePrivateAddressOfANameIsPartOfTheFingerprint) {
+  const PiholesOptions options = PiholesFrom("piholes: [{name: a, dns: pihole.office.example}]").value();
+  const auto resolved_to = [&](const std::string& address) {
+    Piholes piholes(options);
+    PiholeEvidence evidence = Dns(0, "a");
+    std::get<DnsLook>(evidence.seen).addresses = {address};
+    Feed(piholes, evidence);
+    const std::vector<std::string> targets = Lines(piholes, 1, "pihole_target_info");
+    Piholes restarted(options);
+    EXPECT_TRUE(restarted.Restore(piholes.Save(NowAt(1)), NowAt(2)).ok());
+    Feed(restarted, Unresolved(3, absl::UnavailableError(""), NetworkFault::kLookupFailed));
+    EXPECT_EQ(Lines(restarted, 4, "pihole_target_info"), targets);
+    return targets;
+  };
+  EXPECT_EQ(resolved_to("10.1.0.2"), resolved_to("10.1.0.2"));
+  EXPECT_NE(resolved_to("10.1.0.2"), resolved_to("10.2.0.2"));
 }
 
 // It may answer others: dns.listeningMode, or a firewall. One that has answered from here is down.
