@@ -131,7 +131,42 @@ void FindStrayHistory(const BaseBackup& base, const WalArchive& archive, WalChai
   chain.missing = std::max<std::uint64_t>(chain.missing, 1);
 }
 
+// The segments from `first` on that a recovery needs, and that should have been checked by now.
+void CountUnchecked(std::uint64_t first, const std::vector<Span>& path, const WalArchive& archive, double settled,
+                    WalChain& chain) {
+  for (const auto& [id, file] : archive.doubts) {
+    const auto& [timeline, number] = id;
+    if (number < first || TimelineAt(path, number) != timeline || file.archived >= settled) continue;
+    if (file.state == SegmentState::kOpaque) ++chain.opaque;
+    if (file.state != SegmentState::kPending || ++chain.pending > 1) continue;
+    const auto& segments = archive.segments.at(timeline);
+    const auto segment = segments.find(number);
+    const auto before = segment == segments.begin() ? std::nullopt : std::optional(std::prev(segment)->second);
+    chain.recoverable_until = std::min(chain.recoverable_until, before);
+  }
+}
+
+// No later segment makes a gap of a broken last one. If the server's position is known, it counts as unarchived
+// instead.
+void FindBrokenEnd(const Span& last, const WalArchive& archive, double settled, WalChain& chain) {
+  const auto next = archive.doubts.find({last.timeline, last.last + 1});
+  if (archive.written || next == archive.doubts.end() || next->second.archived >= settled) return;
+  chain.missing = 1;
+  chain.first_missing = WalName(last.timeline, last.last + 1, archive.segment_bytes);
+}
+
 }  // namespace
+
+void WalArchive::Add(const SegmentId& id, const SegmentFile& file) {
+  const auto doubt = doubts.find(id);
+  const bool has_better_file = doubt == doubts.end() ? Has(id) : doubt->second.state > file.state;
+  if (has_better_file) return;
+  if (file.state != SegmentState::kBroken) segments[id.first][id.second] = file.archived;
+  if (file.state == SegmentState::kWhole)
+    doubts.erase(id);
+  else
+    doubts[id] = file;
+}
 
 WalLoss LossBetween(const WalArchive& before, const WalArchive& after) {
   WalLoss loss = WalLoss::kOldest;
@@ -207,6 +242,10 @@ std::optional<WalChain> FollowWal(const WalArchive& archive, const std::vector<B
   if (base != nullptr && chain.missing == 0) FindMissingHistory(*base, path, archive, now - grace, chain);
   if (base != nullptr) FindStrayHistory(*base, archive, chain);
   FindOvertakingTimeline(path, archive, now - grace, chain);
+  if (chain.missing == 0 && !any_is_ahead) FindBrokenEnd(path.back(), archive, now - grace, chain);
+  if (const auto first = ParseWalName(chain.first_missing); first && first->kind == WalFile::kSegment)
+    chain.is_first_missing_broken = archive.IsBroken({first->timeline, first->Number(archive.segment_bytes)});
+  CountUnchecked(start != nullptr ? start->number : 0, path, archive, now - grace, chain);
   return chain;
 }
 

@@ -4,6 +4,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "common/dumps/wal_names.h"
@@ -17,6 +18,21 @@ struct BaseBackup {
   double complete = 0;
   bool restorable = true;   // False if it lacks the WAL that it needs to become consistent.
   bool is_foreign = false;  // It is of another cluster than the WAL, so equal segment numbers mean nothing.
+};
+
+using SegmentId = std::pair<std::uint32_t, std::uint64_t>;  // The timeline and the number.
+
+// From worst to best.
+enum class SegmentState {
+  kBroken,   // It is empty, cut off or corrupt.
+  kPending,  // It has yet to be checked.
+  kOpaque,   // It cannot be checked: it is private, encrypted, or in an unknown format.
+  kWhole,
+};
+
+struct SegmentFile {
+  SegmentState state = SegmentState::kPending;
+  double archived = 0;
 };
 
 struct WalArchive {
@@ -33,6 +49,17 @@ struct WalArchive {
   bool switches_in_time = false;          // The server is a primary whose archive_timeout is within wal.max_age.
   std::optional<double> archive_timeout;  // In seconds. Unknown unless the server is a primary.
   bool is_only_listed = false;            // The exporter may not read its files.
+  // The segments that are not known to be whole. The broken ones are not in `segments`.
+  std::map<SegmentId, SegmentFile> doubts;
+
+  // Of several files with the same segment, the best one counts.
+  void Add(const SegmentId& id, const SegmentFile& file);
+  bool Has(const SegmentId& id) const {
+    return segments.contains(id.first) && segments.at(id.first).contains(id.second);
+  }
+  bool IsBroken(const SegmentId& id) const {
+    return doubts.contains(id) && doubts.at(id).state == SegmentState::kBroken;
+  }
 };
 
 struct WalChain {
@@ -54,6 +81,10 @@ struct WalChain {
   std::optional<std::uint32_t> dead_end;
   // `first_missing` is a history file, without which a recovery stays on an earlier timeline.
   bool lacks_history = false;
+  bool is_first_missing_broken = false;  // Its file exists.
+  // The segments that a recovery needs, and that have not been checked. `recoverable_until` ends before a pending one.
+  std::uint64_t pending = 0;
+  std::uint64_t opaque = 0;
 };
 
 // Which segments have disappeared between two listings.

@@ -6,8 +6,6 @@
 
 #include "common/system/errors.h"
 #include "common/text/strings.h"
-#include "exporters/backup-status/eyes/decoder.h"
-#include "exporters/backup-status/eyes/little_endian.h"
 #include "exporters/backup-status/eyes/wal_server.h"
 
 using namespace std::chrono_literals;
@@ -15,7 +13,9 @@ using namespace std::chrono_literals;
 namespace {
 
 constexpr Duration kRecheckAfter = 30s;
-constexpr Duration kCheckSegmentsFor = 1s;  // In each poll.
+// Each poll checks segments for a tenth of the interval, within these limits.
+constexpr Duration kShortestChecks = 1s, kLongestChecks = 30s;
+constexpr int kMaxFailedChecks = 3;  // In each poll.
 
 // pgBackRest keeps the WAL of each cluster of a stanza in a folder such as 17-2, and the old one stays for a while
 // after pg_upgrade. It holds the history files and a folder for each log. Returns 0 for other layouts, such as dated
@@ -37,11 +37,11 @@ bool IsClosedByDesign(const absl::Status& read) {
   return absl::IsPermissionDenied(read) || absl::IsNotFound(read) || absl::IsUnimplemented(read);
 }
 
-constexpr std::size_t kWalHeaderBytes = 40;
-
 std::size_t FingerprintOf(const BackupFile& file) {
   return std::hash<std::string>()(file.name + " " + file.version + " " + std::to_string(file.bytes));
 }
+
+bool IsPlainName(std::string_view name) { return BaseName(name).find('.') == name.npos; }
 
 struct ArchivedFile {
   WalFile wal;
@@ -54,6 +54,7 @@ struct ArchivedFile {
 // The archived files of one cluster.
 struct Cluster {
   std::vector<ArchivedFile> found;
+  std::vector<BackupFile> unchecked;
   std::uint64_t plain_bytes = 0;  // The size of an uncompressed segment, if there is one.
   BackupFile latest{};            // The segment that was archived last.
   BackupFile highest{};           // The one with the highest name.
@@ -84,82 +85,44 @@ std::uint64_t Cluster::SegmentBytes(std::uint64_t configured) const {
 WalEye::WalEye(std::shared_ptr<EyeBoard<BackupEvidence>> board, const WalOptions& options)
     : board_(std::move(board)), options_(options), source_(OpenSource(options.source, *FileNames::Parse("**"))) {}
 
-// The first page of a segment has a long header. An encrypted segment fails the checks of its constant fields.
-WalEye::Header WalEye::ParseHeader(std::string_view page) {
-  constexpr std::uint64_t kLongHeaderFlag = 2;
-  if (page.size() < kWalHeaderBytes) return {};
-  const bool is_long =
-      (LittleEndian(page, 0, 2) & 0xFE00) == 0xD000 && (LittleEndian(page, 2, 2) & kLongHeaderFlag) != 0;
-  const std::uint64_t bytes = LittleEndian(page, 32, 4);
-  return is_long && IsSegmentSize(bytes) ? Header{LittleEndian(page, 24, 8), bytes} : Header();
-}
-
-WalEye::Header WalEye::HeaderOf(const BackupFile& segment, const Deadline& deadline) {
+SegmentHeader WalEye::HeaderOf(const BackupFile& segment, const Deadline& deadline) {
   for (auto& [file, known] : headers_)
     if (file == segment) return known;
-  std::string header;
-  // Some compressions yield nothing before the end of a large block.
-  for (const std::size_t bytes : {128 << 10, 4 << 20}) {
-    const auto start = source_->ReadStart(segment.name, bytes, deadline);
-    read_status_.Update(start.status());
-    if (!start.ok()) return {};
-    auto keep = [&](std::string_view piece) { header += piece.substr(0, kWalHeaderBytes - header.size()); };
-    if (const auto decoder = DecoderFor(segment.name, *start))
-      decoder->Add(*start, keep);
-    else
-      keep(*start);
-    if (!header.empty() || start->size() < bytes) break;
-  }
+  const auto header = ReadSegmentHeader(*source_, segment, deadline);
+  read_status_.Update(header.status());
+  if (!header.ok()) return {};
   if (headers_.size() == 4) headers_.pop_front();
-  return headers_.emplace_back(segment, ParseHeader(header)).second;
-}
-
-absl::StatusOr<bool> WalEye::IsBrokenSegment(const BackupFile& segment, std::uint64_t segment_bytes,
-                                             const Deadline& deadline) {
-  constexpr std::size_t kMagicBytes = 16, kSizeBytes = 4;
-  const auto head = source_->ReadStart(segment.name, kMagicBytes, deadline);
-  if (!head.ok()) return head.status();
-  const std::optional<Compression> compression = CompressionOf(segment.name, *head);
-  if (!compression) return false;
-  // gzip ends with the size of its contents, which spares decompressing a whole file.
-  if (compression == Compression::kGzip && head->size() == kMagicBytes) {
-    std::string size(kSizeBytes, '\0');
-    const auto got = source_->Read(segment, segment.bytes - std::ssize(size), size.data(), size.size(), deadline);
-    if (!got.ok()) return got.status();
-    if (LittleEndian(size, 0, kSizeBytes) == segment_bytes) return false;
-  }
-  const auto decoder = DecoderFor(segment.name, *head);
-  std::string buffer(256 << 10, '\0'), header;
-  std::uint64_t decoded_bytes = 0;
-  const auto count = [&](std::string_view piece) {
-    header += piece.substr(0, kWalHeaderBytes - header.size());
-    decoded_bytes += piece.size();
-  };
-  FileState state = FileState::kValid;
-  for (std::int64_t at = 0; at < segment.bytes && state == FileState::kValid; at += std::ssize(buffer)) {
-    if (deadline.Over()) return absl::DeadlineExceededError(segment.name + ": could not be read in time");
-    const auto got = source_->Read(segment, at, buffer.data(), buffer.size(), deadline);
-    if (!got.ok()) return got.status();
-    state = decoder->Add({buffer.data(), *got}, count);
-  }
-  if (state == FileState::kUnreadable)
-    return absl::ResourceExhaustedError(segment.name + ": could not be decompressed");
-  if (state == FileState::kValid && !decoder->complete()) return true;
-  // An encrypted file may begin like a compressed one by chance, so an error counts only behind the header of WAL.
-  const std::uint64_t expected_bytes = ParseHeader(header).segment_bytes;
-  return expected_bytes > 0 && (state == FileState::kCorrupt || decoded_bytes < expected_bytes);
+  return headers_.emplace_back(segment, *header).second;
 }
 
 void WalEye::CheckSegments(std::vector<BackupFile> segments, std::uint64_t segment_bytes, const Deadline& deadline) {
-  const Deadline until = deadline.AtMost(kCheckSegmentsFor);
-  std::ranges::sort(segments, std::greater(), &BackupFile::modified);
-  for (const BackupFile& segment : segments) {
-    if (until.Over()) return;
-    const absl::StatusOr<bool> is_broken = IsBrokenSegment(segment, segment_bytes, deadline);
-    const bool has_changed = absl::IsAborted(is_broken.status()) || absl::IsNotFound(is_broken.status());
-    if (has_changed) continue;
-    if (!is_broken.ok()) return read_status_.Update(is_broken.status());
-    is_broken_[FingerprintOf(segment)] = *is_broken;
+  // The size suffices for a plain segment.
+  std::erase_if(segments, [&](const BackupFile& segment) {
+    const bool is_whole = IsPlainName(segment.name) && std::cmp_equal(segment.bytes, segment_bytes);
+    if (is_whole) checks_[FingerprintOf(segment)] = {SegmentState::kWhole};
+    return is_whole;
+  });
+  // A segment that cannot be read goes to the back, so that it keeps no other from being checked.
+  std::vector<std::pair<SegmentCheck*, const BackupFile*>> queue;
+  queue.reserve(segments.size());
+  for (const BackupFile& segment : segments) queue.emplace_back(&checks_[FingerprintOf(segment)], &segment);
+  std::ranges::sort(queue, {}, [](auto& entry) { return std::pair(entry.first->failures, -entry.second->modified); });
+  // The status page and --check-config=connect wait for the first poll.
+  const Duration longest = std::exchange(has_checked_, true) ? kLongestChecks : kShortestChecks;
+  const Duration share = std::clamp(options_.interval / 10, kShortestChecks, longest);
+  const Deadline until = deadline.AtMost(std::min<Duration>(share, deadline.Left() / 2));
+  int failures = 0;
+  for (const auto& [check, segment] : queue) {
+    if (until.Over() || failures == kMaxFailedChecks) return;
+    const auto state = CheckSegment(*source_, *segment, segment_bytes, options_.source.s3.has_value(), deadline);
+    if (state.ok()) {
+      *check = {*state};
+      continue;
+    }
+    ++failures;
+    const bool is_closed = IsClosedByDesign(state.status());
+    *check = {is_closed ? SegmentState::kOpaque : SegmentState::kPending, check->failures + 1};
+    if (!is_closed && !absl::IsAborted(state.status())) check_status_.Update(state.status());
   }
 }
 
@@ -167,8 +130,7 @@ absl::StatusOr<WalArchive> WalEye::Read(const Deadline& deadline) {
   std::map<int, Cluster> clusters;
   std::vector<std::pair<int, BackupFile>> histories;
   std::string unrecognised;  // A file that begins like a segment, but has an unknown ending.
-  std::vector<BackupFile> unchecked;
-  std::unordered_map<std::size_t, bool> checked;  // Without the files that are gone.
+  std::unordered_map<std::size_t, SegmentCheck> checks;  // Without the files that are gone.
   auto listed = source_->ForEach(
       [&](BackupFile* file) {
         auto wal = file ? ParseWalName(file->name) : std::nullopt;
@@ -180,22 +142,18 @@ absl::StatusOr<WalArchive> WalEye::Read(const Deadline& deadline) {
         const bool is_history = wal->kind == WalFile::kHistory;
         const int of = ClusterOf(file->name, is_history);
         if (is_history) {
-          histories.emplace_back(of, *file);
+          if (file->bytes > 0) histories.emplace_back(of, *file);
           return;
         }
         Cluster& cluster = clusters[of];
         const auto bytes = static_cast<std::uint64_t>(file->bytes);
-        const bool is_plain = file->name.find('.', file->name.rfind('/') + 1) == file->name.npos;
-        // An archive command that runs into a full disk can leave an empty or short file.
+        const bool is_plain = IsPlainName(file->name);
         const std::size_t fingerprint = FingerprintOf(*file);
-        if (bytes > 0) cluster.found.push_back({*wal, file->modified, bytes, is_plain, fingerprint});
-        const bool may_be_compressed =
-            bytes > 0 && wal->kind == WalFile::kSegment && !(is_plain && IsSegmentSize(bytes));
-        if (auto known = is_broken_.find(fingerprint); known != is_broken_.end())
-          checked.insert(*known);
-        else if (may_be_compressed && !options_.source.s3)  // Providers charge for downloads.
-          unchecked.push_back(*file);
+        cluster.found.push_back({*wal, file->modified, bytes, is_plain, fingerprint});
         if (bytes > 0 && wal->kind == WalFile::kSegment) {
+          SegmentCheck& check = checks[fingerprint];
+          if (const auto known = checks_.find(fingerprint); known != checks_.end()) check = known->second;
+          if (check.is_due()) cluster.unchecked.push_back(*file);
           auto age = [](const BackupFile& segment) { return std::pair(segment.modified, BaseName(segment.name)); };
           if (age(*file) > age(cluster.latest)) cluster.latest = *file;
           if (BaseName(file->name) > BaseName(cluster.highest.name)) cluster.highest = *file;
@@ -210,12 +168,12 @@ absl::StatusOr<WalArchive> WalEye::Read(const Deadline& deadline) {
     return absl::InvalidArgumentError("no WAL segment was recognised: " + unrecognised + " has an unknown ending");
   if (clusters.empty()) return absl::NotFoundError("the archive holds no WAL segment");
   const int newest = clusters.rbegin()->first;
-  const Cluster& cluster = clusters[newest];
+  Cluster& cluster = clusters[newest];
   // Barman compresses segments without adding an ending. Their sizes are odd, while a full disk cuts at a block.
   const bool has_hidden_compression =
       std::ranges::any_of(cluster.found, [](auto& file) { return file.is_plain && file.bytes % 512 != 0; });
   WalArchive archive;
-  const Header latest = HeaderOf(cluster.latest, deadline);
+  const SegmentHeader latest = HeaderOf(cluster.latest, deadline);
   archive.segment_bytes = server_bytes_.value_or(
       latest.segment_bytes != 0 ? latest.segment_bytes : cluster.SegmentBytes(options_.segment_bytes));
   archive.system_id = latest.system_id;
@@ -226,15 +184,22 @@ absl::StatusOr<WalArchive> WalEye::Read(const Deadline& deadline) {
   // A new cluster in an old archive starts again with low numbers. The segments of the old one are of no use to it.
   const std::uint64_t highest_id = HeaderOf(cluster.highest, deadline).system_id;
   const bool is_mixed = archive.system_id != 0 && highest_id != 0 && highest_id != archive.system_id;
-  is_broken_ = std::move(checked);
-  CheckSegments(std::move(unchecked), archive.segment_bytes, deadline);
-  for (auto& [wal, modified, bytes, is_plain, fingerprint] : cluster.found) {
-    if (const auto known = is_broken_.find(fingerprint); known != is_broken_.end() && known->second) continue;
-    if (is_mixed && modified <= cluster.highest.modified && modified < archive.newest) continue;
-    if (is_plain && bytes < cluster.plain_bytes && !has_hidden_compression) continue;
-    const std::uint64_t number = wal.Number(archive.segment_bytes);
-    if (wal.kind == WalFile::kSegment) archive.segments[wal.timeline][number] = modified;
-    if (wal.kind == WalFile::kBackup) archive.backups.push_back({wal.timeline, number, modified});
+  checks_ = std::move(checks);
+  CheckSegments(std::move(cluster.unchecked), archive.segment_bytes, deadline);
+  const bool is_closed = IsClosedByDesign(read_status_);
+  const auto state_of = [&](const ArchivedFile& file) {
+    // An archive command that runs into a full disk can leave an empty or short file.
+    const bool is_short = file.is_plain && file.bytes < cluster.plain_bytes && !has_hidden_compression;
+    if (file.bytes == 0 || is_short) return SegmentState::kBroken;
+    const SegmentState state = checks_.at(file.fingerprint).state;
+    return state == SegmentState::kPending && is_closed ? SegmentState::kOpaque : state;
+  };
+  for (const ArchivedFile& file : cluster.found) {
+    if (is_mixed && file.modified <= cluster.highest.modified && file.modified < archive.newest) continue;
+    const SegmentId id = {file.wal.timeline, file.wal.Number(archive.segment_bytes)};
+    if (file.wal.kind == WalFile::kSegment) archive.Add(id, {state_of(file), file.modified});
+    if (file.wal.kind == WalFile::kBackup && file.bytes > 0)
+      archive.backups.push_back({id.first, id.second, file.modified});
   }
   if (archive.segments.empty()) return absl::NotFoundError("the archive holds no complete WAL segment");
   if (std::exchange(cluster_, newest) != newest) branches_.clear();
@@ -269,13 +234,14 @@ absl::StatusOr<std::uint64_t> WalEye::QueryServer(const Deadline& deadline) {
 
 Next WalEye::Look(const Deadline& deadline) {
   const Instant begin = Clock::now();
-  read_status_ = system_id_status_ = absl::OkStatus();
+  read_status_ = check_status_ = system_id_status_ = absl::OkStatus();
   // The server is queried first, so that segments archived during the listing do not count as waiting.
   absl::StatusOr<std::uint64_t> position = 0;
   if (!options_.server.empty()) position = QueryServer(deadline);
   auto archive = Read(deadline);
   WalLook look{archive.status(), nullptr, position.status()};
   if (!IsClosedByDesign(read_status_)) look.status.Update(read_status_);
+  look.status.Update(check_status_);
   if (!system_id_status_.ok()) look.server_status = Named("the system identifier", system_id_status_);
   if (archive.ok() && !options_.server.empty() && position.ok()) archive->written = *position / archive->segment_bytes;
   // The first segment after an idle time may be on its way, and must be seen to arrive before BackupWalOld fires.

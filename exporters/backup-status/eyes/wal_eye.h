@@ -7,6 +7,7 @@
 #include "common/scrape/scrape.h"
 #include "exporters/backup-status/evidence.h"
 #include "exporters/backup-status/eyes/source.h"
+#include "exporters/backup-status/eyes/wal_segment.h"
 
 // Lists the WAL archive of one backup, including all its subfolders.
 class WalEye : public Collector {
@@ -19,18 +20,16 @@ class WalEye : public Collector {
   // Returns the server's WAL position in bytes, and records its settings and system identifier.
   absl::StatusOr<std::uint64_t> QueryServer(const Deadline& deadline);
 
-  // What the first page of a segment says. Both are 0 if it cannot be read.
-  struct Header {
-    std::uint64_t system_id = 0;
-    std::uint64_t segment_bytes = 0;
-  };
-  static Header ParseHeader(std::string_view page);
-  Header HeaderOf(const BackupFile& segment, const Deadline& deadline);
-  // Whether a compressed segment is cut off or corrupt. False for an encrypted one, or an unknown format.
-  absl::StatusOr<bool> IsBrokenSegment(const BackupFile& segment, std::uint64_t segment_bytes,
-                                       const Deadline& deadline);
-  // Adds to `is_broken_` for a short time, beginning with the newest of `segments`.
+  SegmentHeader HeaderOf(const BackupFile& segment, const Deadline& deadline);
+  // Adds to `checks_` for a part of the interval, beginning with the newest of `segments`.
   void CheckSegments(std::vector<BackupFile> segments, std::uint64_t segment_bytes, const Deadline& deadline);
+
+  struct SegmentCheck {
+    SegmentState state = SegmentState::kPending;
+    int failures = 0;  // Of the attempts to read it, unless one has succeeded since.
+
+    bool is_due() const { return state == SegmentState::kPending || failures > 0; }
+  };
 
   const std::shared_ptr<EyeBoard<BackupEvidence>> board_;
   const WalOptions options_;
@@ -38,12 +37,13 @@ class WalEye : public Collector {
   std::optional<std::uint64_t> server_bytes_;  // The segment size according to the server.
   std::uint64_t server_system_id_ = 0;
   // The errors of this poll that leave the listing and the server's position usable.
-  absl::Status read_status_, system_id_status_;
-  bool switches_in_time_ = false;                      // As in WalArchive.
-  std::optional<double> archive_timeout_;              // Likewise.
-  std::optional<std::uint64_t> written_;               // Likewise, as of the previous poll.
-  std::deque<std::pair<BackupFile, Header>> headers_;  // Of the last few segments that were read.
-  int cluster_ = 0;                                    // The current cluster, if the archive holds several.
-  std::map<std::uint32_t, WalBranch> branches_;        // A cache, because history files never change.
-  std::unordered_map<std::size_t, bool> is_broken_;    // The segments that were checked, by FingerprintOf().
+  absl::Status read_status_, check_status_, system_id_status_;
+  bool switches_in_time_ = false;                             // As in WalArchive.
+  std::optional<double> archive_timeout_;                     // Likewise.
+  std::optional<std::uint64_t> written_;                      // Likewise, as of the previous poll.
+  std::deque<std::pair<BackupFile, SegmentHeader>> headers_;  // Of the last few segments that were read.
+  int cluster_ = 0;                                           // The current cluster, if the archive holds several.
+  std::map<std::uint32_t, WalBranch> branches_;               // A cache, because history files never change.
+  std::unordered_map<std::size_t, SegmentCheck> checks_;      // Of the listed segments, by FingerprintOf().
+  bool has_checked_ = false;
 };

@@ -39,6 +39,22 @@ void AddOlderPgbackrestBackups(const PgbackrestInfo& info, std::vector<Caveat>& 
        "an older pgBackRest backup would not restore"});
 }
 
+void AddUncheckedWal(const BackupSnapshot& backup, std::vector<Caveat>& caveats) {
+  const auto segments = [](std::uint64_t count) { return Quantity(count, "WAL segment is", "WAL segments are"); };
+  if (backup.is_wal_only_listed)
+    caveats.push_back(
+        {"Not checked",
+         "The exporter can list the WAL archive, but not read its files. So it may miss a compressed segment "
+         "that is cut off, the WAL of another cluster, or a history file that a test restore has left."});
+  else if (backup.wal && backup.wal->opaque > 0)
+    caveats.push_back({"Not checked", segments(backup.wal->opaque) +
+                                          " encrypted, private or in an unknown format. Only a restore can show that "
+                                          "none is cut off."});
+  if (backup.wal && backup.wal->pending > 0)
+    caveats.push_back({"Not checked", segments(backup.wal->pending) +
+                                          " yet to be read, so the recovery point may be later than stated."});
+}
+
 bool NeedsUnwatchedWal(const BackupSnapshot& backup) {
   const bool has_metadata = backup.last_valid && IsMetadataFile(backup.last_valid->file.name);
   return !backup.options.wal && (backup.options.pgbackrest || has_metadata);
@@ -69,6 +85,10 @@ std::string WhyArchivingMayStopUnnoticed(const BackupSnapshot& backup) {
 }
 
 }  // namespace
+
+bool HasUncheckedWal(const BackupSnapshot& backup) {
+  return backup.wal && backup.wal->pending + backup.wal->opaque > 0;
+}
 
 std::string ArchivingNoticeOf(const BackupSnapshot& backup) {
   const std::string why = WhyArchivingMayStopUnnoticed(backup);
@@ -105,11 +125,7 @@ std::vector<Caveat> CaveatsOf(const BackupSnapshot& backup) {
   if (NeedsUnwatchedWal(backup))
     caveats.push_back({"Not checked", "These backups restore only with the WAL archive. Configure it as `wal`.",
                        "the WAL that a backup needs is not checked"});
-  if (backup.is_wal_only_listed)
-    caveats.push_back(
-        {"Not checked",
-         "The exporter can list the WAL archive, but not read its files. So it may miss a compressed segment "
-         "that is cut off, the WAL of another cluster, or a history file that a test restore has left."});
+  AddUncheckedWal(backup, caveats);
   if (IsWalStartUnknown(backup))
     caveats.push_back({"Not checked",
                        "The WAL archive may not reach back to " + backup.last_run.value().file.file.name +

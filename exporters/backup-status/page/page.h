@@ -37,6 +37,8 @@ struct Caveat {
   std::string log_message{};  // The same for all caveats of a kind. Empty if it is logged elsewhere.
 };
 std::vector<Caveat> CaveatsOf(const BackupSnapshot& backup);
+// Whether a recovery needs segments that may be cut off. A caveat then says why.
+bool HasUncheckedWal(const BackupSnapshot& backup);
 // States how much is downloaded from S3, and how to avoid it. It is empty if nothing is.
 std::string DownloadNoticeOf(const BackupSnapshot& backup, const Now& now);
 // States why stopped WAL archiving would not be noticed within minutes, and the remedy. It is empty if it would.

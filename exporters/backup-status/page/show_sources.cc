@@ -59,14 +59,14 @@ const Metric kWalState("backup_wal_state", Type::kStateSet,
                        "backup", "state");
 const Metric kWalMaxAge("backup_wal_age_objective_seconds", Type::kGauge,
                         "Objective: how old the newest archived segment may be.", "backup");
+const Metric kWalMissing("backup_wal_missing_segments", Type::kGauge,
+                         "Segments missing between the start of the newest base backup and the newest segment. A "
+                         "recovery ends at the first of them.",
+                         "backup");
 
 const MetricTable<WalChain, 1> kOfWalChain(
     {"backup"},
     {
-        {"backup_wal_missing_segments", Type::kGauge,
-         "Segments missing between the start of the newest base backup and the newest segment. A recovery "
-         "ends at the first of them.",
-         &WalChain::missing},
         {"backup_wal_newest_timestamp_seconds", Type::kGauge, "When the newest segment was archived.",
          &WalChain::newest},
         {"backup_wal_unarchived_segments", Type::kGauge, "Segments that the server has filled, but not yet archived.",
@@ -124,6 +124,8 @@ void AddSourceMetrics(const BackupSnapshot& backup, Samples& out) {
     out.AddState(kWalState, {name, ""}, kSourceStates, SourceState(backup.wal_health->status));
     out.Add(kWalMaxAge, {name}, backup.wal_max_age);
   }
+  if (backup.wal || backup.wal_gap)
+    out.Add(kWalMissing, {name}, backup.wal_gap ? static_cast<double>(backup.wal_gap->missing) : 0);
   if (backup.wal) kOfWalChain.Add(out, {name}, *backup.wal);
   // These two hold no backups. They appear as places only while they fail, so that BackupPlaceUnreadable covers them.
   for (auto& [place, health] :

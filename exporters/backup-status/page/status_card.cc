@@ -270,7 +270,17 @@ std::string StrayTimelineAdvice(const std::string& timeline) {
          ". Find that server, as the runbook describes. Meanwhile, recover with recovery_target_timeline = 'current'.";
 }
 
+Problem EarlierWalGapProblem(const BackupSnapshot& backup, const Now& now) {
+  const WalGap& gap = backup.wal_gap.value();
+  Problem problem{"A recovery of " + backup.options.name + " would not reach the newest WAL",
+                  "The WAL archive had a gap " + AgoAt(gap.seen_at, now) + ", and no repair has been seen since."};
+  if (!gap.first_missing.empty()) problem.rows.emplace_back("First missing", gap.first_missing);
+  problem.rows.emplace_back(kAdviceHeading, "Check that the exporter can read the archive and the backups.");
+  return problem;
+}
+
 Problem WalGapProblem(const BackupSnapshot& backup, const Now& now) {
+  if (!backup.wal || backup.wal->missing == 0) return EarlierWalGapProblem(backup, now);
   const std::string& name = backup.options.name;
   const WalChain& chain = backup.wal.value();
   if (const auto& base = chain.stranded; base && !base->is_foreign && base->timeline < chain.timeline) {
@@ -299,6 +309,7 @@ Problem WalGapProblem(const BackupSnapshot& backup, const Now& now) {
                   std::to_string(chain.missing) + (chain.missing == 1 ? " segment is" : " segments are") +
                       " missing from the WAL archive.",
                   {{"First missing", chain.first_missing}, {kAdviceHeading, "Make a new base backup."}}};
+  if (chain.is_first_missing_broken) problem.lead += " The first has a file, but that is empty, cut off or corrupt.";
   if (chain.lacks_history) problem.lead = "A history file is missing, so a recovery stays on an earlier timeline.";
   if (backup.last_valid && backup.recovery.has_valid_backup.IsUnknown())
     problem.rows.emplace_back("Unknown", "No server may start from the base backup itself without them.");
@@ -453,7 +464,7 @@ ReportCard CardWithoutAlert(const BackupSnapshot& backup, const Now& now) {
   const std::string& name = backup.options.name;
   const bool has_only_wal = backup.options.HasOnlyReports() && !backup.options.schedule.given() && backup.wal;
   if (!backup.last_run && has_only_wal)
-    return UncheckedCard("The WAL archive of " + name + " is good",
+    return UncheckedCard("The WAL archive of " + name + (HasUncheckedWal(backup) ? " has every segment" : " is good"),
                          "The base backups are neither configured nor reported.");
   // A first poll or a first run is still to come, and each has its deadline.
   if (!backup.last_run) return {Grade::kUnknown, "There is no verified backup of " + name + " yet", "", {}, ""};
@@ -470,7 +481,9 @@ ReportCard CardWithoutAlert(const BackupSnapshot& backup, const Now& now) {
                          "It is unknown whether the data is current. " + StandbyLead(*old_data, now) +
                              " Either the primary has been quiet, or the standby has stopped replaying. To tell them "
                              "apart, configure the archive as `wal`, or else set files.max_data_age for an alert.");
-  ReportCard card{Grade::kGood, "The backup of " + name + " is good", "", {}, ""};
+  ReportCard card{Grade::kGood, HasUncheckedWal(backup) ? was_made : "The backup of " + name + " is good", "", {}, ""};
+  if (backup.newest_state == FileState::kUnchecked)
+    card.rows.emplace_back("Not checked", "The newest file has yet to be read. This is the result of the run before.");
   if (old_data && old_data->is_of_standby) card.rows.emplace_back("Note", StandbyLead(*old_data, now));
   if (auto& old = backup.not_renewed; !old.empty())
     card.rows.emplace_back("Note", Joined(old) + (old.size() == 1 ? " is" : " are") +

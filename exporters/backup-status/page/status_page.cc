@@ -26,6 +26,15 @@ struct Summary {
     const bool has_unverified_file = snapshot.last_run && snapshot.last_run->outcome == LastRun::kUnverified;
     return snapshot.recovery.has_valid_backup.IsUnknown() || has_unverified_file;
   }
+  // Whether a fault in the newest run or in the WAL would not show. A copy of an older backup proves nothing about
+  // them.
+  bool IsPartlyUnseen() const {
+    const auto fails = [](const std::optional<SourceHealth>& health) { return health && !health->status.ok(); };
+    const bool has_unseen_wal = snapshot.options.wal && (!snapshot.wal || snapshot.wal->pending > 0);
+    const bool has_unseen_files = !snapshot.places.empty() && !snapshot.places.at(0).listing;
+    return has_unseen_wal || has_unseen_files || snapshot.unreadable || fails(snapshot.wal_server_health) ||
+           fails(snapshot.report_health);
+  }
   bool AwaitsFirstRead() const { return !snapshot.last_run && snapshot.unchecked_since; }
   bool MayLackData() const { return is_in_danger || !snapshot.shrunk.empty() || snapshot.damaged; }
   bool HasOffsitePlace() const {
@@ -51,7 +60,8 @@ ReportCard NowCardOf(const std::vector<Summary>& all) {
   });
   if (backups.size() == 1) return backups.at(0)->card;
   if (backups.empty() || backups.at(0)->card.grade == Grade::kGood) {
-    const bool any_unverified = std::any_of(all.begin(), all.end(), [](auto& backup) { return backup.IsUnverified(); });
+    const auto is_unverified = [](auto& backup) { return backup.IsUnverified() || HasUncheckedWal(backup.snapshot); };
+    const bool any_unverified = std::ranges::any_of(all, is_unverified);
     ReportCard card{Grade::kGood, any_unverified ? "All backups were made" : "All backups are good", "", {}, ""};
     for (auto* backup : backups)
       for (auto& [heading, remark] : backup->card.rows) card.rows.emplace_back(backup->name(), remark);
@@ -120,13 +130,22 @@ SurvivalCard NextCardOf(const std::vector<Summary>& backups, const std::vector<D
   std::vector<std::string> lost;
   std::vector<std::string> unknown;
   std::vector<std::string> lacking;
+  std::vector<std::string> unseen;
   std::vector<std::string> cut_short;
   for (auto& backup : backups) {
     if (!backup.point()) (backup.IsUnverified() ? unknown : lost).push_back(backup.name());
     if (backup.MayLackData()) lacking.push_back(backup.name());
-    if (backup.snapshot.wal && backup.snapshot.wal->missing > 0) cut_short.push_back(backup.name());
+    if (backup.IsPartlyUnseen()) unseen.push_back(backup.name());
+    if (backup.snapshot.wal_gap) cut_short.push_back(backup.name());
   }
   SurvivalCard card = CardTitled(Survival::kYes, "All data could be restored");
+  if (!unseen.empty())
+    card = {{Grade::kUnknown,
+             "It is unknown whether the newest data of these could be restored: " + Joined(unseen),
+             "",
+             {},
+             ""},
+            Survival::kUnknown};
   if (!lacking.empty()) card = CardTitled(Survival::kUnknown, "A restore of these may lack data: " + Joined(lacking));
   // A drill tests more than the exporter can, and its report does not say which backup it has used.
   const auto failed = std::ranges::find_if(drills, HasFailed);

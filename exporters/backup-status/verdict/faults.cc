@@ -25,11 +25,6 @@ std::optional<BackupFault> RunFault(const BackupSnapshot& backup, const Now& now
   return BackupFault{has_had_backup ? &cause::kRunOverdue : &cause::kFirstRunOverdue};
 }
 
-bool HasGap(const WalChain& chain) {
-  const bool is_stranded = chain.stranded && (chain.stranded->is_foreign || chain.stranded->timeline < chain.timeline);
-  return is_stranded || chain.dead_end || chain.missing > 0;
-}
-
 bool IsOld(const WalChain& chain, double max_age, const Now& now) {
   const double age = now.unix_seconds - chain.newest;
   const bool segments_wait = age > kWalWaitSeconds && chain.unarchived > kWalWaitingSegments;
@@ -129,7 +124,7 @@ std::vector<BackupFault> FaultsOf(const BackupSnapshot& backup, const Now& now) 
     if (fault) faults.push_back(*std::move(fault));
   };
   add(RunFault(backup, now));
-  if (backup.wal && HasGap(*backup.wal)) faults.push_back({&cause::kWalGap});
+  if (backup.wal_gap) faults.push_back({&cause::kWalGap});
   if (backup.wal && IsOld(*backup.wal, backup.wal_max_age, now)) faults.push_back({&cause::kWalOld});
   add(SourceFault(backup));
   if (backup.unreadable) faults.push_back({.cause = &cause::kBackupUnreadable, .hides_backups = true});

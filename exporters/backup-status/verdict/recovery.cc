@@ -34,12 +34,15 @@ bool IsOfEarlierCluster(const PgbackrestBackup& backup, const Sources& sources) 
   return backup.is_of_earlier_cluster || IsOfEarlierCluster(backup.system_id, backup.stop, sources);
 }
 
-// The answer is unknown if nothing speaks against the backup, but its files have not been verified.
-Tri IsRestorable(const PgbackrestBackup& backup, const BackupOptions& options, const Sources& sources) {
-  if (!backup.IsPresumedGood() || IsOfEarlierCluster(backup, sources) ||
-      LacksOwnWal(backup.first_wal, backup.last_wal, backup.stop, options, sources))
-    return false;
-  const bool has_unseen_wal = options.wal && !sources.wal.Last();
+bool IsUnrestorable(const PgbackrestBackup& backup, const BackupOptions& options, const Sources& sources) {
+  return !backup.IsPresumedGood() || IsOfEarlierCluster(backup, sources) ||
+         LacksOwnWal(backup.first_wal, backup.last_wal, backup.stop, options, sources);
+}
+
+// The answer is unknown if nothing speaks against the backup, but its files or its WAL have not been verified.
+Tri IsRestorable(const PgbackrestBackup& backup, const BackupOptions& options, const Sources& sources, const Now& now) {
+  if (IsUnrestorable(backup, options, sources)) return false;
+  const bool has_unseen_wal = options.wal && !sources.wal.Current(now);
   return backup.data.state == FileState::kValid && !has_unseen_wal ? Tri(true) : Tri();
 }
 
@@ -49,7 +52,7 @@ struct PgbackrestRecovery {
   std::optional<double> oldest_start;  // Of those that may be.
 };
 
-PgbackrestRecovery PgbackrestRecoveryOf(const BackupSnapshot& snapshot, const Sources& sources) {
+PgbackrestRecovery PgbackrestRecoveryOf(const BackupSnapshot& snapshot, const Sources& sources, const Now& now) {
   PgbackrestRecovery recovery;
   if (!snapshot.options.pgbackrest) return recovery;
   if (!snapshot.pgbackrest) return {Tri(), {}, {}};
@@ -58,7 +61,7 @@ PgbackrestRecovery PgbackrestRecoveryOf(const BackupSnapshot& snapshot, const So
   if (!status.ok() && !(absl::IsNotFound(status) && absl::IsNotFound(snapshot.pgbackrest->status)))
     recovery.has_valid_backup = {};
   for (auto& backup : snapshot.pgbackrest->backups) {
-    const Tri restorable = IsRestorable(backup, snapshot.options, sources);
+    const Tri restorable = IsRestorable(backup, snapshot.options, sources, now);
     recovery.has_valid_backup = Either(recovery.has_valid_backup, restorable);
     if (restorable.IsYes()) recovery.newest_start = backup.start;
     if (!restorable.IsNo() && !recovery.oldest_start) recovery.oldest_start = backup.start;
@@ -83,6 +86,11 @@ std::optional<NeededWal> WalThatTheNewestLacks(const std::vector<Item>& items, c
   return NeededWal{items.back().file->name, items.back().finding->first_wal, items.back().finding->last_wal};
 }
 
+bool SeesBackups(const BackupSnapshot& snapshot) {
+  if (snapshot.options.pgbackrest) return snapshot.pgbackrest && snapshot.pgbackrest->IsComplete();
+  return snapshot.places.empty() || snapshot.places.at(0).listing;
+}
+
 std::vector<BaseBackup> BaseBackupsOf(const std::vector<Item>& items, const BackupSnapshot& snapshot,
                                       const Sources& sources, const WalArchive& archive) {
   std::vector<BaseBackup> backups;
@@ -93,7 +101,7 @@ std::vector<BaseBackup> BaseBackupsOf(const std::vector<Item>& items, const Back
   if (const auto info = sources.pgbackrest.Last())
     for (auto& backup : info->backups)
       if (backup.IsPresumedGood())
-        add(backup.first_wal, backup.stop, !IsRestorable(backup, snapshot.options, sources).IsNo(),
+        add(backup.first_wal, backup.stop, !IsUnrestorable(backup, snapshot.options, sources),
             backup.is_of_earlier_cluster || IsOtherCluster(backup.system_id, archive.system_id));
   for (const Item& item : items)
     if (item.listed && item.state == FileState::kValid)
@@ -103,11 +111,30 @@ std::vector<BaseBackup> BaseBackupsOf(const std::vector<Item>& items, const Back
   // known. That includes a newest file that has not been verified: the WAL before it may have been cleaned up already.
   const bool newest_is_unverified = !items.empty() && (IsPending(items.back().state) || IsUnknown(items.back().state));
   // So does a list that cannot be renewed, because backups and their clean-up go on meanwhile.
-  const bool list_is_current = snapshot.options.pgbackrest
-                                   ? snapshot.pgbackrest && snapshot.pgbackrest->IsComplete()
-                                   : !backups.empty() && !newest_is_unverified && snapshot.places.at(0).listing;
+  const bool list_is_current =
+      SeesBackups(snapshot) && (snapshot.options.pgbackrest || (!backups.empty() && !newest_is_unverified));
   if (!list_is_current) backups.insert(backups.end(), archive.backups.begin(), archive.backups.end());
   return backups;
+}
+
+// A gap ends with a later base backup, or when a chain has none. If the backups cannot be listed, or the archive's
+// files can no longer be read, the chain may overlook it. The missing segment itself must then be back.
+std::optional<WalGap> GapOf(const std::vector<Item>& items, const BackupSnapshot& snapshot, const Sources& sources) {
+  if (const auto& chain = snapshot.wal; chain && chain->missing > 0)
+    return WalGap{.missing = chain->missing,
+                  .first_missing = chain->stranded ? "" : chain->first_missing,
+                  .seen_at = *sources.wal.read_at(),
+                  .was_only_listed = snapshot.is_wal_only_listed};
+  const std::optional<WalGap>& earlier = sources.wal_faults.gap();
+  if (!earlier) return std::nullopt;
+  const bool has_lost_access = snapshot.is_wal_only_listed && !earlier->was_only_listed;
+  if (snapshot.wal && SeesBackups(snapshot) && !has_lost_access) return std::nullopt;
+  const auto archive = sources.wal.Last() ? sources.wal.Last() : std::make_shared<const WalArchive>();
+  const auto is_later = [&](const BaseBackup& backup) { return backup.complete > earlier->seen_at; };
+  if (std::ranges::any_of(BaseBackupsOf(items, snapshot, sources, *archive), is_later)) return std::nullopt;
+  const auto first = ParseWalName(earlier->first_missing);
+  const bool is_back = snapshot.wal && first && archive->Has({first->timeline, first->Number(archive->segment_bytes)});
+  return is_back ? std::nullopt : earlier;
 }
 
 // Includes one more interval, because the oldest backup may be deleted before the next run has finished.
@@ -148,7 +175,7 @@ std::optional<double> RetainedByPgbackrest(std::optional<double> oldest_start, c
 // The default of wal.max_age is long only because the server may be idle. A completed segment that stays away disproves
 // that.
 double MaxAgeOfWal(const WalOptions& options, const Sources& sources) {
-  const auto& since = sources.wal_awaited_since;
+  const std::optional<double> since = sources.wal_faults.awaited_since();
   const bool is_overdue = since && sources.wal.read_at() > *since + Seconds(options.grace);
   return Seconds(is_overdue && !options.has_max_age ? options.grace : options.max_age);
 }
@@ -168,7 +195,8 @@ bool IsInfoFileSuperseded(const BackupOptions& options, const Sources& sources) 
   });
 }
 
-void MarkUnusableBackups(std::vector<Item>& items, const BackupOptions& options, const Sources& sources) {
+void MarkUnusableBackups(std::vector<Item>& items, const BackupOptions& options, const Sources& sources,
+                         const Now& now) {
   std::unordered_map<std::string_view, std::uint64_t> present;  // By series, the cluster of its newest backup.
   for (const Item& item : items)
     if (item.finding != nullptr && item.finding->system_id != 0) present[item.series] = item.finding->system_id;
@@ -182,7 +210,8 @@ void MarkUnusableBackups(std::vector<Item>& items, const BackupOptions& options,
                                  (!knows_server && IsOtherCluster(finding.system_id, present[item.series]));
     item.needs_archive = finding.needs_archive || IsMetadataFile(item.file->name);
     if (!item.needs_archive) continue;
-    item.has_unseen_wal = options.wal && (!archive || MayLackOwnWal(item, Seconds(options.wal->grace), sources));
+    item.has_unseen_wal =
+        options.wal && (!sources.wal.Current(now) || MayLackOwnWal(item, Seconds(options.wal->grace), sources));
     const std::string& last = finding.last_wal.empty() ? finding.first_wal : finding.last_wal;
     item.lacks_wal = LacksOwnWal(finding.first_wal, last, item.file->modified, options, sources) ||
                      (archive && !item.is_of_earlier_cluster && IsOtherCluster(finding.system_id, archive->system_id));
@@ -192,7 +221,7 @@ void MarkUnusableBackups(std::vector<Item>& items, const BackupOptions& options,
 void EvaluateRecovery(const std::vector<Item>& items, const NewestRun& run, const Sources& sources,
                       std::optional<double> watched_since, const Now& now, BackupSnapshot& snapshot) {
   const BackupOptions& options = snapshot.options;
-  const PgbackrestRecovery pgbackrest = PgbackrestRecoveryOf(snapshot, sources);
+  const PgbackrestRecovery pgbackrest = PgbackrestRecoveryOf(snapshot, sources, now);
   snapshot.lacked_wal = WalThatTheNewestLacks(items, snapshot, sources);
   snapshot.has_earlier_cluster = NewestIsOfEarlierCluster(items, snapshot, sources);
 
@@ -214,6 +243,7 @@ void EvaluateRecovery(const std::vector<Item>& items, const NewestRun& run, cons
     snapshot.wal = FollowWal(*archive, BaseBackupsOf(items, snapshot, sources, *archive), Seconds(options.wal->grace),
                              *sources.wal.read_at());
   }
+  snapshot.wal_gap = GapOf(items, snapshot, sources);
   // An old listing does not show that archiving has stopped. A gap in it stands.
   if (snapshot.wal && snapshot.wal->missing == 0 &&
       sources.wal.HasPassedUnseen(snapshot.wal->newest + Seconds(options.wal->max_age), now))

@@ -12,6 +12,7 @@
 #include "exporters/backup-status/listing.h"
 #include "exporters/backup-status/pgbackrest.h"
 #include "exporters/backup-status/report.h"
+#include "exporters/backup-status/verdict/wal_faults.h"
 #include "exporters/backup-status/wal_chain.h"
 
 // The conclusions about one backup at one moment, as plain data. page/ renders them as metrics and sentences. Times are
@@ -150,6 +151,7 @@ struct BackupSnapshot {
   std::optional<SourceHealth> wal_health;
   std::optional<SourceHealth> wal_server_health;
   std::optional<WalChain> wal;
+  std::optional<WalGap> wal_gap;          // That of `wal`, or an earlier one whose end has not been seen.
   double wal_max_age = 0;                 // In seconds: wal.max_age, or wal.grace while a completed segment is overdue.
   std::optional<double> archive_timeout;  // As in WalArchive.
   bool is_wal_only_listed = false;        // Likewise.

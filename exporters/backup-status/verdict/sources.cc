@@ -65,10 +65,11 @@ void Sources::Configure(const BackupOptions& before, const BackupOptions& after)
   if (after.pgbackrest != before.pgbackrest) pgbackrest = {};
   if (!after.pgbackrest) pgbackrest_success_at.reset();
   if (after.pgbackrest) pgbackrest.SetInterval(after.pgbackrest->interval);
-  if (after.wal != before.wal) {
-    wal = {};
-    wal_awaited_since.reset();
-  }
+  if (after.wal != before.wal) wal = {};
+  if (!after.wal || !before.wal || after.wal->source != before.wal->source)
+    wal_faults = {};
+  else if (after.wal->server != before.wal->server)
+    wal_faults.ForgetServer();
   if (after.wal) wal.SetInterval(after.wal->interval);
   report.SetInterval(kReportInterval);
 }
@@ -106,14 +107,8 @@ void Sources::Observe(const PgbackrestLook& look, const Now& end) {
 }
 
 void Sources::Observe(const WalLook& look, const Now& end) {
-  if (look.archive) {
-    const auto chain = FollowWal(*look.archive, {}, 0, end.unix_seconds);
-    // A server that does not respond changes nothing, because WAL that is not archived may have filled its disk.
-    const bool has_progressed = !wal.Last() || wal.Last()->newest != look.archive->newest;
-    if (!chain || has_progressed || chain->unarchived == 0U) wal_awaited_since.reset();
-    if (chain && chain->unarchived > 0U && !wal_awaited_since) wal_awaited_since = end.unix_seconds;
-  }
-  wal.Observe(look.status, absl::IsNotFound(look.status) ? std::make_shared<const WalArchive>() : look.archive, end);
+  const auto archive = look.archive ? wal_faults.Observe(look.archive, end.unix_seconds) : nullptr;
+  wal.Observe(look.status, absl::IsNotFound(look.status) ? std::make_shared<const WalArchive>() : archive, end);
   wal_server = look.server_status;
 }
 
@@ -121,10 +116,14 @@ void Sources::Observe(const ReportLook& look, const BackupOptions& options, cons
   // Reports are optional, so their folder may be missing unless the backup depends on them or has had one.
   const bool is_needed = (options.HasOnlyReports() && !options.wal) || report.Last();
   const bool ok = look.status.ok() || (absl::IsNotFound(look.status) && !is_needed);
+  // The eye's first result precedes its first poll.
+  const bool has_no_report = ok && !report.Last() && report.Health(end);
+  if (has_no_report) finished_report.reset();
   report.Observe(ok ? absl::OkStatus() : look.status, ok ? report.Last() : nullptr, end);
 }
 
 void Sources::Observe(const RunReport& run, const Now& end) {
+  if (!report.Last()) finished_report.reset();
   report.Observe(absl::OkStatus(), std::make_shared<const RunReport>(run), end);
   if (!run.running()) finished_report = run;
   if (failing_since <= run.last_success || (!run.running() && !run.failed())) failing_since.reset();

@@ -9,6 +9,7 @@
 #include "exporters/backup-status/config.h"
 #include "exporters/backup-status/evidence.h"
 #include "exporters/backup-status/verdict/snapshot.h"
+#include "exporters/backup-status/verdict/wal_faults.h"
 
 // The results of polling one source. A poll can block forever in a system call, for example on a hanging mount, and
 // then reports nothing. So both the status and the value expire, and a source without a recent result has timed out.
@@ -67,12 +68,12 @@ struct Sources {
   std::optional<double> pgbackrest_success_at;  // The end of its newest valid backup, even if that is gone.
   Polled<WalArchive> wal;
   absl::Status wal_server;
-  // The first poll at which the server had completed a segment that the archive lacked, if none has arrived since.
-  std::optional<double> wal_awaited_since;
+  WalFaults wal_faults;
   Polled<RunReport> report;                  // The latest run, which may be in progress.
   std::optional<RunReport> finished_report;  // The latest run that has ended.
-  std::optional<RunReport> saved_failure;  // From before a restart. It counts if the next run has replaced its report.
-  std::optional<double> failing_since;     // All runs that have reported since then have failed.
+  // From before a restart. It counts until the report can be read, and if the next run has replaced that.
+  std::optional<RunReport> saved_failure;
+  std::optional<double> failing_since;  // All runs that have reported since then have failed.
 
   // Applies a reload. The results of a source are kept only if it is still the same source.
   void Configure(const BackupOptions& before, const BackupOptions& after);

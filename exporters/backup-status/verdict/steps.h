@@ -135,7 +135,8 @@ bool IsInfoFileSuperseded(const BackupOptions& options, const Sources& sources);
 
 // Marks the intact base backups that still would not restore the present cluster: they lack their WAL, or are of an
 // earlier cluster. It also removes the places in which an incremental backup lacks its parent.
-void MarkUnusableBackups(std::vector<Item>& items, const BackupOptions& options, const Sources& sources);
+void MarkUnusableBackups(std::vector<Item>& items, const BackupOptions& options, const Sources& sources,
+                         const Now& now);
 
 // The answer is unknown as long as one of the places in `from`, or a file in it, has not been verified.
 Tri HasValidFile(const std::vector<Item>& items, const std::vector<PlaceSnapshot>& places, PlaceSet from,

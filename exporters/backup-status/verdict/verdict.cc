@@ -102,6 +102,7 @@ void Backup::Step(const BackupEvidence& evidence, const Now& now) {
     if (options_.wal) ObserveWal(*wal, end);
   }
   if (!std::holds_alternative<ReportLook>(evidence.seen)) next_deadline_.reset();
+  saved_revision_ += sources_.wal_faults.TakeChange();
   RequestSaveIfDue(now);
 }
 
@@ -176,6 +177,7 @@ void Backup::ReleaseHeldWal(Instant backups_listed_from) {
 void Backup::WatchDeadlines(const Now& now) {
   if (next_deadline_ && now.unix_seconds <= *next_deadline_) return;
   const BackupSnapshot snapshot = Snapshot(now);
+  sources_.wal_faults.SetGap(snapshot.wal_gap);
   // After a restart, the saved time stands until the backups have been listed.
   if (sources_.primary() != nullptr || sources_.pgbackrest.Last())
     saved_revision_ += std::exchange(unchecked_since_, snapshot.unchecked_since) != snapshot.unchecked_since;
@@ -302,7 +304,7 @@ Inventory Backup::JudgeFiles(const Now& now, std::vector<PlaceSnapshot>& places)
     if (primary_is_current) places[i].copies = counts;
   }
   MarkLastingData(items, options_, RetiredUntil(now));
-  MarkUnusableBackups(items, options_, sources_);
+  MarkUnusableBackups(items, options_, sources_, now);
   DateStandbyBackups(items, options_, sources_.wal.Last().get());
   return inventory;
 }
@@ -363,6 +365,7 @@ std::string Backup::Save(const Now&) const {
                            {"unchecked_since", unchecked_since_},
                            {"file_sizes", EncodeUsualSizes(file_sizes_)},
                            {"cluster_sizes", EncodeUsualSizes(cluster_sizes_)},
+                           {"wal_faults", sources_.wal_faults.Save()},
                            {"files", files_.known().Save()}};
   return JsonValue(json).text() + "\n";
 }
@@ -380,6 +383,9 @@ absl::Status Backup::Restore(const std::string& saved, const Now& now) {
   AdoptSizesSavedWithZones(files_.known(), options_.files.names, file_sizes_);
   cluster_sizes_ = DecodeUsualSizes(json->view()["cluster_sizes"]);
   sources_.saved_failure = DecodeFailure(json->view()["failed_run"]);
+  sources_.finished_report = sources_.saved_failure;
+  if (options_.wal) sources_.wal_faults.Restore(json->view()["wal_faults"]);
+  if (options_.wal && options_.wal->server.empty()) sources_.wal_faults.ForgetServer();
   const auto since = json->view()["watched_since"].Number();
   if (since && *since > 0 && *since <= now.unix_seconds) watched_since_ = since;
   last_step_ = now;

@@ -394,6 +394,36 @@ TEST_F(WalFolderTest, PrivateSegmentsAreOnlyANote) {
   EXPECT_EQ(caveats.size(), 1u);
 }
 
+TEST_F(WalFolderTest, PrivateSegmentsKeepNoOtherFromBeingChecked) {
+  const auto path = [&](std::uint64_t number) { return directory_ / (WalName(1, number, 16 << 20) + ".gz"); };
+  for (std::uint64_t number = 1; number <= 8; ++number) WriteText(path(number), "x");
+  WriteText(path(2), "\x1f\x8b\x08");
+  std::filesystem::permissions(directory_.path(), std::filesystem::perms::all);
+  for (std::uint64_t number = 1; number <= 8; ++number) {
+    using enum std::filesystem::perms;
+    std::filesystem::permissions(path(number), number >= 3 && number <= 7 ? none : all);
+    std::filesystem::last_write_time(path(number), begin_ + std::chrono::seconds(number));
+  }
+  const auto recorder = std::make_shared<RecordingBoard>();
+  WalEye eye(recorder, OptionsFrom("backups: [{name: a, wal: {directory: " + directory_.path() + "}}]").wal.value());
+  const auto poll = [&] {
+    const auto user = static_cast<uid_t>(setfsuid(65534));
+    EXPECT_TRUE(eye.Look(Deadline::In(std::chrono::seconds(20))).status.ok());
+    setfsuid(user);
+    return FollowWal(*std::get<WalLook>(recorder->last->seen).archive, {}, 0, 1e12).value();
+  };
+  EXPECT_EQ(poll().pending, 4u);
+  const WalChain chain = poll();
+  EXPECT_EQ(chain.pending, 0u);
+  EXPECT_EQ(chain.first_missing, WalName(1, 2, 16 << 20));
+}
+
+TEST_F(WalFolderTest, AnEmptyHistoryFileIsMissing) {
+  Put(WalName(2, 1, 16 << 20) + ".zst");
+  WriteText(directory_ / "00000002.history", "");
+  EXPECT_THAT(Poll().archive->opaque_histories, testing::IsEmpty());
+}
+
 TEST_F(WalFolderTest, TheSegmentSizeIsInferredFromTheFiles) {
   for (std::uint64_t bytes = 1 << 20; bytes <= 1 << 30; bytes *= 2)
     for (bool compressed : {false, true}) {
@@ -474,6 +504,7 @@ TEST_F(WalFolderTest, ACompressedSegmentThatIsCutOffIsMissing) {
   // Barman adds no ending, and a gzip file of two members does not end with its whole size.
   for (const auto& [command, ending] : {std::pair<std::string, std::string>("gzip", ".gz"),
                                         {"gzip", ""},
+                                        {"cat", ""},
                                         {"(head -c 4096 | gzip; tail -c +4097 in | gzip)", ".gz"},
                                         {"zstd", ".zst"},
                                         {"lz4", ".lz4"},
@@ -490,13 +521,14 @@ TEST_F(WalFolderTest, ACompressedSegmentThatIsCutOffIsMissing) {
     options.segment_bytes = kBytes;
     const auto recorder = std::make_shared<RecordingBoard>();
     WalEye eye(recorder, options);
-    const auto missing_after = [&, &ending = ending](std::uint64_t number, std::size_t bytes) {
+    const auto missing_after = [&, &ending = ending](std::uint64_t number, std::size_t bytes, double now = 1e12) {
       WriteText(archive / (WalName(1, number, kBytes) + ending), whole.substr(0, bytes));
       EXPECT_TRUE(eye.Look(Deadline::In(std::chrono::seconds(20))).status.ok());
-      return FollowWal(*std::get<WalLook>(recorder->last->seen).archive, {}, 0, 1e12).value().missing;
+      return FollowWal(*std::get<WalLook>(recorder->last->seen).archive, {}, 0, now).value().missing;
     };
     EXPECT_EQ(missing_after(1, whole.size()), 0u);
-    EXPECT_EQ(missing_after(2, whole.size() / 2), 0u) << "it is being written";
+    EXPECT_EQ(missing_after(2, whole.size() / 2, 0), 0u) << "it is being written";
+    EXPECT_EQ(missing_after(2, whole.size() / 2), 1u);
     EXPECT_EQ(missing_after(3, whole.size()), 1u);
     EXPECT_EQ(missing_after(2, whole.size() - 1), 1u);
     EXPECT_EQ(missing_after(2, whole.size()), 0u);
