@@ -146,11 +146,10 @@ void CountUnchecked(std::uint64_t first, const std::vector<Span>& path, const Wa
   }
 }
 
-// No later segment makes a gap of a broken last one. If the server's position is known, it counts as unarchived
-// instead.
+// No later segment makes a gap of a broken last one. With a server to query, it counts as unarchived instead.
 void FindBrokenEnd(const Span& last, const WalArchive& archive, double settled, WalChain& chain) {
   const auto next = archive.doubts.find({last.timeline, last.last + 1});
-  if (archive.written || next == archive.doubts.end() || next->second.archived >= settled) return;
+  if (archive.has_server || next == archive.doubts.end() || next->second.archived >= settled) return;
   chain.missing = 1;
   chain.first_missing = WalName(last.timeline, last.last + 1, archive.segment_bytes);
 }

@@ -49,6 +49,7 @@ struct WalArchive {
   bool switches_in_time = false;          // The server is a primary whose archive_timeout is within wal.max_age.
   std::optional<double> archive_timeout;  // In seconds. Unknown unless the server is a primary.
   bool is_only_listed = false;            // The exporter may not read its files.
+  bool has_server = false;                // One is configured, even if it does not respond.
   // The segments that are not known to be whole. The broken ones are not in `segments`.
   std::map<SegmentId, SegmentFile> doubts;
 

@@ -119,10 +119,13 @@ void WalEye::CheckSegments(std::vector<BackupFile> segments, std::uint64_t segme
       *check = {*state};
       continue;
     }
-    ++failures;
     const bool is_closed = IsClosedByDesign(state.status());
+    // Beside a readable newest segment, each private one is tried once without delay.
+    failures += !is_closed || check->failures > 0 || IsClosedByDesign(read_status_);
     *check = {is_closed ? SegmentState::kOpaque : SegmentState::kPending, check->failures + 1};
-    if (!is_closed && !absl::IsAborted(state.status())) check_status_.Update(state.status());
+    // A file that really changes is listed as another one next time.
+    const bool may_have_changed = absl::IsAborted(state.status()) && check->failures <= kMaxFailedChecks;
+    if (!is_closed && !may_have_changed) check_status_.Update(state.status());
   }
 }
 
@@ -181,6 +184,7 @@ absl::StatusOr<WalArchive> WalEye::Read(const Deadline& deadline) {
   archive.server_system_id = server_system_id_;
   archive.switches_in_time = switches_in_time_;
   archive.archive_timeout = archive_timeout_;
+  archive.has_server = !options_.server.empty();
   // A new cluster in an old archive starts again with low numbers. The segments of the old one are of no use to it.
   const std::uint64_t highest_id = HeaderOf(cluster.highest, deadline).system_id;
   const bool is_mixed = archive.system_id != 0 && highest_id != 0 && highest_id != archive.system_id;

@@ -82,9 +82,11 @@ bool HasBzip2End(std::string_view end) {
   return false;
 }
 
-// The mark is a block size of zero, which a checksum may follow. A crash can fill the rest of a file with zeros.
+// The mark is a block size of zero, which a checksum may follow. A crash can fill the rest of a file with zeros, and a
+// block of zeros ends with five literal ones.
 bool HasLz4End(std::string_view end) {
-  return !HasOnlyZeros(end) && (LittleEndian(end, end.size() - 4, 4) == 0 || LittleEndian(end, end.size() - 8, 4) == 0);
+  if (HasOnlyZeros(end) || end.ends_with(std::string_view("\x50\0\0\0\0\0", 6))) return false;
+  return LittleEndian(end, end.size() - 4, 4) == 0 || LittleEndian(end, end.size() - 8, 4) == 0;
 }
 
 // `end` has at least kSegmentEndBytes.
@@ -101,6 +103,11 @@ bool HasEndOf(Compression compression, std::string_view end) {
     default:
       return false;
   }
+}
+
+bool HasOpaqueEnding(std::string_view name) {
+  constexpr std::string_view kEndings[] = {".br", ".lzma", ".lzo", ".snappy", ".gpg", ".pgp", ".age", ".enc"};
+  return std::ranges::any_of(kEndings, [&](std::string_view ending) { return name.ends_with(ending); });
 }
 
 SegmentState StateOfUncompressed(const BackupFile& segment, std::string_view head) {
@@ -153,6 +160,7 @@ absl::StatusOr<SegmentHeader> ReadSegmentHeader(Source& source, const BackupFile
 
 absl::StatusOr<SegmentState> CheckSegment(Source& source, const BackupFile& segment, std::uint64_t segment_bytes,
                                           bool spares_downloads, const Deadline& deadline) {
+  if (spares_downloads && HasOpaqueEnding(segment.name)) return SegmentState::kOpaque;
   auto end = ReadSegmentEnd(source, segment, kSegmentEndBytes, deadline);
   if (!end.ok()) return end.status();
   const bool has_read_all = segment.bytes <= kSegmentEndBytes;

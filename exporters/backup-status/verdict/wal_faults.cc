@@ -1,6 +1,5 @@
 #include "exporters/backup-status/verdict/wal_faults.h"
 
-#include <algorithm>
 #include <cmath>
 
 namespace {
@@ -8,13 +7,18 @@ namespace {
 constexpr double kRoundingSeconds = 0.001;       // Of a time that was saved.
 constexpr std::size_t kMaxBrokenSegments = 100;  // The newest ones, which keeps the state file small.
 
+// A file with another time has been written anew. It may only have been empty for a moment.
 std::shared_ptr<const WalArchive> WithBroken(std::shared_ptr<const WalArchive> archive,
-                                             const std::set<SegmentId>& broken) {
-  const auto is_unchecked = [&](const SegmentId& id) { return archive->doubts.contains(id) && !archive->IsBroken(id); };
-  if (std::ranges::none_of(broken, is_unchecked)) return archive;
+                                             const std::map<SegmentId, double>& broken) {
+  std::vector<SegmentId> unchecked;
+  for (const auto& [id, archived] : broken) {
+    const auto file = archive->doubts.find(id);
+    if (file == archive->doubts.end() || file->second.state == SegmentState::kBroken) continue;
+    if (std::abs(file->second.archived - archived) <= kRoundingSeconds) unchecked.push_back(id);
+  }
+  if (unchecked.empty()) return archive;
   auto corrected = std::make_shared<WalArchive>(*archive);
-  for (const SegmentId& id : broken) {
-    if (!is_unchecked(id)) continue;
+  for (const SegmentId& id : unchecked) {
     corrected->doubts.at(id).state = SegmentState::kBroken;
     auto& segments = corrected->segments.at(id.first);
     segments.erase(id.second);
@@ -27,9 +31,9 @@ std::shared_ptr<const WalArchive> WithBroken(std::shared_ptr<const WalArchive> a
 
 std::shared_ptr<const WalArchive> WalFaults::Observe(std::shared_ptr<const WalArchive> archive, double now) {
   archive = WithBroken(std::move(archive), broken_);
-  std::set<SegmentId> broken;
+  std::map<SegmentId, double> broken;
   for (const auto& [id, file] : archive->doubts) {
-    if (file.state == SegmentState::kBroken) broken.insert(id);
+    if (file.state == SegmentState::kBroken) broken.emplace(id, file.archived);
     if (broken.size() > kMaxBrokenSegments) broken.erase(broken.begin());
   }
   has_changed_ |= broken != broken_;
@@ -57,8 +61,8 @@ void WalFaults::SetGap(std::optional<WalGap> gap) {
 
 JsonValue WalFaults::Save() const {
   JsonArray broken;
-  for (const auto& [timeline, number] : broken_)
-    broken.push_back(JsonObject{{"timeline", timeline}, {"number", number}});
+  for (const auto& [id, archived] : broken_)
+    broken.push_back(JsonObject{{"timeline", id.first}, {"number", id.second}, {"archived", archived}});
   JsonObject saved = {{"broken", broken}};
   if (gap_)
     saved.emplace_back("gap", JsonObject{{"missing", gap_->missing},
@@ -72,7 +76,8 @@ JsonValue WalFaults::Save() const {
 void WalFaults::Restore(JsonView saved) {
   for (const JsonView segment : saved["broken"].Items()) {
     const auto timeline = segment["timeline"].Integer(), number = segment["number"].Integer();
-    if (timeline && number) broken_.emplace(*timeline, *number);
+    const auto archived = segment["archived"].Number();
+    if (timeline && number && archived) broken_.emplace(SegmentId(*timeline, *number), *archived);
   }
   const JsonView gap = saved["gap"], awaited = saved["awaited"];
   const auto missing = gap["missing"].Integer();

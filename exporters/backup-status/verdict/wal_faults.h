@@ -1,7 +1,7 @@
 #pragma once
+#include <map>
 #include <memory>
 #include <optional>
-#include <set>
 #include <string>
 #include <utility>
 
@@ -42,7 +42,7 @@ class WalFaults {
   };
   void WatchArchiver(const WalArchive& archive, double now);
 
-  std::set<SegmentId> broken_;
+  std::map<SegmentId, double> broken_;  // With the time at which each file was archived.
   std::optional<WalGap> gap_;
   std::optional<AwaitedSegment> awaited_;
   bool has_awaited_twice_ = false;

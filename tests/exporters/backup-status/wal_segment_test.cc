@@ -97,8 +97,11 @@ class WalDoubts : public testing::Test {
 
   void Poll(double hour, std::optional<SegmentState> third, std::uint64_t base = 1) {
     auto archive = std::make_shared<WalArchive>();
-    for (std::uint64_t n = 1; n <= 5; ++n)
-      archive->Add({1, n}, {n == 3 ? third.value_or(kWhole) : kWhole, kMidnight + 3600.0 * static_cast<double>(n)});
+    for (std::uint64_t n = 1; n <= 5; ++n) {
+      const double archived = kMidnight + 3600.0 * static_cast<double>(n);
+      archive->Add({1, n}, n == 3 ? SegmentFile{third.value_or(kWhole), archived + third_delay_seconds_}
+                                  : SegmentFile{kWhole, archived});
+    }
     watched_.Post(hour, third ? WalLook{{}, archive} : WalLook{absl::UnavailableError("no response"), nullptr});
     const std::string first = WalName(1, base, 16 << 20);
     const double start = kMidnight + 3600.0 * static_cast<double>(base) - 60;
@@ -116,6 +119,7 @@ class WalDoubts : public testing::Test {
   }
 
   Watched watched_{kConfig};
+  double third_delay_seconds_ = 0;
 };
 
 TEST_F(WalDoubts, AnUncheckedSegmentHasNotPassed) {
@@ -144,6 +148,13 @@ TEST_F(WalDoubts, ABrokenSegmentStaysAGapUntilItIsWhole) {
   Poll(10, kWhole);
   EXPECT_EQ(Missing(10), 0);
   EXPECT_EQ(HourOfRecovery(10), 5);
+}
+
+TEST_F(WalDoubts, APrivateSegmentMayBeEmptyWhileItIsWritten) {
+  Poll(6, kBroken);
+  third_delay_seconds_ = 1;
+  Poll(7, kOpaque);
+  EXPECT_EQ(Missing(7), 0);
 }
 
 TEST_F(WalDoubts, ALaterBaseBackupEndsAGapInAnArchiveThatCannotBeRead) {

@@ -412,7 +412,6 @@ TEST_F(WalFolderTest, PrivateSegmentsKeepNoOtherFromBeingChecked) {
     setfsuid(user);
     return FollowWal(*std::get<WalLook>(recorder->last->seen).archive, {}, 0, 1e12).value();
   };
-  EXPECT_EQ(poll().pending, 4u);
   const WalChain chain = poll();
   EXPECT_EQ(chain.pending, 0u);
   EXPECT_EQ(chain.first_missing, WalName(1, 2, 16 << 20));
