@@ -3,6 +3,10 @@
 #include <algorithm>
 #include <utility>
 
+bool ServerName::IsUnresolvable(Instant now) const {
+  return has_no_address && (!had_address || now - *had_address >= std::chrono::minutes(1));
+}
+
 bool ServerName::Lists(const std::string& address) const { return std::ranges::count(addresses, address) > 0; }
 
 bool ServerName::IsAmbiguous(bool has_several_addresses, bool responded) const {
@@ -12,6 +16,8 @@ bool ServerName::IsAmbiguous(bool has_several_addresses, bool responded) const {
 void ServerNames::Observe(const NameLook& look, Instant begin) {
   ServerName& name = names_[ToText(look.name)];
   name.lookup_fails = !look.addresses;
+  name.has_no_address = !look.addresses || look.addresses->empty();
+  if (!name.has_no_address) name.had_address = begin;
   // A name that has never had an address remains a server of its own, whose polls report that.
   if (!look.addresses || (look.addresses->empty() && !name.resolved)) return;
   const bool was_expanded = name.IsExpanded();
@@ -54,8 +60,7 @@ bool ServerNames::MayHideServers() const {
 std::vector<std::string> ServerNames::Unresolvable(Instant now) const {
   std::vector<std::string> failing;
   for (auto& [text, name] : names_)
-    if (name.IsExpanded() && name.lookup_fails && now - name.resolved.value() >= std::chrono::minutes(1))
-      failing.push_back(text);
+    if (name.several_servers && name.IsUnresolvable(now)) failing.push_back(text);
   return failing;
 }
 

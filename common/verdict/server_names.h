@@ -26,6 +26,8 @@ struct ServerName {
   std::vector<std::string> addresses = {};  // As of the last successful lookup.
   std::optional<Instant> resolved = {};     // When that began.
   bool lookup_fails = false;                // Servers may have come and gone since.
+  bool has_no_address = false;              // The last lookup failed, or found none.
+  std::optional<Instant> had_address = {};  // When the last lookup began that found one.
   bool several_servers = false;
   bool has_unidentified_server = false;
   // The addresses that have left without a replacement, each with the number of addresses that the name had with it.
@@ -33,6 +35,8 @@ struct ServerName {
 
   // Whether its addresses are polled in place of the name.
   bool IsExpanded() const { return several_servers && resolved; }
+  // Whether its lookups have found no address for a minute, or since the start.
+  bool IsUnresolvable(Instant now) const;
   bool Lists(const std::string& address) const;
   // Whether a poll of the name itself has to be ignored, because it may have reached any of several servers.
   bool IsAmbiguous(bool has_several_addresses, bool responded) const;
@@ -49,7 +53,7 @@ class ServerNames {
   std::vector<HostPort> Expand(const HostPort& name) const;
   // Whether the lookup of an expanded name fails.
   bool MayHideServers() const;
-  // The expanded names whose lookups have failed for a minute, as host:port.
+  // The unresolvable names of several servers, as host:port.
   std::vector<std::string> Unresolvable(Instant now) const;
   int revision() const { return revision_; }  // Grows when the result of Expand() or Save() changes.
 

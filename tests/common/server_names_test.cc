@@ -42,6 +42,16 @@ TEST(ServerNames, FailedLookupKeepsTheAddresses) {
   EXPECT_EQ(names.revision(), revision);
 }
 
+TEST(ServerNames, DeletedNameIsUnresolvableAfterAMinute) {
+  ServerNames names;
+  Resolves(names, {"a", "b"});
+  names.Observe({kName, Addresses()}, Instant() + 55s);
+  EXPECT_THAT(names.Unresolvable(Instant() + 55s), IsEmpty());
+  EXPECT_THAT(names.Unresolvable(Instant() + 60s), ElementsAre("pods:5432"));
+  Resolves(names, {"a"});
+  EXPECT_THAT(names.Unresolvable(Instant() + 60s), IsEmpty());
+}
+
 TEST(ServerNames, AddressIsMissingUntilAnotherReplacesIt) {
   ServerNames names;
   Resolves(names, {"a", "b", "c"});
