@@ -1480,14 +1480,17 @@ groups:
       # It does not wait, because the next snapshot replaces the last copy.
       - alert: RedisDataMayBeLost
         expr: >-
-          max by (namespace, env, environment, team, master_name, node) (
+          max by (namespace, env, environment, team, master_name, node, kind) (
             label_replace(
               label_replace(
-                ha_cause_level_info{cause_alert="RedisDataMayBeLost",exported_service=""}
-                and present_over_time(ha_cause_level_info[89s]),
-                "node", "$1", "who", "(.+)"
+                label_replace(
+                  ha_cause_level_info{cause_alert="RedisDataMayBeLost",exported_service=""}
+                  and present_over_time(ha_cause_level_info[89s]),
+                  "node", "$1", "who", "(.+)"
+                ),
+                "master_name", "$1", "scope", "(.+)"
               ),
-              "master_name", "$1", "scope", "(.+)"
+              "kind", "$1", "cause", "(evicted)|.*"
             )
           )
         keep_firing_for: 1m
@@ -1498,12 +1501,12 @@ groups:
           site: all
         annotations:
           summary: >-
-            {{ $labels.master_name }}/{{ $labels.node }}: lost data that may have been a cache{{ with printf "group by
-            (cause, who, is)
-            (ha_cause_level_info{scope=%q,who=%q,cause_alert='RedisDataMayBeLost',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            {{ $labels.master_name }}/{{ $labels.node }}: lost data{{ if $labels.kind }}: it has evicted keys at maxmemory{{
+            else }} that may have been a cache{{ with printf "group by (cause, who, is)
+            (ha_cause_level_info{scope=%q,who=%q,cause_alert='RedisDataMayBeLost',cause!='evicted',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
             $labels.master_name $labels.node $labels.namespace $labels.env $labels.environment $labels.team | query |
-            sortByLabel "who" | sortByLabel "cause" }}{{ with first . }}; {{ .Labels.is }}{{ end }}{{ end }}{{ range printf
-            "group by (deployment)
+            sortByLabel "who" | sortByLabel "cause" }}{{ with first . }}; {{ .Labels.is }}{{ end }}{{ end }}{{ end }}{{ range
+            printf "group by (deployment)
             (redis_sentinel_deployment_info{master_name=%q,deployment!=%q,namespace=%q,env=%q,environment=%q,team=%q})"
             $labels.master_name $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query }}
             (deployment {{ .Labels.deployment }}){{ end }}
@@ -1908,11 +1911,19 @@ groups:
           )
 
       # The clients saw no error. The exporter knows whether the loss matters, and if it stops, its last assessment applies.
+      # The exporter's own record of a loss, if no scrape has shown the change of master behind it. That record outlasts
+      # later changes and a pause of Prometheus. It may also outlast a loss that has been paged by a moment.
       - alert: RedisWritesLost
         expr: >-
           (
             (
               (redis:lost_writes:max1h and present_over_time(redis:lost_writes:max1h[89s])) > 0
+              or on (namespace, env, environment, team, scope) (
+                max by (namespace, env, environment, team, scope, kind) (
+                  label_replace(redis_sentinel_recent_lost_writes{kind="failover"} > 0, "scope", "$1", "master_name", "(.+)")
+                )
+                unless on (namespace, env, environment, team, scope) max_over_time(redis:lost_writes:max1h[5m]) > 0
+              )
               or on (namespace, env, environment, team, scope) (
                 redis:canary_lost_writes and present_over_time(redis:canary_lost_writes[89s])
               )
@@ -1934,6 +1945,7 @@ groups:
               or on (namespace, env, environment, team, scope) group by (namespace, env, environment, team, scope) (
                 (redis:lost_writes:max1h and present_over_time(redis:lost_writes:max1h[89s]))
                 or (redis:canary_lost_writes and present_over_time(redis:canary_lost_writes[89s]))
+                or label_replace(redis_sentinel_recent_lost_writes, "scope", "$1", "master_name", "(.+)")
               )
             )
         keep_firing_for: 1m
@@ -1945,12 +1957,12 @@ groups:
           master_name: "{{ $labels.scope }}"
         annotations:
           summary: >-
-            {{ $labels.scope }}: at least {{ $value | humanize }} {{ if $labels.kind }}writes were lost when {{ $labels.to }}
-            took over from {{ $labels.from }} ({{ $labels.kind }}){{ else }}test {{ if eq $value 1.0 }}write is{{ else
-            }}writes are{{ end }} gone{{ end }}{{ range printf
-            "redis:lost_seconds:missed{scope=%q,namespace=%q,env=%q,environment=%q,team=%q}" $labels.scope $labels.namespace
-            $labels.env $labels.environment $labels.team | query }}, {{ .Value | humanizeDuration }} of work and more than
-            the objective allows{{ end }}{{ range printf "group by (deployment)
+            {{ $labels.scope }}: at least {{ $value | humanize }} {{ if $labels.to }}writes were lost when {{ $labels.to }}
+            took over from {{ $labels.from }} ({{ $labels.kind }}){{ else if $labels.kind }}writes were lost in a change or
+            restart of the master{{ else }}test {{ if eq $value 1.0 }}write is{{ else }}writes are{{ end }} gone{{ end }}{{
+            range printf "redis:lost_seconds:missed{scope=%q,namespace=%q,env=%q,environment=%q,team=%q}" $labels.scope
+            $labels.namespace $labels.env $labels.environment $labels.team | query }}, {{ .Value | humanizeDuration }} of
+            work and more than the objective allows{{ end }}{{ range printf "group by (deployment)
             (redis_sentinel_deployment_info{master_name=%q,deployment!=%q,namespace=%q,env=%q,environment=%q,team=%q})"
             $labels.scope $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query }} (deployment
             {{ .Labels.deployment }}){{ end }}
@@ -3318,63 +3330,47 @@ groups:
             ) > 0
           )
 
-      # A cache that evicts keys is meant to be full, and the exporter knows whether a node is one. Data that is declared to
-      # last must not be evicted, even in a short burst. A node's own series do not name its master, so the rules add that
-      # label. Two sites may use one address.
+      # A cache that evicts keys is meant to be full, and the exporter knows whether a node is one. A node's own series do
+      # not name its master, so the rules add that label. Two sites may use one address.
       - alert: RedisMemoryNearLimit
         expr: >-
           (
             (
-              (
-                (
-                  redis:memory:ratio
-                  > on (namespace, env, environment, team, master_name) group_left ()
-                    max by (namespace, env, environment, team, master_name) (redis_sentinel_memory_objective_ratio)
-                )
-                or (
-                  (
-                    redis:memory:ratio
-                    > on (namespace, env, environment, team, master_name) group_left () (
-                      max by (namespace, env, environment, team, master_name) (redis_sentinel_memory_objective_ratio) * 0.9
-                    )
-                  )
-                  and on (namespace, env, environment, team, master_name, node)
-                    ALERTS{alertname="RedisMemoryNearLimit",alertstate="firing"}
-                  and (
-                    max_over_time(redis:memory:ratio[5m])
-                    > on (namespace, env, environment, team, master_name) group_left ()
-                      max by (namespace, env, environment, team, master_name) (redis_sentinel_memory_objective_ratio)
-                  )
-                )
-              )
-              unless (
-                (
-                  max by (namespace, env, environment, team, master_name, node) (
-                    redis_sentinel_node_memory_evicts
-                    * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
-                      topk by (namespace, env, environment, team, job, instance, node) (1, redis_sentinel_node_up >= bool 0)
-                  ) == 1
-                )
-                unless on (namespace, env, environment, team, master_name, node) label_replace(
-                  label_replace(
-                    ha_cause_info{service="redis",cause="memory_near_limit",exported_service=""}
-                    and present_over_time(ha_cause_info[89s]),
-                    "node", "$1", "who", "(.+)"
-                  ),
-                  "master_name", "$1", "scope", "(.+)"
-                )
-              )
+              redis:memory:ratio
+              > on (namespace, env, environment, team, master_name) group_left ()
+                max by (namespace, env, environment, team, master_name) (redis_sentinel_memory_objective_ratio)
             )
             or (
-              redis:memory:ratio
-              and on (namespace, env, environment, team, master_name, node) label_replace(
-                label_replace(
-                  ha_cause_info{service="redis",cause="evicted",exported_service=""}
-                  and present_over_time(ha_cause_info[89s]),
-                  "node", "$1", "who", "(.+)"
-                ),
-                "master_name", "$1", "scope", "(.+)"
+              (
+                redis:memory:ratio
+                > on (namespace, env, environment, team, master_name) group_left () (
+                  max by (namespace, env, environment, team, master_name) (redis_sentinel_memory_objective_ratio) * 0.9
+                )
               )
+              and on (namespace, env, environment, team, master_name, node)
+                ALERTS{alertname="RedisMemoryNearLimit",alertstate="firing"}
+              and (
+                max_over_time(redis:memory:ratio[5m])
+                > on (namespace, env, environment, team, master_name) group_left ()
+                  max by (namespace, env, environment, team, master_name) (redis_sentinel_memory_objective_ratio)
+              )
+            )
+          )
+          unless (
+            (
+              max by (namespace, env, environment, team, master_name, node) (
+                redis_sentinel_node_memory_evicts
+                * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
+                  topk by (namespace, env, environment, team, job, instance, node) (1, redis_sentinel_node_up >= bool 0)
+              ) == 1
+            )
+            unless on (namespace, env, environment, team, master_name, node) label_replace(
+              label_replace(
+                ha_cause_info{service="redis",cause="memory_near_limit",exported_service=""}
+                and present_over_time(ha_cause_info[89s]),
+                "node", "$1", "who", "(.+)"
+              ),
+              "master_name", "$1", "scope", "(.+)"
             )
           )
           unless on (namespace, env, environment, team, master_name) (

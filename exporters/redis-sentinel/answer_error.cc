@@ -75,6 +75,8 @@ bool IsInProtectedMode(const absl::Status& error) { return CodeOf(ErrorReplyOf(e
 
 bool IsUnknownCommand(const absl::Status& error) { return ErrorReplyOf(error).starts_with(kUnknownCommandReply); }
 
+bool IsFailedLookup(const absl::Status& error) { return NetworkFaultOf(error) == NetworkFault::kLookupFailed; }
+
 bool IsUnfamiliarError(std::string_view code) { return std::ranges::count(kRequestErrors, code) == 0; }
 
 absl::Status ErrorOf(const std::string& line) {

@@ -23,6 +23,9 @@ bool IsInProtectedMode(const absl::Status& error);
 // Whether the server does not know the command, or knows it by another name.
 bool IsUnknownCommand(const absl::Status& error);
 
+// Whether the resolver has failed while no address was known. That says nothing about the server.
+bool IsFailedLookup(const absl::Status& error);
+
 // False for the codes with which Redis rejects one particular request or client, such as WRONGTYPE and NOPERM. Any
 // other code may mean that the server rejects all writes.
 bool IsUnfamiliarError(std::string_view code);

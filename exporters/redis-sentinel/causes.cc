@@ -79,6 +79,10 @@ const Cause kUnwatched{
     "unwatched", "the exporter cannot watch all of it",
     "Act on the error that the status page quotes. A right that you grant counts from the exporter's next start.",
     kNeedsAttention, FaultLevel::kDefect};
+const Cause kNameLost{"unwatched",
+                      "this name no longer resolves, so new clients may fail, and new servers are not found",
+                      "Look it up on the exporter's host. If it is gone for good, remove it from the configuration.",
+                      kNeedsAttention, FaultLevel::kDefect};
 
 const Cause kRouteRefused{"route_refused", "it refuses connections",
                           "Check that the proxy runs or the Service has an endpoint, and check the firewall.",
@@ -101,6 +105,8 @@ const Cause kPathBlocked{
     "way_closed",
     "it responds to most Sentinels but not to the exporter, so the path is blocked or slower than query_timeout",
     "Check the firewall, or raise query_timeout (SENTINEL_QUERY_TIMEOUT).", kNobodyLooking, FaultLevel::kDanger};
+const Cause kResolverFails{"lookup_fails", "the lookup of its name fails, and no address is known",
+                           "Check DNS on the exporter's host.", kNobodyLooking, FaultLevel::kDanger};
 const Cause kNotMonitored{
     "not_monitored", "none of the responding Sentinels monitors it",
     "Find out whether it was retired. If not, the runbook says how to add it to the Sentinels again.", kNoMaster,
@@ -207,7 +213,7 @@ const Cause kAcceptanceAhead{"acceptance_ahead", "accept_data_loss lies in the f
                              kNeedsAttention, FaultLevel::kDefect};
 const Cause kEvicted{"evicted", "it evicted keys in the last hour that must last according to the key persistence",
                      "Raise maxmemory if its host has the memory. If it also holds a cache, give that its own server.",
-                     "RedisMemoryNearLimit", FaultLevel::kDefect};
+                     "RedisDataMayBeLost", FaultLevel::kDefect};
 const Cause kListedTwice{
     "listed_twice",
     "a Sentinel lists it twice, so a failover may make it a replica of itself and that Sentinel may fail to restart",

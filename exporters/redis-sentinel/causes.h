@@ -24,10 +24,12 @@ extern const Cause kNotMonitored;
 extern const Cause kNewClientUnchecked;
 // A server responds, but one of its measurements fails.
 extern const Cause kUnwatched;
+// A configured name has no address, while the known servers still respond.
+extern const Cause kNameLost;
 // The address that clients use is broken.
 extern const Cause kRouteRefused, kRouteSilent, kRouteRejects, kRouteToReplica, kRouteToOtherMaster;
 // The state of the master is unknown.
-extern const Cause kExporterRejected, kPathBlocked, kUnclear, kUnfamiliarErrors, kClusterMode;
+extern const Cause kExporterRejected, kPathBlocked, kUnclear, kUnfamiliarErrors, kClusterMode, kResolverFails;
 // Another node accepts writes.
 extern const Cause kSecondMaster, kRivalMaster, kUnannouncedMaster;
 // A node is degraded while the master is up.

@@ -19,6 +19,9 @@
 // The measurements that fail although their server responds. Each key completes "the exporter cannot watch", and its
 // value is the error.
 using FailedMeasurements = std::map<std::string, std::string>;
+// Forecasts depend on these.
+constexpr char kOfSettings[] = "its settings", kOfCommands[] = "its commands", kOfUsers[] = "its users",
+               kOfSentinelRights[] = "the Sentinels' rights";
 
 // One look at a Redis node, by INFO.
 struct NodeLook {

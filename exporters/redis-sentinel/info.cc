@@ -96,6 +96,7 @@ const std::unordered_map<std::string_view, Destination>& Destinations() {
       {"connected_clients", &Info::connected_clients},
       {"maxclients", &Info::max_clients},
       {"blocked_clients", &Info::blocked_clients},
+      {"clients_in_timeout_table", &Info::clients_with_timeout},
       {"paused_actions", Word{&Info::paused_actions}},
       {"used_memory", &Info::memory_used_bytes},
       {"maxmemory", &Info::memory_max_bytes},

@@ -57,7 +57,8 @@ struct Info {
   Number shutdown_in_milliseconds;  // while it waits for its replicas to stop; writes hang
   // Clients
   Number connected_clients, max_clients, blocked_clients;
-  std::string paused_actions;  // "none", "write", "all"; "" below Valkey 8.1, and in Redis
+  Number clients_with_timeout;  // Of the blocked ones.
+  std::string paused_actions;  // "none", "write", "all"; "" below Valkey 8.1 and in Redis, unless PauseProbe finds one
   // Memory
   Number memory_used_bytes, memory_max_bytes;  // max: 0 is no limit
   Number memory_uncounted_bytes;  // of used, what does not count for the limit

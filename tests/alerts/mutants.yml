@@ -616,7 +616,10 @@
 - {rule: "redis:lost_writes:low", alert: RedisWritesLost, name: the rank of the change added,
    old: "0 * topk", new: "1 * topk"}
 - {rule: RedisWritesLost, name: test writes prove nothing, old: "or on (scope) redis:canary_lost_writes", new: ""}
-- {rule: RedisWritesLost, name: test writes are told beside the others, old: "or on (scope)", new: "or"}
+- {rule: RedisWritesLost, name: test writes are told beside the others, old: "or on (scope) redis:canary", new: "or redis:canary"}
+- {rule: RedisWritesLost, name: only sampled changes count, old: "or on (scope) redis:unnamed_lost_writes", new: ""}
+- {rule: "redis:unnamed_lost_writes", alert: RedisWritesLost, name: a loss pages again at its end,
+   old: "max_over_time(redis:lost_writes:max1h[5m])", new: "redis:lost_writes:max1h"}
 - {rule: "redis:canary_lost_writes", alert: RedisWritesLost, name: a young process is not believed,
    old: "and on (job, instance)", new: "unless on (job, instance)"}
 - {rule: "redis:canary_lost_writes", alert: RedisWritesLost, name: the counter's value instead of its increase,

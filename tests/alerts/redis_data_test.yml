@@ -2,7 +2,7 @@
 rule_files: [../../alerts/redis-sentinel.yml, addresses.rules]
 evaluation_interval: 15s
 tests:
-  - name: "RedisMemoryNearLimit: a, b and d are full and evict, but b is a cache and d has a transient one; c has evicted in a burst"
+  - name: "RedisMemoryNearLimit: a, b and d are full and evict, but b is a cache and d has a transient one"
     interval: 15s
     input_series:
       - {series: 'redis_sentinel_node_up{master_name="a",node="a"}', values: 1x40}
@@ -17,14 +17,7 @@ tests:
       - {series: 'redis_sentinel_node_memory_max_bytes{node="b"}', values: 100x40}
       - {series: 'redis_sentinel_node_memory_evicts{node="b"}', values: 1x40}
       - {series: 'redis_sentinel_expected_persistence{master_name="b",kind="aof"}', values: 0x40}
-      - {series: 'redis_sentinel_node_up{master_name="c",node="c"}', values: 1x40}
-      - {series: 'redis_sentinel_memory_objective_ratio{master_name="c"}', values: 0.9x40}
-      - {series: 'redis_sentinel_node_memory_used_bytes{node="c"}', values: 40x40}
-      - {series: 'redis_sentinel_node_memory_max_bytes{node="c"}', values: 100x40}
-      - {series: 'redis_sentinel_node_memory_evicts{node="c"}', values: 1x40}
-      - {series: 'redis_sentinel_expected_persistence{master_name="c",kind="aof"}', values: 1x40}
       - {series: 'redis_sentinel_expected_persistence{master_name="b",kind="none"}', values: 1x40}
-      - {series: 'ha_cause_info{service="redis",scope="c",who="c",cause="evicted"}', values: 1x40}
       - {series: 'ha_cause_info{service="redis",scope="a",who="a",cause="memory_near_limit"}', values: 1x40}
       - {series: 'redis_sentinel_node_up{master_name="d",node="d"}', values: 1x40}
       - {series: 'redis_sentinel_memory_objective_ratio{master_name="d"}', values: 0.9x40}
@@ -35,7 +28,50 @@ tests:
     promql_expr_test:
       - eval_time: 7m
         expr: 'count by (node) (ALERTS{alertname="RedisMemoryNearLimit",alertstate="firing"})'
-        exp_samples: [{labels: '{node="a"}', value: 1}, {labels: '{node="c"}', value: 1}]
+        exp_samples: [{labels: '{node="a"}', value: 1}]
+
+  - name: "RedisDataMayBeLost: names evictions at once, and they hide no flush"
+    interval: 15s
+    input_series:
+      - {series: 'ha_cause_level_info{service="redis",scope="a",who="n",cause="evicted",cause_alert="RedisDataMayBeLost"}', values: 1x8}
+      - series: 'ha_cause_level_info{service="redis",scope="a",who="n",cause="flushed",is="it was flushed",cause_alert="RedisDataMayBeLost"}'
+        values: _x4 1x4
+    alert_rule_test:
+      - eval_time: 15s
+        alertname: RedisDataMayBeLost
+        exp_alerts:
+          - &evicted
+            exp_labels: {master_name: a, node: "n", kind: evicted, severity: warning, priority: P2, component: redis, site: all}
+            exp_annotations: {summary: "a/n: lost data: it has evicted keys at maxmemory"}
+      - eval_time: 90s
+        alertname: RedisDataMayBeLost
+        exp_alerts:
+          - *evicted
+          - exp_labels: {master_name: a, node: "n", severity: warning, priority: P2, component: redis, site: all}
+            exp_annotations: {summary: "a/n: lost data that may have been a cache; it was flushed"}
+
+  - name: "RedisWritesLost: no scrape has shown the change that lost the writes of a; the loss of b is paged once, to its end"
+    interval: 1m
+    input_series:
+      - {series: 'ha_last_failover_info{service="redis",scope="a",from="m2",to="m1",kind="switchover"}', values: 1x70}
+      - {series: 'ha_last_failover_timestamp_seconds{service="redis",scope="a"}', values: 0x70}
+      - {series: 'redis_sentinel_last_failover_lost_low_writes{master_name="a"}', values: 0x70}
+      - {series: 'redis_sentinel_recent_lost_writes{master_name="a",kind="failover"}', values: 148x40 0x30}
+      - {series: 'ha_last_failover_info{service="redis",scope="b",from="m1",to="m2",kind="failover"}', values: _x9 1x60}
+      - {series: 'ha_last_failover_timestamp_seconds{service="redis",scope="b"}', values: _x9 0x60}
+      - {series: 'redis_sentinel_last_failover_lost_low_writes{master_name="b"}', values: _x9 7x60}
+      - {series: 'redis_sentinel_recent_lost_writes{master_name="b",kind="failover"}', values: 0x8 7x52 0x8}
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: RedisWritesLost
+        exp_alerts:
+          - exp_labels: {scope: a, master_name: a, kind: failover, severity: critical, priority: P1, component: redis, site: all}
+            exp_annotations: {summary: "a: at least 148 writes were lost in a change or restart of the master"}
+      - {eval_time: 65m, alertname: RedisWritesLost}
+    promql_expr_test:
+      - eval_time: 65m
+        expr: 'count by (scope) (max_over_time(ALERTS{alertname="RedisWritesLost"}[65m]))'
+        exp_samples: [{labels: '{scope="a"}', value: 1}, {labels: '{scope="b"}', value: 1}]
 
   - name: "RedisDatasetReset: a restarted exporter remembers the loss of a; that of b is a ticket, also beside a missing replica"
     interval: 15s

@@ -18,7 +18,7 @@ MASTER_NAME = "mymaster"
 USERS = {
     "redis": {
         "admin": "~* &* +@all",
-        "exporter": "-@all +info +client|list +acl|dryrun",
+        "exporter": "-@all +info +client|list +acl|dryrun +pfcount ~sentinel-exporter:absent",
         "app": "~* resetchannels -@all +@read +@write +@connection -@dangerous +role +wait",
         "sentinel": "allchannels -@all +multi +slaveof +ping +exec +subscribe +config|rewrite +role +publish +info"
                     " +client|setname +client|kill +script|kill",

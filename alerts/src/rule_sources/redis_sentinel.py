@@ -657,8 +657,11 @@ RULES: list[Rule] = [
     alert(
         "RedisDataMayBeLost", P2, keep="1m",
         why="It does not wait, because the next snapshot replaces the last copy.",
-        expr=f'max by (master_name, node) ({_nodes_with(alert_name="RedisDataMayBeLost")})',
-        summary="{{ $labels.master_name }}/{{ $labels.node }}: lost data that may have been a cache" + _observed("RedisDataMayBeLost"),
+        expr=f"""
+            max by (master_name, node, kind) (label_replace({_nodes_with(alert_name="RedisDataMayBeLost")},
+              "kind", "$1", "cause", "(evicted)|.*"))""",
+        summary="{{ $labels.master_name }}/{{ $labels.node }}: lost data{{ if $labels.kind }}: it has evicted keys at maxmemory"
+        + "{{ else }} that may have been a cache" + _observed("RedisDataMayBeLost", ",cause!='evicted'") + "{{ end }}",
         description="""
             Unless that is intended, copy its data directory now, before a snapshot or a rewrite replaces the old files. Otherwise the
             status page gives accept_data_loss and, unless the database is inferred, transient. If the whole server is a cache, set
@@ -702,15 +705,12 @@ RULES: list[Rule] = [
             / on (master_name, node) ({_by_node('redis_sentinel_node_memory_max_bytes')} > 0)"""),
     alert(
         "RedisMemoryNearLimit", P2, for_="5m",
-        why="""
-            A cache that evicts keys is meant to be full, and the exporter knows whether a node is one. Data that is declared to
-            last must not be evicted, even in a short burst.""",
+        why="A cache that evicts keys is meant to be full, and the exporter knows whether a node is one.",
         expr=near_limit("RedisMemoryNearLimit", "master_name, node", "redis:memory:ratio",
                         "on (master_name) group_left () max by (master_name) (redis_sentinel_memory_objective_ratio)") + f"""
             unless on (master_name, node) (
               {_by_node('redis_sentinel_node_memory_evicts')} == 1
-              unless on (master_name, node) {_nodes_with("memory_near_limit")})
-            or redis:memory:ratio and on (master_name, node) {_nodes_with("evicted")}""",
+              unless on (master_name, node) {_nodes_with("memory_near_limit")})""",
         summary="""
             {{ $labels.master_name }}/{{ $labels.node }}: uses {{ $value | humanizePercentage }} of its memory
             limit""",
@@ -1029,19 +1029,29 @@ RULES: list[Rule] = [
                 and on (job, instance) redis:young_exporters
               ),
               "scope", "$1", "master_name", "(.+)"))"""),
+    define(
+        "redis:unnamed_lost_writes",
+        why="""
+            The exporter's own record of a loss, if no scrape has shown the change of master behind it. That record outlasts later
+            changes and a pause of Prometheus. It may also outlast a loss that has been paged by a moment.""",
+        expr="""
+            max by (scope, kind) (label_replace(
+              redis_sentinel_recent_lost_writes{kind="failover"} > 0, "scope", "$1", "master_name", "(.+)"))
+            unless on (scope) max_over_time(redis:lost_writes:max1h[5m]) > 0"""),
     alert(
         "RedisWritesLost", P1, keep="1m", labels={"master_name": "{{ $labels.scope }}"},
         when="confirmed writes were lost within the last hour",
         why="The clients saw no error. The exporter knows whether the loss matters, and if it stops, its last assessment applies.",
         expr="""
-            (redis:lost_writes:max1h > 0 or on (scope) redis:canary_lost_writes)
+            (redis:lost_writes:max1h > 0 or on (scope) redis:unnamed_lost_writes or on (scope) redis:canary_lost_writes)
             unless on (scope) label_replace(
               max by (master_name) (redis_sentinel_recent_lost_writes)
               or max by (master_name) (last_over_time(redis_sentinel_recent_lost_writes[65m])),
               "scope", "$1", "master_name", "(.+)") == 0""",
         summary="""
-            {{ $labels.scope }}: at least {{ $value | humanize }} {{ if $labels.kind }}writes were lost when {{
-            $labels.to }} took over from {{ $labels.from }} ({{ $labels.kind }}){{ else }}test {{ if eq $value 1.0
+            {{ $labels.scope }}: at least {{ $value | humanize }} {{ if $labels.to }}writes were lost when {{
+            $labels.to }} took over from {{ $labels.from }} ({{ $labels.kind }}){{ else if $labels.kind }}writes were
+            lost in a change or restart of the master{{ else }}test {{ if eq $value 1.0
             }}write is{{ else }}writes are{{ end }} gone{{ end }}{{ range printf
             "redis:lost_seconds:missed{scope=%q}" $labels.scope | query }}, {{ .Value | humanizeDuration }} of work
             and more than the objective allows{{ end }}""",
@@ -1096,4 +1106,5 @@ RULES = with_failed_machine(RULES, "redis", "65m", {
     "RedisNodeRestarting": "redis:restarts:increase1h",
     "RedisRtoMissed": "redis:rto_objective_seconds or max_over_time(redis:last_outage_low_seconds[1h])"})
 RULES = with_failed_machine(RULES, "redis", "65m", {
-    "RedisWritesLost": "redis:lost_writes:max1h or redis:canary_lost_writes"})
+    "RedisWritesLost": """redis:lost_writes:max1h or redis:canary_lost_writes
+        or label_replace(redis_sentinel_recent_lost_writes, "scope", "$1", "master_name", "(.+)")"""})

@@ -56,6 +56,7 @@ INSTEAD_OF_CONDITIONS = (
     Row("PostgresPromoteByHand", "no member is known to accept writes, and there is no automatic failover"),
     Row("PostgresSiteWithoutStandby", "no member on site {{$labels.target_site}} follows the leader"),
     Row("PostgresTargetSilent", "{{$labels.target}}: no exporter can check {{$labels.collector}}"),
+    Row("RedisDataMayBeLost", "lost data that may have been a cache, or was evicted"),
     Row("RedisWritesLost", "lost writes: at least {{$value}}"),
     Row("ServerCertificateExpiring", "{{$labels.tls_server}}: its TLS certificate expires soon, or has expired", "kUnknown"),
     Row("SiteCertificateExpiring", "a certificate expires soon, or has expired", "kUnknown"),

@@ -41,6 +41,7 @@ NodeEye::NodeEye(std::shared_ptr<EyeBoard<RedisEvidence>> board, std::string nod
       counts_flushes_(counts_flushes),
       is_drop_in_(is_drop_in),
       settings_(read_settings, has_sentinels, /*is_requested=*/!IsDefaultUser(options)),
+      pause_(WithTimeout(options, timeout)),
       connection_(WithTimeout(std::move(options), timeout)),
       reads_cluster_state_(is_drop_in) {}
 
@@ -116,6 +117,11 @@ NodeLook NodeEye::Ask(const Deadline& due, bool is_scrape) {
     look.failed.merge(settings_.Failures());
     if (reads_cluster_state_ && look.info && look.info->cluster_enabled == true)
       look.info->cluster_ok = ReadClusterState(deadline);
+    if (look.info) {
+      const absl::StatusOr<bool> is_paused = pause_.Step(*look.info, board_->pace() == Pace::kFast, deadline);
+      if (!is_paused.ok()) look.failed["whether its writes are paused"] = std::string(is_paused.status().message());
+      else if (*is_paused) look.info->paused_actions = "write";
+    }
     if (look.ping && absl::IsPermissionDenied(*look.ping)) ping_after_ = begin + kPingAgain;
   }
   if (look.info) is_replicating_ = look.info->link_up == true;

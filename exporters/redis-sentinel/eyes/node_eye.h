@@ -6,6 +6,7 @@
 #include "common/scrape/scrape.h"
 #include "exporters/redis-sentinel/evidence.h"
 #include "exporters/redis-sentinel/eyes/connection.h"
+#include "exporters/redis-sentinel/eyes/pause_probe.h"
 #include "exporters/redis-sentinel/eyes/settings_query.h"
 #include "exporters/redis-sentinel/eyes/start_time.h"
 
@@ -39,6 +40,7 @@ class NodeEye : public Collector {
   const bool has_sentinels_, counts_flushes_, is_drop_in_;
   SettingsQuery settings_;
   RenamesQuery renames_;
+  PauseProbe pause_;
   RedisConnection connection_;
   StartTime start_;
   std::string run_id_;

@@ -38,10 +38,10 @@ Sha256Digest DigestOfListing(const Reply& listing) {
 SettingsQuery::SettingsQuery(bool read_settings, bool has_sentinels, bool is_requested)
     : has_sentinels_(has_sentinels) {
   if (!read_settings) return;
-  listings_.push_back({"its settings", kGetAllSettings, ReadSettings, is_requested});
+  listings_.push_back({kOfSettings, kGetAllSettings, ReadSettings, is_requested});
   if (!has_sentinels) return;
-  listings_.push_back({"its commands", {"COMMAND", "LIST"}, ReadCommands});
-  listings_.push_back({"its users", {"ACL", "LIST"}, ReadUsers});
+  listings_.push_back({kOfCommands, {"COMMAND", "LIST"}, ReadCommands});
+  listings_.push_back({kOfUsers, {"ACL", "LIST"}, ReadUsers});
 }
 
 void SettingsQuery::Observe(const Info& info) {
@@ -136,7 +136,7 @@ FailedMeasurements SettingsQuery::Failures() const {
     if (listing.is_expected && !listing.rejection.ok())
       failed[listing.subject] = std::string(listing.rejection.message());
   if (has_checked_rights_ && request_ && !rights_rejection_.ok())
-    failed["the Sentinels' rights"] = std::string(rights_rejection_.message());
+    failed[kOfSentinelRights] = std::string(rights_rejection_.message());
   return failed;
 }
 

@@ -1,6 +1,7 @@
 #include "exporters/redis-sentinel/eyes/write_canary.h"
 
 #include "common/metric_table.h"
+#include "exporters/redis-sentinel/answer_error.h"
 
 namespace {
 
@@ -37,7 +38,7 @@ double WriteCanary::Step(const absl::StatusOr<long long>& told, Instant begin, I
     gone_.reset();
   }
   const absl::Status& status = told.status();
-  bool forbidden = absl::IsUnauthenticated(status) || absl::IsPermissionDenied(status);
+  bool forbidden = absl::IsUnauthenticated(status) || absl::IsPermissionDenied(status) || IsFailedLookup(status);
   if (!told.ok() && !forbidden && !counted_until_) counted_until_ = begin;
   if (counted_until_) results_.unavailable_seconds += Seconds(end - *counted_until_);
   if (counted_until_) counted_until_ = end;

@@ -19,7 +19,7 @@ class WriteCanary {
  public:
   // The key lives for `ttl` after a write: a later one may begin at 1 again and proves no loss.
   explicit WriteCanary(Duration ttl) : ttl_(ttl) {}
-  // One write: the number that it was told, or why not. Unauthenticated and PermissionDenied count
+  // One write: the number that it was told, or why not. Unauthenticated, PermissionDenied and a failed lookup count
   // as errors, but not as time without service: that is not the master's doing.
   // `server`: process and history behind the write, as far as is known; "": not at all.
   // Returns how many writes it has found lost.

@@ -22,6 +22,20 @@ bool IsFailingOver(const SetSnapshot& set) {
   });
 }
 
+// A node that has not been polled or rejects the exporter, and that the master does not list as its replica.
+std::optional<std::string> NodeOfUnknownRole(const SetSnapshot& set) {
+  const Info* master = set.nodes.Answer(set.nodes.announced);
+  for (auto& name : MemberNodes(set)) {
+    const std::optional<NodeLook>& poll = set.nodes.all.at(name).last;
+    const bool is_hidden = poll ? !poll->info && OutcomeOf(poll->status) == PollOutcome::kRejectsExporter
+                                : set.options.redis_nodes && master == nullptr;
+    if (name == set.nodes.announced || !is_hidden) continue;
+    const auto is_it = [&](auto& replica) { return IsSame(set.nodes.all, ToText(replica.address), name); };
+    if (master == nullptr || !master->replicas || std::ranges::none_of(*master->replicas, is_it)) return name;
+  }
+  return {};
+}
+
 // Returns false if the service is not in a state from which anything can be predicted.
 bool CheckCurrentState(const Scenario& scenario, Checklist& list) {
   const SetSnapshot& set = scenario.set;
@@ -43,6 +57,13 @@ bool CheckCurrentState(const Scenario& scenario, Checklist& list) {
   } else if (set.headline.split_brain || failing_over || set.announced_masters.size() > 1) {
     list.Unknown("service_up", "The nodes and Sentinels do not agree on one master.",
                  "Wait 20 s for the failover to end. If that does not help, run sentinelctl status.");
+  } else if (!set.clients.Unmeasured(set.nodes.announced, set.nodes.now.at).empty() ||
+             scenario.NewClientTrouble(set.nodes.announced) == &kNewClientUnchecked) {
+    list.Unknown("service_up", "It is unknown whether " + name + " serves new clients.",
+                 "See the reason on the status page.");
+  } else if (const auto node = NodeOfUnknownRole(set)) {
+    list.Unknown("service_up", "The exporter cannot poll " + *node + ", which may be a second master.",
+                 "See its state on the status page.");
   } else {
     list.Met("service_up", set.nodes.announced + " is the only master and is up.",
              set.options.redis_nodes ? scenario.Polled(set.nodes.announced) : scenario.ViewsPolled());
@@ -140,10 +161,16 @@ void CheckRoute(const Scenario& scenario, Checklist& list) {
 void CheckSentinelsAcceptClients(const Scenario& scenario, Checklist& list) {
   const SentinelViews views = scenario.RemainingViews();
   const Cause* cause = nullptr;
+  std::string unchecked;
   for (auto* view : views) {
     cause = scenario.NewClientTrouble(view->sentinel);
-    if (cause == nullptr || cause == &kNewClientUnchecked) return;
+    const bool is_unanswered = scenario.set.clients.LeavesUnanswered(view->sentinel, scenario.set.nodes.now.at);
+    if (cause == nullptr && !is_unanswered) return;
+    if (cause == nullptr || cause == &kNewClientUnchecked) unchecked = view->sentinel;
   }
+  if (!unchecked.empty())
+    return list.Unknown("discovery", "It is unknown whether Sentinel " + unchecked + " serves new clients.",
+                        "Check that the exporter can open a new connection to it, and log in.");
   if (cause == nullptr) return;
   list.Failed(
       "discovery",
@@ -272,7 +299,7 @@ std::vector<std::string> FailedMachinesOf(const SetSnapshot& set) {
   for (auto& name : MemberNodes(set)) {
     const std::optional<NodeLook>& poll = set.nodes.all.at(name).last;
     if (!poll || IsVouchedFor(set, name)) continue;
-    const bool is_silent = !poll->info && IsUnanswered(OutcomeOf(poll->status));
+    const bool is_silent = !poll->info && IsUnanswered(OutcomeOf(poll->status)) && !IsFailedLookup(poll->status);
     servers.push_back({MachineOfServer(name), is_silent && !KeepsAcknowledging(set.nodes, name)});
   }
   for (auto& sentinel : set.expected_sentinels)

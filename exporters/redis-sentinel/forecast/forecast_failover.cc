@@ -82,6 +82,13 @@ bool ReachEachOther(const Scenario& scenario, int needed) {
   });
 }
 
+// What the exporter may not read is assumed. What it could read before, or was told to read, is unknown instead.
+void CheckMeasured(std::string_view precondition, const std::string& server, const FailedMeasurements& failed,
+                   const std::string& subject, Checklist& list) {
+  if (!failed.contains(subject)) return;
+  list.Unknown(precondition, server + ": the exporter cannot read " + subject + ".", std::string(kUnwatched.do_now));
+}
+
 // Returns whether enough Sentinels would vote. One that the others may not ask still counts its own vote if it leads.
 bool CheckVotingRights(const Scenario& scenario, int needed, Checklist& list) {
   if (needed == 1) return true;
@@ -95,6 +102,9 @@ bool CheckVotingRights(const Scenario& scenario, int needed, Checklist& list) {
       ++(rights.state == SentinelRights::kGranted ? granted : unchecked);
   }
   const int voters = granted + unchecked;
+  if (granted < needed)
+    for (auto* view : scenario.RemainingViews())
+      CheckMeasured("voting_rights", view->sentinel, view->failed, kOfSentinelRights, list);
   if (granted >= needed)
     list.Met("voting_rights", "The Sentinels may ask each other for their votes.", scenario.ViewsPolled());
   else if (voters >= needed)
@@ -366,6 +376,7 @@ double CheckFormerMaster(const Scenario& scenario, Checklist& list) {
 
 void CheckPromotionRights(const Scenario& scenario, const std::string& name, Checklist& list) {
   const SentinelRights rights = scenario.SettingsOf(name).rights;
+  CheckMeasured("promotion_rights", name, scenario.set.nodes.all.at(name).last.value().failed, kOfSentinelRights, list);
   if (rights.state == SentinelRights::kGranted)
     list.Met("promotion_rights", "The Sentinels' user may promote " + name + ".", scenario.Polled(name));
   else if (rights.state == SentinelRights::kDenied)
@@ -428,7 +439,8 @@ double ShutdownSeconds(const Scenario& scenario) {
     return replica.needs_full_copy || replica.lag_seconds > (responds ? kBusyLagSeconds : 1);
   };
   const auto& replicas = scenario.MasterInfo().replicas;
-  if (!replicas || std::ranges::none_of(*replicas, lags)) return 0;
+  const bool may_lag = replicas ? std::ranges::any_of(*replicas, lags) : scenario.MasterInfo().connected_replicas > 0;
+  if (!may_lag) return 0;
   return scenario.SettingsOf(scenario.set.nodes.announced)
       .shutdown_timeout_seconds.value_or(kDefaultShutdownTimeoutSeconds);
 }
@@ -496,14 +508,17 @@ void CheckNewClients(const Scenario& scenario, const std::string& name, Checklis
 }
 
 void CheckSuccessors(const Scenario& scenario, const NodeNames& candidates, Checklist& list) {
+  NodeNames nodes = candidates;
+  nodes.insert(scenario.set.nodes.announced);
+  for (auto& name : nodes)
+    for (const char* subject : {kOfSettings, kOfCommands, kOfUsers})
+      CheckMeasured("successor_alike", name, scenario.set.nodes.all.at(name).last.value().failed, subject, list);
   for (auto& name : candidates) {
     CheckPromotionRights(scenario, name, list);
     CheckNewClients(scenario, name, list);
     CheckDifferences(CompareWithMaster(scenario, name), list);
     list.ExpectSuccessor(name);
   }
-  NodeNames nodes = candidates;
-  nodes.insert(scenario.set.nodes.announced);
   for (auto& name : nodes) {
     const NodeSettings settings = scenario.SettingsOf(name);
     if (!settings.all)

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "exporters/redis-sentinel/answer_error.h"
 #include "exporters/redis-sentinel/verdict/diagnosis.h"
 
 namespace {
@@ -92,6 +93,13 @@ std::string SentinelErrors(const DeploymentSnapshot& snapshot) {
   return errors;
 }
 
+std::vector<Found> WhyNoSentinelResponds(const DeploymentSnapshot& snapshot) {
+  std::vector<Found> causes = {{&kNoSentinel}};
+  for (auto& [sentinel, seen] : snapshot.sentinel_polls)
+    if (IsFailedLookup(seen.Last()->status)) causes.push_back({&kResolverFails, sentinel, &kNoSentinel});
+  return causes;
+}
+
 std::string MonitoredMasters(const DeploymentSnapshot& snapshot) {
   std::set<std::string> masters;
   for (auto& [sentinel, seen] : snapshot.sentinel_polls)
@@ -121,7 +129,7 @@ void ExportDeployment(const Deployment& deployment, const Now& now, Samples& out
   }
   // Sentinels that respond and monitor nothing have no cause, because their masters were retired on purpose.
   if (snapshot.sets.empty() && !SentinelErrors(snapshot).empty())
-    ShowCauses("redis", snapshot.options.name, {{&kNoSentinel}}, out);
+    ShowCauses("redis", snapshot.options.name, WhyNoSentinelResponds(snapshot), out);
   for (auto& [name, set] : snapshot.sets) {
     out.Add(kDeployment, {set.nodes.master_name, snapshot.options.name}, 1);
     out.Add(kHasRto, {set.nodes.master_name}, !HasNoRto(set.options));

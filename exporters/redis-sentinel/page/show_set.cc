@@ -92,8 +92,9 @@ void ShowSet(const SetSnapshot& set, Samples& out) {
   ShowRedisObjectives(set.options, name, out);
   for (auto& [kind, incident] : set.incidents.by_kind()) out.Add(kIncidents, {name, kind}, incident.count);
   ExportFailovers(set, out);
-  out.Add(kRecentLostWrites, {name, "failover"}, set.losses.LostWrites(Removal::kFailover, nodes.now.unix_seconds));
-  out.Add(kRecentLostWrites, {name, "canary"}, set.losses.LostWrites(Removal::kCanary, nodes.now.unix_seconds));
+  const auto lost_in = [&](Removal removal) { return set.losses.LostWrites(removal, nodes.now.unix_seconds); };
+  out.Add(kRecentLostWrites, {name, "failover"}, std::max(lost_in(Removal::kFailover), lost_in(Removal::kStaleMaster)));
+  out.Add(kRecentLostWrites, {name, "canary"}, lost_in(Removal::kCanary));
   ShowNodes(nodes, set.options.redis_nodes, out);
   ShowRefusal(nodes, out);
   auto is_unchecked = [&](auto& trouble) { return trouble.found.cause == &kNewClientUnchecked && trouble.found.who == nodes.announced; };

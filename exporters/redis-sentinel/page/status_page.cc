@@ -275,6 +275,17 @@ std::string ExpectedLoss(const Forecast& forecast) {
   return "About " + RoundedUpInWords(*forecast.lost_seconds) + " of writes could be lost.";
 }
 
+// A replica that a Sentinel would promote, and whose polls fail.
+std::optional<std::string> UnpolledSuccessor(const SetSnapshot& set) {
+  for (auto* view : set.views) {
+    const MonitoredReplica* chosen = ToBePromoted(view->reported.replicas, view->reported.master);
+    const auto node = set.nodes.all.find(chosen != nullptr ? ToText(chosen->address) : "");
+    if (node != set.nodes.all.end() && node->second.last && set.nodes.Answer(node->first) == nullptr)
+      return node->first;
+  }
+  return {};
+}
+
 // Summarizes the forecasts while the service is up. During an outage, states whether a replica could take over.
 SurvivalCard NextCard(const SetSnapshot& set, const std::vector<Forecast>& forecasts) {
   if (set.headline.split_brain) return {};  // The split brain has to be resolved first.
@@ -304,6 +315,9 @@ SurvivalCard NextCard(const SetSnapshot& set, const std::vector<Forecast>& forec
         return CardTitled(Survival::kNo, "The next master would refuse writes, too",
                           {{unfit->who, Capitalised(std::string(unfit->cause->is)) + "."}},
                           std::string(unfit->cause->runbook));
+  if (const auto successor = set.headline.up == false ? UnpolledSuccessor(set) : std::nullopt)
+    return CardFor(Survival::kUnknown, {{"Why", "The Sentinels may promote " + *successor +
+                                                    ", but it is unknown whether that would accept writes."}});
   if (set.headline.up == false)
     return CardTitled(Survival::kYes, "A replica can be promoted",
                       {{"Failover", "The Sentinels can promote a replica."}});

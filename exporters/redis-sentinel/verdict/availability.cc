@@ -125,7 +125,8 @@ void Availability::ObserveMaster(const RedisEvidence& e, const NodeLook& look, P
 }
 
 void Availability::TimeCanary(const Look& write, const absl::Status& status) {
-  const bool failed = !status.ok() && !absl::IsUnauthenticated(status) && !absl::IsPermissionDenied(status);
+  const bool failed =
+      !status.ok() && !absl::IsUnauthenticated(status) && !absl::IsPermissionDenied(status) && !IsFailedLookup(status);
   if ((failed || canary_.failing_until) && !service_.open_outage())
     canary_.failed_periods.emplace_back(write.end, write.end - canary_.failing_until.value_or(write.begin));
   canary_.failing_until = failed ? std::optional(write.end) : std::nullopt;
@@ -209,7 +210,16 @@ void Availability::Settle(Instant at, const Context& context, bool flush) {
     Count(attempt, context, merely_slow);
 }
 
+void Availability::AwaitAllChecks(Instant at) {
+  constexpr Duration kAllChecksTake =
+      3 * kNewClientInterval;  // It takes two new clients to prove that none is accepted.
+  if (!service_.open_outage()) return;
+  checked_by_ = at + kAllChecksTake;
+  PollFast(at);
+}
+
 void Availability::Count(const Attempt& attempt, const Context& context, bool merely_slow) {
+  if (attempt.result == Result::kOk && attempt.end < checked_by_) return;
   // The success of an old session says nothing while new clients fail.
   if (attempt.result == Result::kOk && !context.clients.Blocking(context.members, attempt.end).empty()) return;
   if (attempt.result == Result::kFail) {
@@ -245,6 +255,7 @@ void Availability::EnterMaster(const MasterChange& change, bool is_first, const 
   failures_.Configure(FromSeconds(service_.options().look_interval_seconds));
   unconfirmed_.reset();
   if (is_first) return;
+  checked_by_.reset();
   MasterChange dated = change;
   // If no Sentinel responded for a while, no client was sent to the new master before one did.
   if (!change.event && change.end - change.begin > Announcement::kFollowWithin) dated.event = change.end;

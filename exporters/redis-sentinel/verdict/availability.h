@@ -113,6 +113,9 @@ class Availability {
   // Counts the attempts that no longer have to wait for the Sentinels.
   void Settle(Instant at, const Context& context, bool flush = false);
 
+  // Keeps a restored outage open until the checks that may have found it have had their time. INFO alone may look well.
+  void AwaitAllChecks(Instant at);
+
   // Called before and after the announcement changes.
   void LeaveMaster(const MasterChange& change, const Context& context);
   void EnterMaster(const MasterChange& change, bool is_first, const Context& context);
@@ -159,4 +162,5 @@ class Availability {
   Duration canary_stale_after_{};
   std::optional<MasterChange> unconfirmed_;  // The last change, until a poll of the new master has a result.
   std::optional<Instant> fast_until_;
+  std::optional<Instant> checked_by_;  // See AwaitAllChecks().
 };

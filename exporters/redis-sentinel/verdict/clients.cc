@@ -1,6 +1,7 @@
 #include "exporters/redis-sentinel/verdict/clients.h"
 
 #include <algorithm>
+#include <array>
 
 #include "common/system/network_fault.h"
 #include "exporters/redis-sentinel/answer_error.h"
@@ -49,6 +50,7 @@ void NewClients::Configure(const DeploymentOptions& options, bool has_route) {
 // show that the server is running, and that it has accepted no other client since the previous such connection.
 void NewClients::Record(const Look& poll, const std::string& server, const absl::Status& status, const Cause* cause,
                         const Membership& members, Check& check) {
+  const bool had_failed = check.cause != nullptr;
   check.cause = cause;
   const std::optional<Unanswered> before = std::exchange(check.unanswered, std::nullopt);
   check.error = std::string(status.message());
@@ -66,6 +68,7 @@ void NewClients::Record(const Look& poll, const std::string& server, const absl:
   const bool accepted_none = before && accepted->connections && accepted->connections == before->connections;
   check.unanswered =
       accepted_none ? *before : Unanswered{poll.end, accepted->connections, before ? before->since : poll.end};
+  check.unanswered->follows_failure = before ? before->follows_failure : had_failed;
   if (accepted_none && accepted->polled > before->at) check.cause = &kNotAccepting;
 }
 
@@ -140,8 +143,10 @@ std::vector<NewClients::Trouble> NewClients::Troubles(Instant now) const {
 }
 
 bool NewClients::LeavesUnanswered(const std::string& server, Instant now) const {
-  const auto check = servers_.find(server);
-  return check != servers_.end() && check->second.unanswered && now - check->second.at <= stale_after_;
+  return std::ranges::any_of(std::array{&servers_, &applications_}, [&](const auto* checks) {
+    const auto check = checks->find(server);
+    return check != checks->end() && check->second.unanswered && now - check->second.at <= stale_after_;
+  });
 }
 
 FailedMeasurements NewClients::Unmeasured(const std::string& server, Instant now) const {
@@ -151,7 +156,8 @@ FailedMeasurements NewClients::Unmeasured(const std::string& server, Instant now
     const auto found = checks->find(server);
     if (found == checks->end() || found->second.cause != nullptr || now - found->second.at > stale_after_) continue;
     const Check& check = found->second;
-    if (check.unanswered && check.at - check.unanswered->since >= std::chrono::minutes(1))
+    if (!check.unanswered) continue;
+    if (check.unanswered->follows_failure || check.at - check.unanswered->since >= std::chrono::minutes(1))
       failed[subject] = check.error;
   }
   return failed;

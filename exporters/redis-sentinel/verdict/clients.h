@@ -42,9 +42,10 @@ class NewClients {
   };
   std::vector<Trouble> Troubles(Instant now) const;
 
-  // Whether the latest new client of a server got no response, although its regular polls do.
+  // Whether the latest new client of a server, or its application, got no response, although its regular polls do.
   bool LeavesUnanswered(const std::string& server, Instant now) const;
-  // The checks of a server that have had no response for a minute, which proves nothing about other clients.
+  // The checks of a server that have had no response for a minute or since a failure, which proves nothing about other
+  // clients.
   FailedMeasurements Unmeasured(const std::string& server, Instant now) const;
   // Whether the application's latest login and command succeeded on this node.
   bool ServesApplication(const std::string& node, Instant now) const;
@@ -54,7 +55,8 @@ class NewClients {
   struct Unanswered {
     Instant at;
     Info::Number connections;
-    Instant since;  // The first of those in a row.
+    Instant since;                 // The first of those in a row.
+    bool follows_failure = false;  // The server failed the check before these, and may still do so.
   };
   struct Check {
     const Cause* cause = nullptr;  // Null after a success, and while an unanswered connection proves nothing.

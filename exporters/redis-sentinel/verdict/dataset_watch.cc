@@ -66,17 +66,22 @@ bool LacksMemory(const Dataset& before, const Info& info) {
   return is_blank && info.restored_keys_total <= 0 && HasShrunk(before.memory_bytes, MemoryBytes(info));
 }
 
-// Judges a master that has been running apart from the former one. It may hold a copy, which may lack the caches and
-// need less memory. `lacks_keys` counts all databases.
-std::optional<Removal> JudgeCopy(const Dataset& before, const Info& info, TransientList transient, bool lacks_keys) {
+// Judges a master that does not continue the former one's history. `is_other_server`: it cannot be the former one after a
+// restart. Sizes do not tell a copy from stale data, so the operator has to. `lacks_keys` counts all databases.
+std::optional<Removal> JudgeStranger(const Dataset& before, const Info& info, TransientList transient, bool lacks_keys,
+                                     bool is_other_server) {
   if (CountKeys(WithoutTransient(*before.databases, transient)).all == 0) transient.clear();
   const double had = CountKeys(WithoutTransient(*before.databases, transient)).all;
   const double has = CountKeys(WithoutTransient(*info.databases, transient)).all;
   const bool lacks_memory = LacksMemory(before, info);
+  const bool is_smaller = HasShrunk(had, has) || HasShrunk(before.memory_bytes, MemoryBytes(info));
+  if (!lacks_keys && !lacks_memory && !(is_other_server && is_smaller)) return {};
+
   const bool lacks_most = lacks_memory && !IsBack(MemoryBytes(info), ExpectedMemoryBytes(before, info, transient));
-  const bool is_complete = !HasShrunk(had, has) && (has > kFewKeys || info.restored_keys_total > 0);
-  if (is_complete ? !lacks_most : !lacks_keys && !lacks_memory) return {};
-  return !is_complete && (lacks_most || has <= had / 2) ? Removal::kReset : Removal::kPossibleReset;
+  const bool may_be_copy = info.restored_keys_total > 0 || (has > kFewKeys && !HasShrunk(had, has)) ||
+                           SeemsToContinueFile(before, info);
+  const bool is_proven = !may_be_copy && (lacks_most || (has <= had / 2 && (lacks_keys || lacks_memory)));
+  return is_proven ? Removal::kReset : Removal::kPossibleReset;
 }
 
 // A master counts the keys that expire, and since Redis 7 also those that it skips while it loads. A replica does not.
@@ -202,9 +207,13 @@ std::optional<Removal> DatasetWatch::Step(const Info& info, bool in_use, const N
   }
   last_at_ = at.at;
   if (!before || before->keys == 0 || (was_away && info.role == Role::kReplica)) return {};
-  if (Continues(*before, info) || SeemsToContinueFile(*before, info)) return {};
+  if (Continues(*before, info)) return {};
   const bool is_new = HasStartedSince(*before, info, at.unix_seconds);
-  started_empty_ = is_new && HasLoadedNothing(*before, info);
+  const bool is_successor = !before->replication_id.empty() && info.second_replication_id == before->replication_id;
+  const bool is_stranger = info.run_id != before->run_id && info.role == Role::kMaster && !is_successor;
+  const bool is_other_server = is_stranger && ((info.uptime && !is_new) || info.restored_keys_total > 0);
+  if (!is_other_server && SeemsToContinueFile(*before, info)) return {};
+  started_empty_ = is_new && !is_other_server && HasLoadedNothing(*before, info);
   // Workers may drain a queue between the restart and this poll. Of an append-only file, Redis counts only the base.
   const long long loaded = info.run_id == before->run_id || info.aof_enabled == true ? 0 : info.loaded_keys.value_or(0);
   const long long kept = started_empty_ ? 0 : std::max(*keys, loaded);
@@ -215,11 +224,10 @@ std::optional<Removal> DatasetWatch::Step(const Info& info, bool in_use, const N
   missing_keys_ = expected - std::min(expected, kept);
   // A count from the state file may be a quarter too high.
   const bool lacks_keys = expected > before->keys / 4 && kept <= expected / 2;
-  const bool is_successor = !before->replication_id.empty() && info.second_replication_id == before->replication_id;
-  const bool is_stranger = info.run_id != before->run_id && info.role == Role::kMaster && !is_successor;
-  const bool keys_decide = !is_stranger || started_empty_ || (is_new && lacks_keys);
+  const bool keys_decide = !is_stranger || started_empty_ || (is_new && !is_other_server && lacks_keys);
   if (keys_decide) return lacks_keys ? std::optional(Removal::kReset) : std::nullopt;
-  const std::optional<Removal> removal = JudgeCopy(*before, info, is_new ? TransientList() : transient, lacks_keys);
+  const std::optional<Removal> removal =
+      JudgeStranger(*before, info, is_new && !is_other_server ? TransientList() : transient, lacks_keys, is_other_server);
   started_empty_ = removal && LacksMemory(*before, info);
   return removal;
 }

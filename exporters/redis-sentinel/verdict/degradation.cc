@@ -77,6 +77,19 @@ std::vector<const Cause*> FaultsOfNode(const SetSnapshot& set, const std::string
   return causes;
 }
 
+// The canary may prove that the master is up, while INFO keeps failing at each of its addresses.
+std::optional<std::string> LastingErrorOfMaster(const SetSnapshot& set) {
+  constexpr Duration kLongSilence = std::chrono::seconds(15);
+  const WatchedNodes& nodes = set.nodes;
+  const bool responds = std::ranges::any_of(nodes.all, [&](auto& entry) {
+    return nodes.Answer(entry.first) != nullptr && IsSame(nodes.all, entry.first, nodes.announced);
+  });
+  if (responds || !set.options.redis_nodes || !nodes.all.contains(nodes.announced)) return {};
+  const WatchedNode& master = nodes.all.at(nodes.announced);
+  if (nodes.now.at - (master.silence ? master.silence->first : master.end) < kLongSilence) return {};
+  return master.silence ? std::string(master.last.value().status.message()) : "no poll has ended";
+}
+
 // With Sentinel, this is an obstacle to the failover instead.
 bool HasLostAllReplicas(const SetSnapshot& set) {
   const Info* master = set.nodes.Answer(set.nodes.announced);
@@ -179,8 +192,15 @@ std::vector<Found> UnwatchedOf(const SetSnapshot& set) {
   };
   for (auto& name : MemberNodes(set))
     if (set.nodes.Answer(name) != nullptr) add(name, set.nodes.all.at(name).last->failed);
+  if (const auto error = LastingErrorOfMaster(set)) add(set.nodes.announced, {{"its data and replicas", *error}});
   for (auto* view : set.views) add(view->sentinel, view->failed);
-  for (auto& name : set.unresolvable) add(name, {{"new servers", "the lookup of this name keeps failing"}});
+  for (auto& name : set.unresolvable) {
+    // A stopped container loses its name, and is reported as missing.
+    const bool is_missing = set.node_names.contains(name)
+                                ? set.nodes.Answer(name) == nullptr
+                                : set.expected_sentinels.contains(name) && !set.responding_sentinels.contains(name);
+    if (!is_missing) causes.push_back({&kNameLost, name});
+  }
   return causes;
 }
 

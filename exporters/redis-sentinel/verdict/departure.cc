@@ -49,6 +49,7 @@ void Departure::CameBack(const WriteMark& mark) {
     returned_rise_ = returned_rise_.value_or(mark.end);
     returned_seconds_ = std::max(0.0, Seconds(returned_->begin - *returned_rise_));
   }
+  has_uncounted_return_ = has_uncounted_return_ || !mark.changes;
   returned_ = mark;
 }
 
@@ -61,7 +62,7 @@ void Departure::CountUnrelated(const Info& info, Instant begin, Instant end) {
 
 bool Departure::Answered(const Info& info, Instant begin, Instant end) {
   if (!info.role) return false;
-  silent_ = false;
+  silent_ = is_hidden_ = false;
   // A name or a proxy may lead to the successor by now.
   const bool is_successor = !info.run_id.empty() && info.run_id == successor_run_id_;
   const bool master = info.role == Role::kMaster && !is_successor;
@@ -81,8 +82,9 @@ bool Departure::Answered(const Info& info, Instant begin, Instant end) {
   return ended;
 }
 
-void Departure::Failed(std::optional<Instant> refused) {
+void Departure::Failed(std::optional<Instant> refused, bool responds) {
   silent_ = true;
+  is_hidden_ = returned_ ? !refused : responds && !over_;
   if (refused && !gone_) gone_ = refused;
 }
 
@@ -102,7 +104,8 @@ Loss Departure::loss() const {
   std::optional<Instant> since;
   if (before_) since = before_->begin;
   if (lost && lost->high == 0.0 && exact()) since = until;
-  if (until && since) loss.high_seconds = std::max(*loss.low_seconds, Seconds(*until - *since));
+  if (until && since && !hides_writes())
+    loss.high_seconds = std::max(*loss.low_seconds, Seconds(*until - *since));
   if (!loss.high_seconds) return loss;
   // A master that was out of reach may have written all the time, or not at all.
   if (*until - last_->end > kMaxUnseenForEstimate) return loss;

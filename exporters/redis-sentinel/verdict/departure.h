@@ -39,7 +39,10 @@ class Departure {
   // the master that it was, or no longer the one that came back.
   bool Answered(const Info& info, Instant begin, Instant end);
   // A look at the old master that failed; `refused`: since when nothing listens there.
-  void Failed(std::optional<Instant> refused);
+  // `responds`: a server is there, but rejects the exporter.
+  void Failed(std::optional<Instant> refused, bool responds = false);
+  // Whether it may be running as a master whose writes cannot be counted. The loss then has no upper bound.
+  bool hides_writes() const { return is_hidden_ || has_uncounted_return_; }
 
   // Whether there is a fork, or a lost write without one.
   bool known() const { return fork_ || unrelated_writes_ + returned_writes_ > 0; }
@@ -70,6 +73,7 @@ class Departure {
   std::optional<Instant> first_rise_, last_rise_;
   std::optional<Instant> gone_;        // it wrote nothing after that
   bool silent_ = false, over_ = false;
+  bool is_hidden_ = false, has_uncounted_return_ = false;
   std::optional<WriteMark> returned_;  // the newest look at it as a master that came back
   std::optional<Instant> returned_rise_;
   double returned_writes_ = 0, returned_seconds_ = 0;

@@ -28,6 +28,12 @@ bool AsksForLooks(const SentinelEvent& event) {
 
 std::string RunId(const SentinelLook& look) { return look.info ? look.info->run_id : ""; }
 
+std::vector<HostPort> ConfiguredNames(const DeploymentOptions& options) {
+  std::vector<HostPort> names = options.servers;
+  names.insert(names.end(), options.sentinels.begin(), options.sentinels.end());
+  return names;
+}
+
 // A drop-in has the login of its own server only, so behind a Sentinel it polls no node.
 void WatchDropInServer(bool is_sentinel, DeploymentOptions& options) {
   const HostPort& server = options.drop_in_server.value();
@@ -64,9 +70,7 @@ void Deployment::FollowKindOfServer(const std::string& server, bool is_sentinel)
 }
 
 void Deployment::KeepConfiguredNames() {
-  std::vector<HostPort> configured = options_.servers;
-  configured.insert(configured.end(), options_.sentinels.begin(), options_.sentinels.end());
-  names_.KeepOnly(configured);
+  names_.KeepOnly(ConfiguredNames(options_));
   for (auto& [name, set] : sets_) set.FollowNames(names_, answered_);
 }
 
@@ -319,6 +323,9 @@ DeploymentSnapshot Deployment::Snapshot(const Now& now) const {
   for (auto& sentinel : sentinels_)
     if (const SubscriptionLook& last = heard_.of(sentinel).subscription; !last.sentinel.empty() && !last.subscribed)
       for (auto& [name, set] : snapshot.sets) set.unsubscribed_sentinels.insert(sentinel);
+  for (const HostPort& configured : ConfiguredNames(options_))
+    if (names_.Of(configured).IsUnresolvable(now.at))
+      for (auto& [name, set] : snapshot.sets) set.unresolvable.push_back(ToText(configured));
   return snapshot;
 }
 

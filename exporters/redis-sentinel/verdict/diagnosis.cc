@@ -61,6 +61,7 @@ const Cause* WhyDegraded(const SetSnapshot& set, const std::string& name) {
   if (node.last && IsBusy(node.last->status)) return &kBusy;
   if (node.last && OutcomeOf(node.last->status) == PollOutcome::kRefusingWork) return &kServerError;
   if (KeepsAcknowledging(nodes, name)) return &kReplicaUnreached;
+  if (node.last && IsFailedLookup(node.last->status)) return &kResolverFails;
   if (node.last && !node.last->info) return name == nodes.announced ? &kRespondsSlowly : &kNodeUnresponsive;
   const Info* info = nodes.Answer(name);
   if (info == nullptr) return nullptr;
@@ -76,6 +77,7 @@ const Cause* WhyUnknown(const SetSnapshot& set) {
   if (master == nullptr) return nullptr;
   const NodeLook& poll = *master->last;
   if (const Cause* cause = WhyRejected(poll.status)) return cause;
+  if (IsFailedLookup(poll.status)) return &kResolverFails;
   if (poll.info && !poll.info->unclear.empty()) return &kUnclear;
   if (poll.info && !master->refusal.unfamiliar_error().empty()) return &kUnfamiliarErrors;
   if (poll.info && poll.info->cluster_enabled == true) return &kClusterMode;
@@ -127,6 +129,7 @@ const Cause* FaultWhileUp(const Cause* cause) {
                                                                {&kUnknownMaster, &kFewerReplicas},
                                                                {&kBusy, &kFewerReplicas},
                                                                {&kExporterRejected, &kFewerReplicas},
+                                                               {&kResolverFails, &kFewerReplicas},
                                                                {&kExpiredCertificate, &kLesserFault},
                                                                {&kNotAccepting, &kLesserFault},
                                                                {&kServerError, &kLesserFault},

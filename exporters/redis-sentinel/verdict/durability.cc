@@ -23,6 +23,7 @@ constexpr RemovalRule kRemovalRules[] = {
     {Removal::kPossibleEviction, "may_be_evicted", "evictions", &kUndeclaredLoss, &kUndeclaredLoss, &kUndeclaredLoss},
     {Removal::kEviction, "evicted", "evictions at maxmemory", nullptr, nullptr, &kEvicted},
     {Removal::kFailover, "writes_lost", "a change of master", &kWritesLost, &kWritesLost, &kWritesLost},
+    {Removal::kStaleMaster, "stale_master", "the return of a former member", &kWritesLost, &kWritesLost, &kWritesLost},
     {Removal::kCanary, "canary", "a restart or a change of master", &kUndeclaredLoss, &kWritesLost, &kWritesLost}};
 
 }  // namespace

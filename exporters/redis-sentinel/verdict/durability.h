@@ -28,15 +28,16 @@ std::optional<Durability> ReadObservedDurability(JsonView saved);
 // The ways in which data vanishes.
 enum class Removal {
   kReset,          // A restart, a full copy or a failover has left at most half of the keys.
-  kPossibleReset,  // Another server may be empty, or hold a copy that needs less memory.
+  kPossibleReset,  // Another server lacks a quarter of the keys or of the memory. It may be a copy.
   kOlderData,      // A restart has lost the writes since the last snapshot.
   kFlush,
   kPartialFlush,  // It may have hit only a cache, or an unused database.
   kMassEviction,
   kPossibleEviction,  // Half of the keys have gone while Redis evicted, but it may have taken only cached ones.
   kEviction,
-  kFailover,  // The new master lacks writes that the former one had confirmed.
-  kCanary,    // The canary's counter has gone back.
+  kFailover,     // The new master lacks writes that the former one had confirmed.
+  kStaleMaster,  // A former member has returned as the master, without the writes since it left.
+  kCanary,       // The canary's counter has gone back.
 };
 
 // What a removal raises. A cause is null if that is normal for such data, as everything is for a cache.

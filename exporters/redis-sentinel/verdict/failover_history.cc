@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "common/endpoint/cidr.h"
+#include "exporters/redis-sentinel/answer_error.h"
 
 using namespace std::chrono_literals;
 
@@ -128,10 +129,20 @@ void FailoverHistory::ObserveNode(const RedisEvidence& e, const WatchedNode& nod
   const NodeLook& look = *node.last;
   phases_.Looked(e, look);
   if (!former_master_ || look.node != former_master_->node()) return;
-  if (!look.info) return former_master_->Failed(node.refused);
+  if (!look.info) {
+    former_master_->Failed(node.refused, OutcomeOf(look.status) == PollOutcome::kRejectsExporter);
+    const bool has_bound = !service.failovers().empty() && service.failovers().back().loss.high_seconds;
+    if (has_bound && former_master_->hides_writes()) AmendLoss(e.end, service);
+    return;
+  }
   const bool ended = former_master_->Answered(*look.info, e.begin, e.end);
   const bool due = former_master_->growing() && (!amended_ || e.end - *amended_ > kAmendEvery);
   if (ended || due) AmendLoss(e.end, service);
+}
+
+void FailoverHistory::ObserveLostWrites(const std::string& node, double writes, const Service& service) {
+  if (writes > 0 && !service.failovers().empty() && service.failovers().back().to == node)
+    figures_.lost_low_writes = writes;
 }
 
 void FailoverHistory::ResumeLoss(const Membership& members, const Service& service) {
@@ -165,7 +176,7 @@ ChangeFigures FailoverHistory::Figures() const {
     figures.lost_writes = figures.lost_high_writes = {};
     return figures;
   }
-  figures.lost_low_writes = writes->low;
+  figures.lost_low_writes = std::max(writes->low, figures_.lost_low_writes.value_or(0));
   figures.lost_writes = writes->best;
   figures.lost_high_writes = writes->high;
   return figures;

@@ -5,8 +5,9 @@
 
 #include "common/verdict/lost_data.h"
 
-Flush FindFlush(const Dataset& before, const Info& info, const TransientList& transient, double now_unix_seconds) {
-  constexpr long long kMaxCanaries = 2;
+Flush FindFlush(const Dataset& before, const Info& info, const TransientList& transient, bool has_canary,
+                double now_unix_seconds) {
+  constexpr long long kMaxCanaries = 2;  // They are in database 0, and each of two exporters has its own.
   const bool is_new = HasStartedSince(before, info, now_unix_seconds);
   const auto calls_of = [&](Info::Number Info::*counter) {
     return is_new ? AsDouble(info.*counter) : CountSince(before, info, counter);
@@ -22,6 +23,7 @@ Flush FindFlush(const Dataset& before, const Info& info, const TransientList& tr
   for (const Database& database : *before.databases) {
     const double had = AsDouble(database.keys), has = CountKeys(*info.databases, {database.number}).all;
     const bool is_emptied = had > 0 && has <= had / 2;
+    const long long canaries = has_canary && database.number == 0 ? std::min(database.expires, kMaxCanaries) : 0;
     if (IsTransient(transient, std::to_string(database.number))) {
       has_cache |= had > 0;
       may_have_refilled_cache |= had > kFewKeys && changes >= had + has;
@@ -29,7 +31,7 @@ Flush FindFlush(const Dataset& before, const Info& info, const TransientList& tr
       ++cleared_caches;
       cleared_keys += had;
       changes -= had + has;
-    } else if (database.keys > std::min(database.expires, kMaxCanaries)) {
+    } else if (database.keys > canaries) {
       lasting.insert(database.number);
       if (!is_emptied) continue;
       emptied.insert(database.number);

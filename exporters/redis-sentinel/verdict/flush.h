@@ -9,4 +9,5 @@ struct Flush {
   bool may_follow = false;         // Keys are still being freed, so compare the next poll with `before` again.
 };
 
-Flush FindFlush(const Dataset& before, const Info& info, const TransientList& transient, double now_unix_seconds);
+Flush FindFlush(const Dataset& before, const Info& info, const TransientList& transient, bool has_canary,
+                double now_unix_seconds);

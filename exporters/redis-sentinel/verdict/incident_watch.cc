@@ -76,6 +76,12 @@ void IncidentWatch::Configure(const DeploymentOptions& options) {
   losses_.Configure(options);
   transient_ = options.transient;
   expects_replicas_ = options.expected_replicas > 0;
+  has_canary_ = options.canary.interval > Duration::zero();
+}
+
+void IncidentWatch::ForgetDataset() {
+  served_ = before_freeing_ = std::nullopt;
+  missed_ = {};
 }
 
 bool IncidentWatch::ObserveNode(const NodeLook& look, WatchedNode& node, const Membership& members, Instant at,
@@ -87,6 +93,8 @@ bool IncidentWatch::ObserveNode(const NodeLook& look, WatchedNode& node, const M
     node.lineage.keys = served_->keys;
     node.lineage.last_seen = at;
   }
+  lost_in_change_ = 0;
+  missed_.ObserveNode(look, node);
   if (!look.info) return false;
   const Info& info = *look.info;
   const bool restarted = is_master && HasRestarted(node, info);
@@ -113,6 +121,17 @@ bool IncidentWatch::ObserveNode(const NodeLook& look, WatchedNode& node, const M
   if (cause != nullptr) {
     incidents_.Happened(reset == Removal::kOlderData ? "older_data" : "dataset_reset", look.node, now.Unix(at));
     if (lost_writes) incidents_.Lost("older_data", *lost_writes);
+  }
+  if (is_master && is_serving) {
+    const double writes = missed_.ObserveMaster(look.node, info, at);
+    const bool has_moved = !served_at_.empty() && served_at_ != look.node;
+    served_at_ = look.node;
+    const bool is_reported = lost_keys || (reset == Removal::kOlderData && !has_moved);
+    if (writes > 0 && !is_repair && !is_reported) {
+      RecordLoss({.removal = Removal::kStaleMaster, .node = look.node, .noticed = now.unix_seconds, .writes = writes},
+                 now);
+      if (has_moved) lost_in_change_ = writes;
+    }
   }
   const bool has_size = is_serving && info.databases && node.dataset.last();
   if (has_size && served_)
@@ -181,7 +200,7 @@ void IncidentWatch::CompareWithServed(const NodeLook& look, const DatasetWatch& 
 }
 
 void IncidentWatch::DetectFlush(const Dataset& before, const NodeLook& look, const Now& now) {
-  const Flush flush = FindFlush(before, look.info.value(), transient_, now.unix_seconds);
+  const Flush flush = FindFlush(before, look.info.value(), transient_, has_canary_, now.unix_seconds);
   if (flush.may_follow) before_freeing_ = before;
   if (flush.databases.empty() || durability() == Durability::kCache) return;
   RecordLoss({.removal = flush.is_proven ? Removal::kFlush : Removal::kPartialFlush,
@@ -234,6 +253,7 @@ JsonValue IncidentWatch::Save() const {
   JsonObject saved;
   if (served_) saved.emplace_back("served", ToJson(*served_));
   if (observed_) saved.emplace_back("durability", ToJson(*observed_));
+  saved.emplace_back("missed_writes", missed_.Save());
   losses_.SaveTo(saved);
   return saved;
 }
@@ -241,6 +261,7 @@ JsonValue IncidentWatch::Save() const {
 void IncidentWatch::Restore(JsonView saved) {
   served_ = ReadDataset(saved["served"]);
   observed_ = ReadObservedDurability(saved["durability"]);
+  missed_.Restore(saved["missed_writes"]);
   losses_.Restore(saved);
 }
 

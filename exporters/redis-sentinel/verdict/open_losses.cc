@@ -25,6 +25,11 @@ double LostKeys(const DataLoss& loss) { return loss.had.all - KeptKeys(loss).all
 
 bool IsEvent(const DataLoss& loss) { return LostKeys(loss) <= 0 || loss.removal == Removal::kOlderData; }
 
+bool IsLossOfWrites(const DataLoss& loss) {
+  return loss.removal == Removal::kFailover || loss.removal == Removal::kStaleMaster ||
+         loss.removal == Removal::kCanary;
+}
+
 bool AwaitsReload(const DataLoss& loss, double now) {
   return !IsEvent(loss) && std::abs(now - loss.noticed) < kReloadSeconds;
 }
@@ -94,7 +99,7 @@ void OpenLosses::Configure(const DeploymentOptions& options) {
 bool OpenLosses::MayBeTransient(const DataLoss& loss) const {
   if (loss.removal == Removal::kReset || loss.removal == Removal::kPossibleReset || loss.removal == Removal::kOlderData)
     return DurabilityOf(loss.observed) == Durability::kUnknown;
-  return loss.removal != Removal::kFailover && loss.removal != Removal::kCanary;
+  return !IsLossOfWrites(loss);
 }
 
 bool OpenLosses::IsUndeclaredTicket(const DataLoss& loss) const {
@@ -126,7 +131,10 @@ bool OpenLosses::DropRepaired(const Dataset& before, const Info& master, double 
   const bool has_evicted_keys = is_repair && repaired->removal == Removal::kMassEviction;
   const auto has_ended = [&](const DataLoss& loss) {
     if (loss.removal == Removal::kEviction) return has_evicted_keys;
-    const bool is_refilled_cache = IsUndeclaredTicket(loss) && AwaitsReload(loss, now) && HasFormerSize(loss, master);
+    const bool is_smaller_server = loss.removal == Removal::kPossibleReset &&
+                                   HasShrunk(loss.had.all, CountKeys(master.databases.value(), loss.databases).all);
+    const bool is_refilled_cache =
+        IsUndeclaredTicket(loss) && AwaitsReload(loss, now) && HasFormerSize(loss, master) && !is_smaller_server;
     const bool is_no_longer_proven =
         std::abs(now - loss.noticed) >= kEventSeconds && HasEnoughKeys(loss, master.databases.value());
     return is_repaired(loss) || is_refilled_cache || is_no_longer_proven;
@@ -150,7 +158,8 @@ void OpenLosses::Add(const DataLoss& loss, double now) {
   if (CauseOf(loss, now) == nullptr || std::ranges::any_of(losses_, is_known)) return;
   if (loss.removal == Removal::kCanary && IsSameIncident(loss.noticed, last_replaced_)) return;
 
-  if (loss.removal == Removal::kReset || loss.removal == Removal::kOlderData || loss.removal == Removal::kFailover)
+  if (loss.removal == Removal::kReset || loss.removal == Removal::kOlderData || loss.removal == Removal::kFailover ||
+      loss.removal == Removal::kStaleMaster)
     ExplainCanary(loss.noticed);
   std::erase_if(losses_, [&](const DataLoss& other) { return other.removal == loss.removal && IsEvent(other); });
   if (losses_.size() >= kMaxOpenLosses) {
@@ -169,10 +178,14 @@ void OpenLosses::Add(const DataLoss& loss, double now) {
 std::vector<Found> OpenLosses::Causes(const std::string& master, double now) const {
   std::vector<Found> causes;
   std::optional<double> first_paged;
+  const bool has_evicted_most = std::ranges::any_of(losses_, [](const DataLoss& loss) {
+    return loss.removal == Removal::kMassEviction || loss.removal == Removal::kPossibleEviction;
+  });
   for (const DataLoss& loss : losses_) {
     const Cause* cause = CauseOf(loss, now);
     const std::string& node = loss.node.empty() ? master : loss.node;
-    if (cause == nullptr || node.empty() || AwaitsReload(loss, now)) continue;
+    if (cause == nullptr || node.empty() || AwaitsReload(loss, now) || (cause == &kEvicted && has_evicted_most))
+      continue;
     // A page that has been open for its hour may be waiting for an acceptance, and must not hide a new loss.
     if (cause->alert == kLostAgain.alert) {
       first_paged = first_paged.value_or(loss.noticed);
@@ -181,6 +194,8 @@ std::vector<Found> OpenLosses::Causes(const std::string& master, double now) con
     // The first loss of a kind names the fault. The advice accepts the later ones too, so it names the last of them.
     auto found = std::ranges::find(causes, cause, &Found::cause);
     if (found == causes.end()) found = causes.insert(found, {.cause = cause, .who = node});
+    if (loss.removal == Removal::kStaleMaster)
+      found->detail = absl::StrFormat("%s returned as the master without at least %.0f writes", node, loss.writes);
     if (cause == &kEvicted || cause == &kWritesLost) continue;
     const bool is_first = found->wording.empty();
     if (is_first) found->wording = ObservationOf(loss);

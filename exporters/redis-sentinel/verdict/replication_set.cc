@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "common/system/errors.h"
 #include "exporters/redis-sentinel/answer_error.h"
 #include "exporters/redis-sentinel/causes.h"
 #include "exporters/redis-sentinel/verdict/diagnosis.h"
@@ -39,7 +40,8 @@ const Cause* WhyMasterWasSilent(const WatchedNode& node, const NodeLook& look, I
   if (!node.master_since || !node.silence) return nullptr;
   const bool counted_busy = look.info && !HasRestarted(node, *look.info) && look.info->busy_errors_total > node.busy_errors;
   if (counted_busy || IsBusy(look.status)) return &kBusy;
-  const bool is_settled = look.info || at - node.silence->first > kAdmitsScriptWithin;
+  const bool has_died = IsRefused(look.status) && !node.refused;
+  const bool is_settled = look.info || has_died || at - node.silence->first > kAdmitsScriptWithin;
   if (!is_settled || !IsUnanswered(OutcomeOf(node.last->status))) return nullptr;
   return node.refused ? &kNotRunning : &kMasterUnresponsive;
 }
@@ -111,10 +113,16 @@ void ReplicationSet::Step(const RedisEvidence& e, const NodeLook& look, const No
   if (node == nullptr) return;
   const bool is_master = look.node == announced();
   auto pings = [&] { return PingsOf(members_, look.node, e.end); };
-  const std::optional<int> required_replicas = look.settings ? look.settings->min_replicas_to_write : std::nullopt;
+  std::optional<int> required_replicas = look.settings ? look.settings->min_replicas_to_write : std::nullopt;
+  if (is_master && look.info && std::exchange(is_refusal_restored_, false) && look.info->run_id == refusal_.run_id) {
+    required_replicas = required_replicas.value_or(refusal_.required_replicas);
+    availability_.AwaitAllChecks(e.end);
+  }
   PollOutcome outcome = look.info ? node->refusal.Step(*look.info, look.ping, pings, e.begin, e.end, required_replicas)
                                   : OutcomeOfError(members_, look.node, look.status, e);
   if (DeniesFormerClients(look.node, look.status)) outcome = PollOutcome::kRefusingWork;
+  // A failed lookup begins no outage, and ends none. Sentinels know more, see ClassifyPoll().
+  if (members_.standalone && IsFailedLookup(look.status) && !service().open_outage()) outcome = PollOutcome::kLocalError;
   node->reached = node->reached || HasReached(outcome);
   const Result result = ClassifyPoll(members_, look.node, outcome, e.end);
 
@@ -134,6 +142,7 @@ void ReplicationSet::Step(const RedisEvidence& e, const NodeLook& look, const No
   RecordSplitBrain(now);
   if (split_brain_.proven()) availability_.PollFast(e.end);
   if (is_master) history_.ObserveSuccessor(look, e.end, service());
+  history_.ObserveLostWrites(look.node, incidents_.lost_in_change(), service());
   if (split_brain_.proven()) history_.ResumeLoss(members_, service());
   history_.ObserveNode(e, *node, service());
   if (!service().failovers().empty())
@@ -145,7 +154,16 @@ void ReplicationSet::Step(const RedisEvidence& e, const NodeLook& look, const No
   }
   if (is_master && clients_.CannotFindMaster(members_, e.end)) CountFailedClient({Result::kFail, e.begin, e.end}, now);
   if (master_stopped && !availability_.path_blocked(e.end)) availability_.NoteTrouble(e.end);
+  if (is_master) RecordRefusal(*node);
   if (members_.standalone) FollowRoles(e.end, now);
+}
+
+void ReplicationSet::RecordRefusal(const WatchedNode& master) {
+  const std::optional<Outage>& outage = service().open_outage();
+  const bool refuses = outage && !outage->first_ok && master.info() != nullptr && IsLoadedMaster(*master.info());
+  if (outage && !refuses) return;
+  const Refusal refusal = refuses ? Refusal{master.run_id, master.refusal.required_replicas()} : Refusal();
+  refusal_revision_ += std::exchange(refusal_, refusal) != refusal;
 }
 
 void ReplicationSet::Step(const RedisEvidence& e, const SentinelLook& look, const MasterView* reported,
@@ -346,7 +364,6 @@ SetSnapshot ReplicationSet::Snapshot(const Now& now) const {
       .path_blocked = availability_.path_blocked(now.at),
       .canary_failed_for = availability_.CanaryFailedFor(now.at),
       .canary_rejection = availability_.CanaryRejection(now.at),
-      .unresolvable = members_.names.Unresolvable(now.at),
       .blocking_clients = clients_.Blocking(members_, now.at),
       .last_failure = availability_.intermittent() ? last_failure_ : std::vector<Found>(),
       .client_troubles = clients_.Troubles(now.at),
@@ -388,6 +405,7 @@ JsonObject ReplicationSet::Save(const Now& now) const {
           {"data", incidents_.Save()},
           {"nodes", members_.nodes.Save(now)},
           {"second_masters", JsonArray(second_masters.begin(), second_masters.end())},
+          {"refusal", JsonObject{{"run_id", refusal_.run_id}, {"required_replicas", refusal_.required_replicas}}},
           {"renames_work", members_.nodes.renames_work()},
           {"promotion_failed", failover_.state().promotion_failed},
           {"found_through", JsonArray(found_through_.begin(), found_through_.end())}};
@@ -399,6 +417,10 @@ void ReplicationSet::Restore(JsonView saved, const Now& now) {
   size_.Restore(saved["servers"]);
   for (JsonView sentinel : saved["found_through"].Items()) found_through_.emplace(sentinel.String().value_or(""));
   incidents_.Restore(saved["data"]);
+  const long long required_replicas = saved["refusal"]["required_replicas"].Integer().value_or(0);
+  refusal_ = {std::string(saved["refusal"]["run_id"].String().value_or("")),
+              static_cast<int>(std::clamp<long long>(required_replicas, 0, INT32_MAX - 1))};
+  is_refusal_restored_ = !refusal_.run_id.empty();
   if (!HasSameSeeds()) return incidents_.ForgetDataset();
   members_.nodes.Restore(saved["nodes"], now);
   // Sentinels that were reset or recreated since do not list them.
@@ -413,5 +435,5 @@ void ReplicationSet::Restore(JsonView saved, const Now& now) {
 
 int ReplicationSet::saved_revision() const {
   return history_.revision() + members_.announcement.revision() + incidents_.incidents().revision() + size_.revision() +
-         found_through_revision_ + split_brain_revision_ + members_.nodes.revision();
+         found_through_revision_ + split_brain_revision_ + refusal_revision_ + members_.nodes.revision();
 }

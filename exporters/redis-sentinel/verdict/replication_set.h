@@ -44,11 +44,19 @@ class ReplicationSet {
   int saved_revision() const;
 
  private:
+  // The master that has responded during the open outage. A new exporter needs some polls to find its fault again.
+  struct Refusal {
+    std::string run_id;
+    int required_replicas = 0;  // As far as rejected writes have shown it.
+    bool operator==(const Refusal&) const = default;
+  };
+
   void ConfigureRoute();
   void RecordFoundThrough();
   bool DeniesFormerClients(const std::string& server, const absl::Status& status) const;
   void RecallMaster(Instant at);
   void RecordSplitBrain(const Now& now);
+  void RecordRefusal(const WatchedNode& master);
   void ObserveView(const RedisEvidence& evidence, const SentinelLook& look, const MasterView& reported, const Now& now);
   void ObserveNewClient(const Look& poll, const std::string& server, const absl::Status& status, const Now& now);
   void ExplainOutage(const Found& found, Instant failed, const Now& now);
@@ -74,4 +82,7 @@ class ReplicationSet {
   std::set<std::string> found_through_;  // The configured Sentinels or servers when one last reported this master.
   int found_through_revision_ = 0;
   int split_brain_revision_ = 0;
+  Refusal refusal_;
+  bool is_refusal_restored_ = false;  // Until that master has been polled.
+  int refusal_revision_ = 0;
 };

@@ -16,6 +16,7 @@
 #include "exporters/redis-sentinel/verdict/failover_phases.h"
 #include "exporters/redis-sentinel/verdict/failover_progress.h"
 #include "exporters/redis-sentinel/verdict/membership.h"
+#include "exporters/redis-sentinel/verdict/missed_writes.h"
 #include "exporters/redis-sentinel/verdict/open_losses.h"
 
 // The smaller parts of ReplicationSet. Each is implemented in the file of its name.
@@ -28,6 +29,8 @@ class IncidentWatch {
 
   // `node` still holds the previous poll. Returns true if the master restarted or the node lost its data.
   bool ObserveNode(const NodeLook& look, WatchedNode& node, const Membership& members, Instant at, const Now& now);
+  // The writes that a new master at another address lacks, if the last poll has found that. See MissedWrites.
+  double lost_in_change() const { return lost_in_change_; }
   // Takes the last change of master, whose loss may become known later, and grow.
   void ObserveChange(const FailoverFact& change, double lost_writes, const Now& now);
   void ObserveCanary(const WriteLook& look, const Now& now);
@@ -44,9 +47,9 @@ class IncidentWatch {
   JsonValue Save() const;
   void Restore(JsonView saved);
   const std::optional<Dataset>& served() const { return served_; }
-  void ForgetDataset() { served_ = before_freeing_ = std::nullopt; }
+  void ForgetDataset();
   // Grows when the data set has another history or durability, has lost keys, or its size has changed by a quarter.
-  int dataset_revision() const { return dataset_revision_ + losses_.revision(); }
+  int dataset_revision() const { return dataset_revision_ + losses_.revision() + missed_.revision(); }
 
  private:
   void RecordLoss(DataLoss loss, const Now& now);
@@ -60,7 +63,10 @@ class IncidentWatch {
   OpenLosses losses_;
   std::optional<Durability> observed_;
   std::vector<std::string> transient_;
-  bool expects_replicas_ = false;
+  bool expects_replicas_ = false, has_canary_ = false;
+  MissedWrites missed_;
+  std::string served_at_;  // The address of the master at its last poll.
+  double lost_in_change_ = 0;
   std::optional<Dataset> served_;          // Of the master, at whatever address it was.
   std::optional<Dataset> before_freeing_;  // See Flush::may_follow.
   long long keys_at_revision_ = 0;
@@ -86,6 +92,8 @@ class FailoverHistory {
   // These amend the data loss of the service's last change.
   void ObserveSuccessor(const NodeLook& look, Instant at, Service& service);
   void ObserveNode(const RedisEvidence& evidence, const WatchedNode& node, Service& service);
+  // The successor `node` has none of its predecessor's history, and lacks at least so many writes.
+  void ObserveLostWrites(const std::string& node, double writes, const Service& service);
   // During a split brain: measures the loss from now on if an earlier process, or none, saw the change that began it.
   void ResumeLoss(const Membership& members, const Service& service);
 

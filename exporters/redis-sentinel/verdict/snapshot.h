@@ -42,13 +42,13 @@ struct SetSnapshot {
   Headline headline;
 
   WatchedNodes nodes;
-  std::set<std::string> node_names;       // The nodes that are still polled.
-  std::set<std::string> stale_entries;    // Of these, the old addresses of replicas that were replaced.
-  std::set<std::string> hidden_replicas;  // Only those that are never promoted. See HiddenReplicas.
-  bool path_blocked;                      // The master responds to its Sentinels, but not to the exporter.
-  Duration canary_failed_for;             // See Availability.
-  std::string canary_rejection;           // Likewise.
-  std::vector<std::string> unresolvable;  // See ServerNames.
+  std::set<std::string> node_names;            // The nodes that are still polled.
+  std::set<std::string> stale_entries;         // Of these, the old addresses of replicas that were replaced.
+  std::set<std::string> hidden_replicas;       // Only those that are never promoted. See HiddenReplicas.
+  bool path_blocked;                           // The master responds to its Sentinels, but not to the exporter.
+  Duration canary_failed_for;                  // See Availability.
+  std::string canary_rejection;                // Likewise.
+  std::vector<std::string> unresolvable = {};  // Of the names in `sentinels` and `servers`. See ServerName.
 
   std::vector<Found> blocking_clients;  // See NewClients.
   std::vector<Found> last_failure;      // During an intermittent outage, the cause of its latest failure.

@@ -1,4 +1,6 @@
 #pragma once
+#include <algorithm>
+#include <cstdint>
 #include <functional>
 #include <map>
 #include <optional>
@@ -43,6 +45,8 @@ class WriteRefusal {
   const Cause* reason() const { return reason_; }
   // The code with which the node has been rejecting commands while it accepted no write, or "".
   const std::string& unfamiliar_error() const { return unfamiliar_error_; }
+  // The least value that min-replicas-to-write can have, if it is in force.
+  int required_replicas() const { return static_cast<int>(std::min<long long>(too_few_, INT32_MAX - 1)) + 1; }
   // Attempt::last_ok for a refusal. Too few replicas become visible only when a client writes, so earlier polls may
   // have looked healthy although writes were already refused.
   Instant last_ok() const;

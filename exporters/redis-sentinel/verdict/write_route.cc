@@ -79,7 +79,9 @@ void WriteRoute::Configure(const ServiceOptions& master, const DeploymentOptions
 
 void WriteRoute::Observe(const Look& poll, const RouteLook& look, const Membership& members, bool master_is_known,
                          const Now& now) {
-  const auto [result, cause] = ResultOfRoute(look, members, master_is_known);
+  const bool is_unresolved = IsFailedLookup(look.info.status()) && !service_.open_outage();
+  const auto [result, cause] =
+      is_unresolved ? RouteResult{Result::kVoid, &kResolverFails} : ResultOfRoute(look, members, master_is_known);
   if (cause != nullptr) {
     cause_ = cause;
     error_ = std::string(look.application.value_or(look.info.status()).message());

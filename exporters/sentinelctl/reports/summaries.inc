@@ -36,6 +36,7 @@ constexpr PlainSummary kPlainSummaries[] = {
     {"PostgresPromoteByHand", "no member is known to accept writes, and there is no automatic failover", AlertValue::kAny},
     {"PostgresSiteWithoutStandby", "no member on site {{$labels.target_site}} follows the leader", AlertValue::kAny},
     {"PostgresTargetSilent", "{{$labels.target}}: no exporter can check {{$labels.collector}}", AlertValue::kAny},
+    {"RedisDataMayBeLost", "lost data that may have been a cache, or was evicted", AlertValue::kAny},
     {"RedisWritesLost", "lost writes: at least {{$value}}", AlertValue::kAny},
     {"ServerCertificateExpiring", "{{$labels.tls_server}}: its TLS certificate expires soon, or has expired", AlertValue::kUnknown},
     {"SiteCertificateExpiring", "a certificate expires soon, or has expired", AlertValue::kUnknown},

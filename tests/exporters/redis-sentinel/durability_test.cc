@@ -244,8 +244,9 @@ TEST(Durability, ARunningServerIsEmptyIfItHasLoadedNothingAndLacksTheMemory) {
       {"it has been restarted while it was empty", [](Info& info) { info.aof_base_bytes = 89; }, kPage},
       {"it has only snapshots", [](Info& info) { info.aof_enabled = false; }, kPage},
       {"a script has copied the jobs", [](Info& info) { info.memory_used_bytes = 6'500'000; }, ""},
-      {"MIGRATE has copied them, but no bloat", [](Info& info) { info.restored_keys_total = 3; }, ""},
-      {"it has loaded a compact file", [](Info& info) { info.aof_base_bytes = 500'000; }, ""},
+      {"MIGRATE has copied them, but no bloat", [](Info& info) { info.restored_keys_total = 3; }, kTicket},
+      {"it has loaded a compact file", [](Info& info) { info.aof_base_bytes = 500'000; }, kTicket},
+      {"its file is larger", [](Info& info) { info.aof_base_bytes = 89, info.aof_size_bytes = 9'000'000; }, kTicket},
       {"it was a replica, and lagged", [](Info& info) { info.second_replication_id = "a"; }, ""},
       {"it was a replica of nothing", [](Info& info) { info.second_replication_id = "other"; }, kPage},
       {"it was a replica of an empty server",
@@ -294,15 +295,18 @@ TEST(Durability, TheBacklogOfTheFormerServerIsNoData) {
 }
 
 // The former server has 20 MB, and a transient cache in database 1. The new one has loaded nothing.
-TEST(Durability, ACopyIsQuietUnlessItLooksLikeAnEmptyServer) {
+TEST(Durability, ASmallerCopyIsATicketUnlessItLooksLikeAnEmptyServer) {
   struct Case {
     std::string what;
     std::vector<Database> before, after;
     long long bytes = 0, migrated_keys = 0;
-    std::string faults = "";
+    std::string faults = kTicket;
   };
   const Database queue{0, 3, 0}, jobs{0, 20'000, 0}, cache{1, 90'000, 90'000}, large_values{1, 25, 25};
   const std::vector<Case> cases = {
+      {"a complete copy", {jobs, cache}, {jobs, cache}, 16'000'000, 0, ""},
+      {"it lacks a quarter of the keys", {jobs}, {{0, 14'000, 0}}, 19'000'000},
+      {"MIGRATE has copied only the jobs that are still needed", {jobs}, {{0, 500, 0}}, 2'000'000, 500},
       {"a key for each job", {jobs, cache}, {jobs}, 6'000'000},
       {"more jobs have arrived than the cache had keys", {jobs, large_values}, {{0, 20'100, 0}}, 6'000'000},
       {"MIGRATE has copied a queue", {queue, cache}, {queue}, 6'000'000, 3},
@@ -337,6 +341,44 @@ TEST(Durability, ACopyIsQuietUnlessItLooksLikeAnEmptyServer) {
       server.Run(50);
       EXPECT_EQ(server.Faults(), c.faults) << c.what;
     }
+}
+
+TEST(Durability, AStaleServerIsATicketButARestartThatFreesMemoryIsNot) {
+  struct Case {
+    long long keys, bytes;
+    bool is_restart;
+  };
+  for (const std::string persistence : {"", "any"})
+    for (const Case& c : {Case{1200, 9'000'000, false}, {1900, 6'000'000, false}, {1900, 6'000'000, true}}) {
+      SingleServer server(persistence);
+      server.Saves(false, true);
+      server.info.memory_used_bytes = 9'000'000;
+      server.Run(5);
+      server.SwitchServer();
+      if (c.is_restart) server.info.uptime = std::chrono::seconds(0);
+      server.info.databases = {{0, c.keys, 0}};
+      server.info.loaded_keys = c.keys;
+      server.info.memory_used_bytes = c.bytes;
+      server.Run(50);
+      EXPECT_EQ(server.Faults(), c.is_restart ? "" : kTicket) << persistence << c.keys;
+      server.Accept(NowAt(server.end).unix_seconds);
+      server.Run(1);
+      EXPECT_EQ(server.Faults(), "");
+    }
+}
+
+TEST(Durability, AMigrationWhileTheExporterIsStoppedDoesNotPage) {
+  for (const long long keys : {2000, 500}) {
+    SingleServer server("aof");
+    server.Run(5);
+    server.RestartExporter(600);
+    server.RestartEmpty();
+    server.info.uptime = std::chrono::seconds(300);
+    server.info.aof_base_bytes = 0;
+    server.RestoreKeys({{0, keys, 0}});
+    server.Run(50);
+    EXPECT_EQ(server.Faults(), keys == 2000 ? "" : kTicket);
+  }
 }
 
 TEST(Durability, AFileWithoutAPreambleIsNotTakenForANewOne) {
@@ -450,7 +492,7 @@ TEST(Durability, ASmallTransientDatabaseHidesNoEvictions) {
   server.Transient({"1"});
   server.info.databases = {{0, 2000, 0}, {1, 1, 0}};
   server.Run(5, [&] { *server.info.evicted_keys_total += 50; });
-  EXPECT_EQ(server.Faults(), "evicted defect RedisMemoryNearLimit");
+  EXPECT_EQ(server.Faults(), "evicted defect RedisDataMayBeLost");
 }
 
 TEST(Durability, ACrashThatLosesOnlyTransientKeysBlamesNoOtherDatabase) {
@@ -592,7 +634,7 @@ TEST(Durability, EvictionsThatKeepTheSizeAreAnEventOnlyForADeclaredStore) {
   for (const std::string persistence : {"", "aof"}) {
     SingleServer server(persistence);
     server.Run(100, [&] { *server.info.evicted_keys_total += 500; });
-    EXPECT_EQ(server.Faults(), persistence.empty() ? "" : "evicted defect RedisMemoryNearLimit");
+    EXPECT_EQ(server.Faults(), persistence.empty() ? "" : "evicted defect RedisDataMayBeLost");
     server.Run(3610);
     EXPECT_EQ(server.Faults(), "");
   }
@@ -723,13 +765,14 @@ TEST(Durability, AnyFlushCountsExceptThatOfATransientDatabase) {
     std::vector<Database> before, after;
     std::string faults;
     std::vector<std::string> transient = {};
-    bool flushes_all = false;
+    bool flushes_all = false, has_canary = false;
   };
   const Database queue{0, 5, 0}, cache{1, 90'000, 90'000}, sessions{2, 2000, 2000}, canary{0, 1, 1};
   const std::vector<Case> cases = {
       {"a job queue", {{0, 2000, 0}}, {{0, 3, 0}}, kFlushPage},
       {"all sessions", {sessions}, {}, kFlushPage},
-      {"sessions beside the canary", {canary, sessions}, {canary}, kFlushPage},
+      {"sessions beside the canary", {canary, sessions}, {canary}, kFlushPage, {}, false, true},
+      {"one list that expires", {{0, 1, 1}}, {}, kFlushPage, {}, true},
       {"sessions, and a counter that returns", {{0, 1, 0}, sessions}, {{0, 1, 0}}, kFlushPage, {}, true},
       {"sessions beside a cache", {cache, sessions}, {cache}, kFlushTicket},
       {"sessions beside a listed cache", {cache, sessions}, {cache}, kFlushPage, {"1"}},
@@ -739,7 +782,7 @@ TEST(Durability, AnyFlushCountsExceptThatOfATransientDatabase) {
       {"a listed cache while the queue drains", {queue, cache}, {}, kFlushTicket, {"1"}},
       {"sessions while a listed queue drains", {queue, sessions}, {}, kFlushTicket, {"0"}},
       {"a listed cache and the queue", {queue, cache}, {}, kFlushPage, {"1"}, true},
-      {"a listed cache and the canary", {canary, cache}, {}, "", {"1"}, true},
+      {"a listed cache and the canary", {canary, cache}, {}, "", {"1"}, true, true},
       {"a store that clients have filled again", {{0, 2000, 0}}, {{0, 2000, 0}}, kFlushPage, {}, true},
       {"a busy queue", {queue}, {queue}, kFlushTicket},
       {"a busy queue beside a listed cache", {queue, cache}, {queue, cache}, kFlushTicket, {"1"}},
@@ -750,7 +793,10 @@ TEST(Durability, AnyFlushCountsExceptThatOfATransientDatabase) {
       {"an empty database", {{0, 2000, 0}}, {{0, 2000, 0}}, ""}};
   for (const Case& c : cases) {
     SingleServer server("aof");
-    server.Transient(c.transient);
+    DeploymentOptions options = server.deployment.options();
+    options.transient = c.transient;
+    options.canary.interval = std::chrono::seconds(c.has_canary ? 1 : 0);
+    server.deployment.Configure(options);
     server.info.databases = c.before;
     server.info.unsaved_changes = 0;
     server.info.memory_used_bytes = 1'000'000 + 200 * KeysOf(server.info).value();

@@ -95,6 +95,48 @@ class RealServer : public testing::Test {
   const int port_ = FreePort(), tls_port_ = FreePort();
 };
 
+TEST_F(RealServer, APauseIsToldFromAnIdleWorker) {
+  Server server(Configuration() + "user prober on >hunter2 -@all +info +pfcount ~sentinel-exporter:absent\n");
+  const auto as = [&](const std::string& user) {
+    return RedisConnectionOptions{Plain().stream, user, {user == "admin" ? "admin" : "hunter2", ""}};
+  };
+  RedisConnection admin(as("admin")), worker(as("admin")), writer(as("admin"));
+  const auto info = [&] { return TakeInfo(Await(admin, {{"INFO"}}).value().front()).value(); };
+  const auto block = [&](RedisConnection& client, const Command& command) {
+    const Info::Number before = info().blocked_clients;
+    const Deadline deadline = Deadline::In(10s);
+    ASSERT_TRUE(client.Send({command}, deadline).ok());
+    while (info().blocked_clients == before) ASSERT_FALSE(deadline.Over());
+  };
+  const auto poll = [&](PauseProbe& probe, int seconds) {
+    for (int i = 0; i < seconds; ++i) {
+      probe.Step(info(), false, Deadline::In(5s)).IgnoreError();
+      Deadline::In(1s).Sleep();
+    }
+    return probe.Step(info(), false, Deadline::In(5s));
+  };
+  PauseProbe probe(as("prober")), denied(as("exporter"));
+  EXPECT_FALSE(poll(probe, 1).value());
+  EXPECT_EQ(info().misses_total, 0);
+  block(worker, {"BLPOP", "jobs", "0"});
+  EXPECT_FALSE(poll(probe, 2).value());
+  EXPECT_EQ(info().misses_total, 1);
+
+  ASSERT_TRUE(Await(admin, {{"CLIENT", "PAUSE", "900000", "WRITE"}}).ok());
+  block(writer, {"SET", "a", "1"});
+  EXPECT_TRUE(poll(probe, 1).value());
+  EXPECT_TRUE(absl::IsPermissionDenied(poll(denied, 31).status()));
+  EXPECT_EQ(ErrorCount(info(), "NOPERM"), 1);
+  writer.Close();
+  EXPECT_TRUE(poll(probe, 1).value());
+
+  ASSERT_TRUE(Await(admin, {{"CLIENT", "UNPAUSE"}}).ok());
+  EXPECT_FALSE(poll(probe, 1).value());
+  EXPECT_FALSE(poll(denied, 1).ok()) << "nothing has shown it that the worker is idle";
+  ASSERT_TRUE(Await(admin, {{"SET", "a", "2"}}).ok());
+  EXPECT_FALSE(poll(denied, 1).value());
+}
+
 TEST_F(RealServer, AnswersPlainAndByTls) {
   Server server(Configuration());
   for (const RedisConnectionOptions& options : {Plain(), Tls()}) {

@@ -60,7 +60,11 @@ void ExpectLost(const Replay& r, double writes, double bytes, double seconds) {
 }
 
 TEST(Recorded, KilledMaster) {
-  Replay r(Timeline("kill9"));
+  // The recording lacks the count of changes, without which the loss to a returned master has no upper bound.
+  std::vector<RedisEvidence> timeline = Timeline("kill9");
+  for (RedisEvidence& each : timeline)
+    if (auto* look = std::get_if<NodeLook>(&each.seen); look != nullptr && look->info) look->info->unsaved_changes = 0;
+  Replay r(timeline);
   ExpectOutage(r, 2.76);
   ExpectUnreachable(r, 2.76);
   EXPECT_NEAR(r.outage().start_unix_seconds, kOrigin, 0.2);

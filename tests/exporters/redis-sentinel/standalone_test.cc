@@ -306,7 +306,7 @@ TEST(Standalone, LookupThatKeepsFailingIsReported) {
     for (auto& fault : servers.Status().now.faults) faults += fault.text;
     return faults;
   };
-  const auto names_it = HasSubstr("cannot watch new servers");
+  const auto names_it = HasSubstr("no longer resolves");
   run(1, {{k1, k2}});
   EXPECT_THAT(run(5, std::nullopt), testing::Not(names_it));
   EXPECT_THAT(run(6, std::nullopt), names_it);

@@ -7,6 +7,7 @@
 #include "common/system/network_fault.h"
 #include "exporters/redis-sentinel/eyes/connection.h"
 #include "tests/exporters/redis-sentinel/course.h"
+#include "tests/exporters/redis-sentinel/single_server.h"
 
 namespace unknown_test {
 
@@ -129,6 +130,91 @@ TEST(Unknown, ReloadForgetsThatAnAddressWasReachable) {
   c.Live(10, Failed(kReset));
   EXPECT_TRUE(std::isnan(c.Value("ha_service_up")));
   EXPECT_EQ(c.Value("ha_outages_total"), 0);
+}
+
+const absl::Status kLookupFails = WithFault(absl::DeadlineExceededError("resolve db"), NetworkFault::kLookupFailed);
+
+TEST(Unknown, AFailedLookupBeginsNoOutageAndEndsNone) {
+  for (const bool was_down : {false, true}) {
+    SingleServer server;
+    server.Run(5);
+    if (was_down) server.error = kRefused;
+    server.Run(5);
+    server.RestartExporter();
+    server.error = kLookupFails;
+    server.Run(60);
+    EXPECT_EQ(server.Faults(),
+              was_down ? "name_unresolved outage RedisNoMaster" : "lookup_fails danger RedisNobodyLooking");
+    server.error = absl::OkStatus();
+    server.Run(5);
+    EXPECT_EQ(server.Faults(), "");
+    EXPECT_EQ(server.service().outages().size(), was_down ? 1U : 0U);
+  }
+}
+
+TEST(Unknown, AFailedLookupOfTheSentinelsIsNamed) {
+  Replay c;
+  c.Step(RedisEvidence{{"sentinel", At(0), At(1)}, SentinelLook{kS1, kLookupFails, {}, {}}});
+  EXPECT_EQ(ExportedFaults(c.deployment, NowAt(c.end)),
+            "lookup_fails danger RedisNoSentinelAnswers,no_sentinel danger RedisNoSentinelAnswers");
+}
+
+TEST(Unknown, NoSuchNameIsAnOutage) {
+  SingleServer server;
+  server.error = WithFault(absl::UnavailableError("resolve db"), NetworkFault::kNoSuchName);
+  server.Run(10);
+  EXPECT_EQ(server.Faults(), "name_unresolved outage RedisNoMaster");
+}
+
+TEST(Unknown, AFailedLookupOfTheRouteIsNoOutageOfIt) {
+  SingleServer server;
+  DeploymentOptions options = server.deployment.options();
+  options.routes["mymaster"] = {"proxy", 6379, false};
+  server.deployment.Configure(options);
+  server.Run(20, [&] { server.Post(RouteLook{"mymaster", kLookupFails}); });
+  EXPECT_EQ(server.Faults(), "lookup_fails danger RedisNobodyLooking");
+}
+
+TEST(Unknown, ADeletedNameOfTheSentinelsIsATicketAlsoAfterARestart) {
+  Course c;
+  const auto run = [&](int seconds, const std::vector<std::string>& addresses) {
+    for (const double until = c.end + seconds; c.end < until;) {
+      c.Step({{"name", At(c.end + 1), At(c.end + 1)}, NameLook{Address(kS1), addresses}});
+      c.Views(c.end, k1);
+      c.Looks(c.end, MasterInfo(), ReplicaInfo());
+    }
+    return ExportedFaults(c.deployment, NowAt(c.end));
+  };
+  const std::string ticket = "unwatched defect RedisNeedsAttention";
+  EXPECT_EQ(run(5, {"10.88.0.11"}), "");
+  EXPECT_EQ(run(50, {}), "");
+  EXPECT_EQ(run(15, {}), ticket);
+  c.RestartExporter();
+  EXPECT_EQ(run(5, {}), ticket);
+  EXPECT_EQ(run(1, {"10.88.0.11"}), "");
+}
+
+// INFO looks well in both: one of two required replicas is left, or the application's login is rejected.
+TEST(Unknown, ARestartEndsNoOutageOfAMasterThatResponds) {
+  for (const bool lacks_replicas : {true, false}) {
+    SingleServer server;
+    server.info.good_replicas = 1;
+    const auto fail = [&] {
+      if (lacks_replicas) server.info.errors_total = {{"NOREPLICAS", static_cast<long long>(server.end)}};
+      if (!lacks_replicas) server.Post(ApplicationLook{"mymaster", k1, ErrorOf("WRONGPASS no")});
+    };
+    server.Run(5);
+    server.Run(5, fail);
+    server.RestartExporter();
+    server.Run(lacks_replicas ? 60 : 8);
+    server.Run(2, fail);
+    EXPECT_EQ(server.Value("ha_service_up"), 0);
+    EXPECT_TRUE(server.service().outages().empty());
+    server.RestartExporter();
+    server.info.good_replicas = 2;
+    server.Run(20);
+    EXPECT_EQ(server.Value("ha_service_up"), 1);
+  }
 }
 
 TEST(Unknown, ErrorsMapToPollOutcomes) {

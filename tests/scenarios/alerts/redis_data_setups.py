@@ -121,7 +121,7 @@ def redis_data_cache_database_flushed(scene: Scene) -> None:
     expect_no_cause(scene)
 
 
-@setup(up=1, warns="RedisMemoryNearLimit", cause="evicted", says="evicted keys", seconds=100)
+@setup(up=1, warns="RedisDataMayBeLost", cause="evicted", says="evicted keys", seconds=100)
 def redis_data_sessions_evicted(scene: Scene) -> None:
     """A session store that is declared to last evicts sessions."""
     machine = single(scene, AOF, "maxmemory 4mb", "maxmemory-policy volatile-lru", persistence="aof")

@@ -6,6 +6,7 @@ from typing import Any, Sequence
 
 from rig.certificates import Authority
 from rig.machines import Machine
+from rig.name_servers import Zone
 from rig.prometheus import Prometheus
 from rig.proxies import add_haproxy
 from rig.redis import (NAME, NODE_PORT, PASSWORD, SENTINEL_PORT, RedisDeployment, Settings, add_redis, ask, connect, writer)
@@ -59,6 +60,60 @@ def redis_incident_quorum_lost(scene: Scene) -> None:
     redis = RedisDeployment(machines, machines, Settings(authority=Authority(scene.observer)))
     scene.watch("redis-sentinel", {"deployments": [redis.exporter_config()]}, redis.client(persistent=False))
     machines[0].lose_power()
+
+
+@setup(up=1, paged_once="RedisNoMaster", seconds=30)
+def redis_incident_writes_paused(scene: Scene) -> None:
+    """A script pauses the writes and dies. An idle worker and a short pause are harmless, and a restart of the exporter ends nothing."""
+    def outages() -> list[float]:
+        page = scene.exporter.scrape()
+        return [value for name in ("ha_open_outage_seconds", "ha_last_outage_seconds") for _, value in page.all(name)]
+
+    machine = plain(scene)
+    held.append(socket.create_connection((machine.address, NODE_PORT)))
+    held[-1].sendall(b"BLPOP jobs 0\r\n")
+    ask(machine, "CLIENT", "PAUSE", 300, "WRITE")
+    scene.await_scrapes(4)
+    assert not outages()
+    ask(machine, "CLIENT", "PAUSE", 900_000, "WRITE")
+    until("the page names the pause", lambda: any(alert.is_firing and "paused" in alert.text for alert in scene.alerts()), 90, pause=2)
+    scene.exporter.stop()
+    scene.exporter.start()
+    until("the outage continues", lambda: scene.exporter.scrape().get("ha_service_up") == 0, 30)
+    assert len(outages()) == 1
+    ask(machine, "CLIENT", "UNPAUSE")
+    until("the page ends", lambda: not any(alert.pages for alert in scene.alerts()), pause=2)
+
+
+@setup(up=1, seconds=20)
+def redis_incident_resolver_fails_at_boot(scene: Scene) -> None:
+    """The exporter starts before the resolver. The server is healthy throughout."""
+    machine, resolver = scene.machines("host1 resolver")
+    add_redis(machine, 'save ""')
+    scene.network.use_resolvers(resolver.address)
+    watch(scene, {"name": NAME, "servers": ["redis.example.test"]}, writer(lambda: connect(machine.address)), healthy=False)
+    until("blind monitoring is about to page", lambda: "RedisNobodyLooking" in {alert.name for alert in scene.alerts()}, 90, pause=2)
+    assert "lookup_fails" in scene.see().causes
+    assert scene.exporter.scrape().get("ha_outages_total") == 0
+    Zone(resolver).point("redis.example.test", machine.address)
+    until("the server is found", lambda: scene.exporter.scrape().get("ha_service_up") == 1, 60)
+
+
+@setup(up=1, seconds=20)
+def redis_incident_name_of_sentinels_deleted(scene: Scene) -> None:
+    """The name through which clients find the Sentinels is deleted, and restored."""
+    def causes() -> str:
+        return str(scene.exporter.scrape().all("ha_cause_level_info", cause_alert="RedisNeedsAttention"))
+
+    redis, resolver = three(scene), scene.machine("resolver")
+    zone, name, addresses = Zone(resolver), "sentinels.example.test", [each.address for each in redis.sentinels]
+    zone.point(name, *addresses)
+    scene.network.use_resolvers(resolver.address)
+    watch(scene, redis.exporter_config(sentinels=[f"{name}:{SENTINEL_PORT}"]))
+    zone.point(name)
+    until("the ticket's cause names it", lambda: name in causes() and "no longer resolves" in causes(), 120, pause=2)
+    zone.point(name, *addresses)
+    until("the cause ends", lambda: name not in causes(), 60)
 
 
 # New clients.

@@ -1,6 +1,7 @@
 """Redis loses data in restarts, flushes, evictions and failovers. Unless it has Sentinels, the exporter is a drop-in."""
 import itertools
 import re
+import time
 from typing import Optional
 
 from rig.machines import Machine
@@ -219,6 +220,82 @@ def switchover_loses_writes(trial: Trial) -> None:
 def switchover_of_cache(trial: Trial) -> None:
     lose_writes(trial, with_sentinel(trial, "none"))
     trial.expect_quiet()
+
+
+def accept_loss(trial: Trial, alert: str) -> None:
+    trial.set_variable(f"{Store.ACCEPTANCE}={time.strftime('%FT%TZ', time.gmtime())}")
+    until(f"{alert} ends", lambda: alert not in trial.alerts(), pause=2)
+
+
+def write_on_successor(trial: Trial, successor: Machine) -> None:
+    until("the exporter follows the failover", lambda: trial.exporter.scrape().get("ha_active", holder=successor.endpoint(NODE_PORT)), 60)
+    for number in range(10):
+        ask(successor, "SET", f"order {number}", 1)
+        trial.exporter.scrape()  # It polls the server.
+
+
+def fail_over_by_hand(trial: Trial, *lines: str) -> tuple[Machine, Machine]:
+    """Returns the former master, which is stopped, and its successor, which has accepted writes."""
+    old = start(trial.machine("a"), NO_DELAY, *lines)
+    new = start(trial.machine("b"), NO_DELAY, *lines, f"replicaof {old.address} {NODE_PORT}")
+    fill(old)
+    until("the replica has the keys", lambda: ask(new, "DBSIZE") == KEYS)
+    trial.watch({"deployments": [{"name": "shop", "servers": [old.address, new.address], "persistence": "any"}]})
+    trial.allowed |= {"RedisFailover", "RedisReplicaMissing", "RedisNoMaster"}
+    old.stop("redis")
+    ask(new, "REPLICAOF", "NO", "ONE")
+    write_on_successor(trial, new)
+    return old, new
+
+
+def return_as_master(trial: Trial, old: Machine, new: Machine, *lines: str) -> None:
+    new.stop("redis")
+    start(old, NO_DELAY, *lines)
+    until("the exporter follows", lambda: trial.exporter.scrape().get("ha_active", holder=old.endpoint(NODE_PORT)), 60)
+    start(new, *lines, f"replicaof {old.address} {NODE_PORT}")
+
+
+@TABLE.add
+def former_master_returns_from_snapshot(trial: Trial) -> None:
+    return_as_master(trial, *fail_over_by_hand(trial))
+    trial.expect_page("RedisWritesLost", "writes were lost when")
+
+
+@TABLE.add
+def former_master_returns_while_exporter_is_stopped(trial: Trial) -> None:
+    old, new = fail_over_by_hand(trial, AOF)
+    with trial.exporter_stopped():
+        new.stop("redis")
+        start(old, AOF)
+    trial.expect_page("RedisWritesLost", "writes were lost")
+
+
+@TABLE.add
+def former_master_returns_after_catching_up(trial: Trial) -> None:
+    old, new = fail_over_by_hand(trial, AOF)
+    start(old, AOF, f"replicaof {new.address} {NODE_PORT}")
+    until("it has the orders", lambda: ask(old, "DBSIZE") == KEYS + 10 and "aof_rewrite_in_progress:0" in ask(old, "INFO"))
+    trial.exporter.scrape()
+    return_as_master(trial, old, new, AOF)
+    trial.tolerate(60)
+    assert not trial.levels() and ask(old, "DBSIZE") == KEYS + 10, trial.status()
+
+
+@TABLE.add
+def former_master_returns_under_sentinel(trial: Trial) -> None:
+    """An operator program makes the first pod the master again."""
+    redis = with_sentinel(trial, "aof")
+    (old, new), sentinel = redis.nodes, redis.sentinels[0]
+    trial.allowed |= {"RedisFailover", "RedisReplicaMissing", "RedisFailoverNotPossible", "RedisRtoMissed"}
+    old.stop("redis")
+    write_on_successor(trial, new)
+    old.start("redis")
+    until("it has loaded its file", lambda: ask(old, "DBSIZE") == KEYS, 30, pause=0.1)
+    redis.ask_sentinel(sentinel, "REMOVE", NAME)
+    ask(new, "REPLICAOF", old.address, NODE_PORT)
+    redis.add_sentinel(sentinel, old)
+    trial.expect_page("RedisWritesLost", "writes were lost")
+    accept_loss(trial, "RedisWritesLost")
 
 
 @TABLE.add
@@ -584,7 +661,26 @@ def manual_keys_deleted(trial: Trial) -> None:
 def manual_some_keys_evicted(trial: Trial) -> None:
     server = single(trial, AOF, *EVICTING, persistence="aof")
     ask(server, "CONFIG", "SET", "maxmemory", "5mb")
-    trial.expect_ticket("RedisMemoryNearLimit", seconds=500)
+    trial.expect_ticket(TICKET, "evicted keys")
+
+
+@TABLE.add
+def manual_evicted_keys_replaced(trial: Trial) -> None:
+    server = single(trial, AOF, "maxmemory 8mb", "maxmemory-policy allkeys-lru", persistence="aof")
+    for batch in range(20):
+        ask(server, "EVAL", f"for i = 1, 500 do redis.call('SET', 'junk {batch} ' .. i, string.rep('x', 1000)) end", 0)
+    trial.expect_ticket(TICKET, "evicted keys")
+    accept_loss(trial, TICKET)
+
+
+@TABLE.add
+def manual_only_key_with_expiry_flushed(trial: Trial) -> None:
+    server = start(trial.machine("a"), AOF)
+    enqueue(server, JOBS)
+    ask(server, "EXPIRE", "jobs", 86400)
+    watch(trial, server, "aof")
+    ask(server, "FLUSHALL")
+    trial.expect_page(PAGE, "0 of 1 keys")
 
 
 def beside_full_cache(trial: Trial, policy: str) -> Machine:
@@ -747,7 +843,25 @@ def manual_switch_to_copy_that_needs_less_memory(trial: Trial) -> None:
     for server, value_bytes in ((old, 300), (new, 170)):
         ask(server, "EVAL", f"for i = 1, 30000 do redis.call('SET', i, string.rep('x', {value_bytes})) end", 0)
     switch(trial, old, new)
-    trial.expect_quiet()
+    trial.expect_ticket(TICKET, "30000 before, and 30000")
+
+
+@TABLE.add
+def manual_switch_to_stale_server(trial: Trial) -> None:
+    old, new = (start(trial.machine(name), AOF) for name in "ab")
+    fill(old)
+    fill(new, keys=KEYS * 6 // 10)
+    switch(trial, old, start(new, AOF))
+    trial.expect_ticket(TICKET, "after a change of server")
+
+
+@TABLE.add
+def manual_switch_to_migrated_part(trial: Trial) -> None:
+    old, new = (start(trial.machine(name), AOF) for name in "ab")
+    fill(old)
+    ask(old, "MIGRATE", new.address, NODE_PORT, "", 0, 5000, "COPY", "KEYS", *(f"key {number + 1}" for number in range(500)))
+    switch(trial, old, new)
+    trial.expect_ticket(TICKET, f"500 of {KEYS} keys")
 
 
 @TABLE.add
@@ -765,7 +879,7 @@ def manual_switch_to_copy(trial: Trial) -> None:
 @TABLE.add
 def manual_switch_to_copy_without_cache(trial: Trial) -> None:
     roll_over(trial, JOBS, JOBS, cached_keys=KEYS, copied_keys=1000)
-    trial.expect_quiet()
+    trial.expect_ticket(TICKET, "after a change of server")
 
 
 @TABLE.add
