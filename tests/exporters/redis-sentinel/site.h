@@ -22,6 +22,7 @@ struct SimulatedNode {
   long long offset = 1000;
   long long keys = 100;
   std::string follows = {};  // Set if it replicates a master of another deployment.
+  long long fork = 0;        // The offset at which `before` ended.
 
   bool Answers() const { return alive && !frozen; }
   bool TakesWrites() const { return Answers() && master && !disk_full && !memory_full; }
@@ -88,17 +89,20 @@ class SimulatedSite {
 
   void Promote(SimulatedNode& node) {
     node.master = true;
+    node.fork = node.offset;
     node.before = std::exchange(node.history, "of " + node.run);
   }
   void Follow(SimulatedNode& node, const SimulatedNode& of) {
     node.master = false;
     node.history = of.history;
     node.before = of.before;
+    node.fork = of.fork;
     node.keys = of.keys;
   }
   void Restart(SimulatedNode& node) {
     node.run += "'";
     node.alive = true;
+    if (node.master) node.fork = node.offset;
     if (node.master) node.before = std::exchange(node.history, "of " + node.run);  // It loads its snapshot.
   }
 

@@ -1,5 +1,6 @@
 #pragma once
 // Simulates an exporter that polls a simulated site, with faults of its own.
+#include <functional>
 #include <random>
 #include <string>
 
@@ -59,6 +60,10 @@ class Watcher {
     for (auto& sentinel : site_.sentinels) sentinel_eyes_[sentinel.address] = {.busy = t + 2 * Random()};
     sentinel_eyes_[kAnySentinel] = {.busy = t + 2 * Random()};
   }
+  // Replaces each piece of evidence with those that `rewrite` returns.
+  using Rewrite = std::function<std::vector<RedisEvidence>(RedisEvidence)>;
+  void RewriteEvidence(Rewrite rewrite) { rewrite_ = std::move(rewrite); }
+  void Configure(const DeploymentOptions& options) { deployment_.Configure(options); }
   // The exporter's wall clock may be wrong.
   Now Time(double t) const { return {At(t), kOrigin + t - (own_.clock && t > own_.from ? 60 : 0)}; }
   const Deployment& deployment() const { return deployment_; }
@@ -82,7 +87,10 @@ class Watcher {
     }
   };
   double Random() { return std::uniform_real_distribution<double>(0, 1)(random_); }
-  void Post(RedisEvidence e) { waiting_.emplace(EndOf(e), std::move(e)); }
+  void Post(RedisEvidence e) {
+    if (!rewrite_) return static_cast<void>(waiting_.emplace(EndOf(e), std::move(e)));
+    for (RedisEvidence& each : rewrite_(std::move(e))) waiting_.emplace(EndOf(each), std::move(each));
+  }
 
   bool IsOffline(double t) const { return own_.way == Way::kOffline && t >= own_.from; }
   struct Dialled {
@@ -246,6 +254,7 @@ class Watcher {
   Deployment deployment_;
   std::map<std::string, Eye> sentinel_eyes_, node_eyes_;
   Eye canary_;
+  Rewrite rewrite_;
   std::multimap<double, RedisEvidence> waiting_;
   std::size_t heard_ = 0;
   int pokes_ = 0;
