@@ -122,7 +122,7 @@ services:
         if [ $$(($$(date +%s) - stopped)) -lt 600 ] && prometheus_started_before $$((stopped - 300)); then
           for attempt in $$(seq 50); do
             sleep 3
-            prometheus_started_before $$((stopped - 300)) || { kill $$$$; break; }
+            prometheus_started_before $$((stopped - 300)) || prometheus_started_before $$((stopped - 300)) || { kill $$$$; break; }
           done &
         else
           rm -f $$log

@@ -12,6 +12,9 @@ route:
   group_interval: 5m
   repeat_interval: 1d
   routes:
+    # To send some of the suite's alerts elsewhere, put your routes here: see "Route the alerts" in alerts/README.md.
+    # Begin of the entries of sentinel-rules. Its next patch replaces them.
+    # End of the entries of sentinel-rules.
     - matchers: ['alertname="Watchdog"']               # always fires (alerts/global/sentinel.yml)
       receiver: heartbeat
       group_wait: 0s
