@@ -139,7 +139,7 @@ set(around_rules alerts packaging/examples tests/alerts ${golden})
 checks(alerts_changed_pruning ${around_rules} COMMAND ${idle} ${tests}/alerts/pruning_test --changed)
 checks(alerts_changed_holds ${around_rules} COMMAND ${idle} ${tests}/alerts/holds/one_event --changed)
 checks(alerts_generator ${around_rules} COMMAND ${idle} ${tests}/alerts/generator_test)
-checks(alerts_wiring ${around_rules} COMMAND ${idle} ${tests}/alerts/wiring_test)
+checks(alerts_wiring ${around_rules} packaging/compose/config/alertmanager.yml COMMAND ${idle} ${tests}/alerts/wiring_test)
 checks(alerts_portability ${around_rules} COMMAND ${idle} ${tests}/alerts/portability)
 checks(alerts_schedule ${around_rules} COMMAND ${idle} ${tests}/alerts/schedule_test)
 checks(alerts_inhibitions ${around_rules} COMMAND ${idle} ${tests}/alerts/inhibitions_test)
@@ -169,6 +169,8 @@ checks(given_ca ${lab} ${drop_ins} exporters/backup-status exporters/site-probe 
   COMMAND ${tests}/common/given_ca_test ${PROJECT_BINARY_DIR} PROPERTIES PROCESSORS ${lab_slots})
 checks(month_reports exporters/sentinelctl tests/alerts/month COMMAND ${tests}/alerts/month/reports ${PROJECT_BINARY_DIR})
 checks(month_totals ${rules} exporters/sentinelctl tests/alerts/month COMMAND ${idle} ${tests}/alerts/month/totals ${PROJECT_BINARY_DIR})
+checks(month_lab ${lab} alerts/month.yml exporters/sentinelctl exporters/site-probe tests/alerts/month
+  COMMAND ${tests}/alerts/month/lab ${PROJECT_BINARY_DIR})
 checks(lint always COMMAND ${idle} ${tests}/lint)
 checks(odr always COMMAND ${tests}/tools/check-odr ${PROJECT_BINARY_DIR})
 checks(released_interfaces programs COMMAND ${tests}/compatibility/interfaces/check ${PROJECT_BINARY_DIR})
@@ -199,6 +201,8 @@ checks(gate always COMMAND ${tests}/tools/gate_test)
 checks(docs programs COMMAND ${tests}/packaging/docs/check ${PROJECT_BINARY_DIR})
 checks(runbooks always COMMAND ${tests}/packaging/docs/runbooks)
 checks(runbook_logins servers alerts/runbooks/procedures tests/packaging/docs COMMAND ${tests}/packaging/docs/logins)
+checks(ansible alerts/README.md alerts/src/rule_installer tests/packaging/docs/ansible
+  COMMAND ${tests}/packaging/docs/ansible ${PROJECT_BINARY_DIR})
 
 checks(lint_all release COMMAND ${idle} ${tests}/lint --all)
 checks(alerts_oldest_python release COMMAND ${tests}/alerts/oldest_python_test)
@@ -233,9 +237,9 @@ set_tests_properties(dashboards_demo PROPERTIES RUN_SERIAL ON TIMEOUT 1800)
 checks(entry_point basic COMMAND ${tests}/packaging/entry_point_test)
 checks(install packaging CMakeLists.txt tests/packaging/install_test COMMAND ${tests}/packaging/install_test ${PROJECT_BINARY_DIR})
 checks(quickstart servers packaging/QUICKSTART.md alerts/src/rule_installer/insertion.py alerts/src/rule_installer/patching.py
-  alerts/src/rule_installer/wiring.py packaging/README.md tests/packaging/quickstart_test
+  alerts/src/rule_installer/wiring.py alerts/guard-nflog packaging/README.md tests/packaging/quickstart_test
   COMMAND ${tests}/packaging/quickstart_test ${PROJECT_BINARY_DIR})
-checks(planned_work servers alerts/README.md alerts/src/rule_installer/wiring.py tests/packaging/docs/planned_work
+checks(planned_work servers alerts/README.md exporters/REPLACING.md alerts/src/rule_installer/wiring.py tests/packaging/docs/planned_work
   COMMAND ${tests}/packaging/docs/planned_work ${PROJECT_BINARY_DIR} PROPERTIES PROCESSORS ${lab_slots})
 checks(demo servers packaging/demo packaging/demo.d tests/packaging/demo_test
   COMMAND ${tests}/packaging/demo_test ${PROJECT_BINARY_DIR})
