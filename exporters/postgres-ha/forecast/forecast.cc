@@ -16,6 +16,15 @@ constexpr double kPromotionSeconds = 10;
 // A switchover within this time may coincide with a reboot that begins now.
 constexpr double kSwitchoverHorizonSeconds = 1800;
 
+// Returns a member that may be a second primary, because the exporter cannot poll it and no server streams to it.
+const MemberSnapshot* PossibleRival(const ClusterSnapshot& cluster) {
+  const auto found = std::ranges::find_if(cluster.members, [&](const MemberSnapshot& m) {
+    const bool is_opaque = m.sql && IsInconclusive(m.sql->answer) && m.IsDistinct() && !m.retired;
+    return is_opaque && !IsStreamedTo(m, cluster.now.at) && !m.lag.is_fed_unseen;
+  });
+  return found == cluster.members.end() ? nullptr : &*found;
+}
+
 // Returns whether the state of the cluster is clear enough for any further check.
 bool CheckClusterState(const ClusterSnapshot& cluster, Checklist& list) {
   constexpr std::string_view kName = "cluster_up";
@@ -29,6 +38,9 @@ bool CheckClusterState(const ClusterSnapshot& cluster, Checklist& list) {
   else if (!leader->Writable())
     list.Unknown(kName, "Another server than " + leader->label + " accepts writes, and the exporter cannot poll it.",
                  "See the causes on the status page.");
+  else if (const MemberSnapshot* rival = PossibleRival(cluster))
+    list.Unknown(kName, "It is unknown whether " + rival->label + " accepts writes, too.",
+                 "Check the exporter's access to it.");
   else {
     list.Met(kName, leader->label + " is the leader and accepts writes.", leader->poll.last.end);
     return true;

@@ -265,7 +265,9 @@ SurvivalCard NextCardWithoutLeader(const ClusterSnapshot& cluster) {
             Survival::kUnknown};
 
   const Tri commits = OutlookForCommits(cluster, *best).continues;
-  const Tri works = Both(commits, IsKnownToFollow(*best) ? Tri(true) : Tri());
+  const EtcdHealth& store = cluster.leading_site().store;
+  const bool lacks_evidence = !IsKnownToFollow(*best) || best->canary.failure || (!store.all.empty() && !store.quorum);
+  const Tri works = Both(commits, lacks_evidence ? Tri() : Tri(true));
   const Survival survival = works.IsUnknown() ? Survival::kUnknown : works.IsYes() ? Survival::kYes : Survival::kNo;
   std::string title = best->label + " can be promoted";
   if (commits.IsNo()) title += ", but commits would then hang";

@@ -228,6 +228,12 @@ Improvements ImprovementsAt(double t, const DataSet& all, const DataSet& less, c
   Report with_less = Describe(less, NowAt(t));
   const auto admits = [&](auto& row) { return row.second.find(withheld.admission) != std::string::npos; };
   if (withheld.admission && std::ranges::any_of(with_less.now.rows, admits)) with_less.now.grade = Grade::kWarn;
+  // Only the withheld evidence may show that writes fail, or a second leader. The status must then say what it lacks.
+  const Headline truth = all.postgres().Summary(NowAt(t)), seen = less.postgres().Summary(NowAt(t));
+  if (seen.up == true && (truth.up == false || truth.split_brain > seen.split_brain)) {
+    with_less.forecasts.clear();
+    with_less.next = {};
+  }
   // `candidate` fails early for a proven obstacle. An unknown one is the subject of store_quorum or candidate_ready.
   for (Forecast& forecast : with_less.forecasts)
     std::erase_if(forecast.preconditions, [](auto& precondition) { return precondition.name == "candidate"; });
