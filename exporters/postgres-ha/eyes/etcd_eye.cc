@@ -13,8 +13,9 @@ Next EtcdEye::Look(const Deadline& deadline) {
   // A member that turns us away (a certificate, a password, a right) may be well: nothing is said of it.
   const bool is_conclusive = look.answered || absl::IsUnavailable(status) || absl::IsDeadlineExceeded(status);
   const std::string target = "etcd " + client_.endpoint();
-  board_->Post({{"etcd " + site_ + "/" + client_.endpoint(), begin, end}, {site_, ""},
-                is_conclusive ? UnlessUnresolved(std::move(look), target, status)
-                              : BlindLook{.target = target, .error = std::string(status.message())}});
+  if (is_conclusive || !absl::IsResourceExhausted(status))
+    board_->Post({{"etcd " + site_ + "/" + client_.endpoint(), begin, end}, {site_, ""},
+                  is_conclusive ? UnlessUnresolved(std::move(look), target, status)
+                                : BlindLook{.target = target, .error = std::string(status.message())}});
   return {std::move(status), std::max(begin + kEtcdInterval, end)};
 }

@@ -149,8 +149,9 @@ absl::Status OptionalFunctions::TestIfDue(Connection& connection, const Deadline
   if (const auto& indexes = responses->back(); indexes.ok() && indexes->rows.size() == 1) {
     rejected_ = ToIntegers(indexes->rows[0].at(0).value_or(""));
     std::erase_if(rejected_, [](long long index) { return index < 0 || index >= std::ssize(AllOptionalFunctions()); });
-  } else if (IsRejection(responses->front().status())) {  // The role may not use PL/pgSQL.
-    rejected_.resize(AllOptionalFunctions().size());
+  } else if (IsRejection(responses->front().status())) {
+    // The role may not use PL/pgSQL. So all count as rejected after a failure, until the statements try them again.
+    rejected_.resize(test_due_ == Instant::min() ? AllOptionalFunctions().size() : 0);
     std::iota(rejected_.begin(), rejected_.end(), 0);
   }
   test_due_ = rejected_.empty() ? Instant::max() : Clock::now() + kFunctionTestInterval;

@@ -49,9 +49,9 @@ constexpr char kNameQuery[] =
 // An empty table may have a page, and so may the index of its TOAST table. Measuring a table would wait for its lock.
 constexpr Statement kUnanalysedBytes = {
     "unanalysed_bytes",
-    "select coalesce(sum(greatest(0, case when reltuples <= 0 then pg_table_size(oid) - 2 * 8192"
+    "select coalesce(sum(greatest(0, case when relpages = 0 then pg_table_size(oid) - 2 * 8192"
     "   else pg_relation_size(oid) - 8192 * relpages::bigint end)), 0)"
-    " from (select oid, reltuples, relpages from pg_catalog.pg_class"
+    " from (select oid, relpages from pg_catalog.pg_class"
     "   where relkind = 'r' and oid >= 16384 and relpersistence = 'p' and oid not in (select relation"
     "     from pg_catalog.pg_lock_status() where mode = 'AccessExclusiveLock' and relation is not null)"
     "   order by relpages limit 1000) as tables",

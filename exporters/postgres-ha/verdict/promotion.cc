@@ -150,7 +150,8 @@ const MemberSnapshot* BestForManualPromotion(const ClusterSnapshot& cluster,
                           m.patroni.entry->role != "standby_leader";
     // An exporter that has never seen the leader can still compare the standbys.
     const long long furthest = cluster.leader() == nullptr ? m.wal.furthest().value_or(0) : 0;
-    return std::tuple(cascaded, whole_seconds(m.lag.received_all_seen, m.lag.loss_seconds), -furthest,
+    const int timeline = cluster.leader() == nullptr ? m.wal.least_timeline.value_or(0) : 0;
+    return std::tuple(cascaded, whole_seconds(m.lag.received_all_seen, m.lag.loss_seconds), -timeline, -furthest,
                       whole_seconds(m.lag.replayed_all_seen, m.lag.replay_seconds), remote);
   };
   const MemberSnapshot* best = nullptr;

@@ -43,8 +43,8 @@ double NonNegative(long long bytes) { return static_cast<double>(std::max(0LL, b
 
 // A member that is ahead of the leader has diverged, whatever its timeline. But WAL that it has only received may be
 // the rest of an earlier timeline, which it will discard.
-std::optional<double> DivergedBytes(const Member& m, const Member& leader, bool has_timeline, std::optional<Range> fork,
-                                    std::optional<long long> written) {
+std::optional<double> DivergedBytes(const Member& m, const Member& leader, bool shares_timeline,
+                                    std::optional<Range> fork, std::optional<long long> written) {
   const bool counts_received = m.sql->in_recovery && (fork || m.sql->receiving_timeline);
   const auto position = counts_received ? std::max(m.sql->position, m.sql->received) : m.sql->position;
   if (!position) return std::nullopt;
@@ -53,7 +53,7 @@ std::optional<double> DivergedBytes(const Member& m, const Member& leader, bool 
   const Instant reached_at = m.sql->in_recovery ? m.wal.advanced_at.value_or(m.poll.last.end) : m.poll.last.end;
   const bool leader_polled_later = leader.writes.last_writable && leader.writes.last_writable->begin >= reached_at;
   if (written && leader_polled_later && position > written) return NonNegative(*position - *written);
-  return has_timeline && written ? std::optional(0.0) : std::nullopt;
+  return shares_timeline && written ? std::optional(0.0) : std::nullopt;
 }
 
 }  // namespace
@@ -105,7 +105,7 @@ ReplicationLag LagOf(const MemberId& id, const Members& members, const FailoverH
   if (lag.may_have_unknown_fork && lag.loss_seconds == 0) lag.loss_seconds.reset();
   if (lag.loss_seconds) lag.loss_bytes = bytes_behind(*furthest);
   if (m.Answers(now) && history.tenure())
-    lag.diverged_bytes = DivergedBytes(m, leader, timeline.has_value(), fork, written.last_position());
+    lag.diverged_bytes = DivergedBytes(m, leader, lag.on_leaders_timeline.IsYes(), fork, written.last_position());
   return lag;
 }
 

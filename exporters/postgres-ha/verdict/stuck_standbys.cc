@@ -18,6 +18,9 @@ ReplicationLag StuckStandbys::Lag(const MemberId& id, const Members& members, co
                                   Instant now) const {
   ReplicationLag lag = LagOf(id, members, history, now);
   const Member& m = members.at(id);
+  const auto ahead = ahead_.find(id);
+  if (ahead != ahead_.end() && m.Answers(now) && m.sql->in_recovery && !m.server.foreign)
+    lag.diverged_bytes = std::max(lag.diverged_bytes.value_or(0), ahead->second.bytes);
   const auto earlier = earlier_.find(LabelOf(members, id));
   const bool is_standby = history.tenure() && id != history.leader() && !m.server.foreign && !m.Writable();
   if (earlier == earlier_.end() || !is_standby || lag.is_fed_unseen) return lag;
@@ -33,7 +36,21 @@ ReplicationLag StuckStandbys::Lag(const MemberId& id, const Members& members, co
   return lag;
 }
 
+void StuckStandbys::RememberStandbysAhead(const Members& members, const FailoverHistory& history, Instant now) {
+  std::erase_if(ahead_, [&](auto& item) {
+    const auto& [id, ahead] = item;
+    return ahead.leader != history.leader() || !members.contains(id) || members.at(id).wal.replayed != ahead.position;
+  });
+  const auto written = history.wal().written.last_position();
+  for (auto& [id, m] : members) {
+    if (!written || m.wal.replayed <= written) continue;
+    if (const auto bytes = LagOf(id, members, history, now).diverged_bytes; bytes > 0)
+      ahead_.try_emplace(id, Ahead{.leader = history.leader(), .position = m.wal.replayed, .bytes = *bytes});
+  }
+}
+
 void StuckStandbys::Observe(const Members& members, const FailoverHistory& history, Instant now) {
+  RememberStandbysAhead(members, history, now);
   if (now < next_update_) return;
   next_update_ = now + kStuckUpdateInterval;
   std::map<std::string, Standby> stuck;

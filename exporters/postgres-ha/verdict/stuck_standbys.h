@@ -21,6 +21,13 @@ class StuckStandbys {
   void Restore(JsonView saved, Instant saved_at, Instant now);
 
  private:
+  struct Ahead {
+    MemberId leader;
+    std::optional<long long> position;
+    double bytes = 0;
+  };
+  void RememberStandbysAhead(const Members& members, const FailoverHistory& history, Instant now);
+
   // A standby has been behind since then, and was at this position.
   struct Behind {
     std::optional<long long> position;
@@ -33,5 +40,7 @@ class StuckStandbys {
 
   std::map<std::string, Standby> present_, earlier_;  // By label.
   Instant next_update_ = Instant::min();
+  // Standbys that were ahead of the leader. That proof would vanish once the leader has written as much.
+  std::map<MemberId, Ahead> ahead_;
   int revision_ = 0;
 };

@@ -107,6 +107,12 @@ TEST(UnknownTimeline, HidesNoStandbyThatIsAheadOfTheLeader) {
   pair.servers["pg2"].position = PlainServers::kPosition + 4000;
   pair.Run(5);
   EXPECT_EQ(pair.Snapshot().members.at(1).lag.diverged_bytes, 4000);
+  pair.servers["pg1"].position = PlainServers::kPosition + 9000;
+  pair.Run(5);
+  EXPECT_EQ(pair.Snapshot().members.at(1).lag.diverged_bytes, 4000);
+  pair.servers["pg2"] = Standby(PlainServers::kPosition + 9000, 2, kOrigin + pair.at);
+  pair.Run(5);
+  EXPECT_EQ(pair.Snapshot().members.at(1).lag.diverged_bytes, 0);
 }
 
 }  // namespace missing_evidence_test
