@@ -46,7 +46,9 @@ void FrequentFailures::Add(bool failed, Instant begin, Instant end) {
 
   if (!suspicion_) return;
   // A long streak is an outage. It has an alert of its own, which ends with the next success.
-  const bool is_outage = failed && end - streak_->first > kPauseThatRefutes;
+  // A server that is being stopped may serve one more request, so the first streak must be a short one.
+  const Duration longest_streak = streak_->first == suspicion_->since ? kLongestTurn : kPauseThatRefutes;
+  const bool is_outage = failed && end - streak_->first > longest_streak;
   if (is_outage || IsRefuted(end)) {
     suspicion_.reset();
     rests_until_ = end + kRestAfterSuspicion;

@@ -7,7 +7,7 @@
 
 namespace {
 
-constexpr int kEpisodesOfAFailingSite = 3;
+constexpr double kToleratedFailureRatio = 0.05;  // The alert rules use the same threshold by default.
 
 }  // namespace
 
@@ -30,7 +30,7 @@ void SiteTracker::Observe(const CheckLook& look, const Attempt& attempt, bool ne
   const bool fails_as_expected = look.check == kProviderCheck && needs_.awaited() && look.result.is_server_error();
   if (fails_as_expected) held_out_of_dns_until_ = attempt.end + dns_return_time_;
   check.CountAttempt(look, fails_as_expected ? Attempt{Result::kOk, attempt.begin, attempt.end} : attempt, now);
-  if (service_.open_outage() || failure_window_.Episodes(now.at) >= kEpisodesOfAFailingSite) check.BlameSite();
+  if (service_.open_outage() || failure_window_.LowerBound(now.at) > kToleratedFailureRatio) check.BlameSite();
   if (look.check != kPublicCheck) return check.SetResult(look.result, attempt.end, network_worked, now);
 
   if (!look.result.passed()) address_failures_.insert_or_assign(look.address, CauseOf(look.result));
@@ -100,7 +100,6 @@ SiteSnapshot SiteTracker::Snapshot(const SiteOptions& options, const Now& now) c
     const Found why = own != address_failures_.end() ? own->second : CauseOf(Reason::kDnsForeign);
     site.causes.push_back({why.cause, address, &kAddressFails, why.wording});
   }
-  constexpr double kToleratedFailureRatio = 0.05;  // The alert rules use the same threshold by default.
   if (site.public_check().failure_ratio > kToleratedFailureRatio) {
     const Downtime& downtime = site.public_check().downtime;
     const std::string share = ShareInWords(downtime);

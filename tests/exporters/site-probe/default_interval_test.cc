@@ -119,6 +119,7 @@ TEST(DefaultInterval, NeverTripsARateLimitAndLeavesRoomForTheAdministrator) {
       for (const bool site_fails : {false, true}) {
         EXPECT_LE(MostInThirtySeconds(PollsOf(kSsh, phase, is_down, site_fails)), 3);
         EXPECT_LE(MostInThirtySeconds(PollsOf(kHttpWithoutPage, phase, is_down, site_fails)), 5);
+        EXPECT_LE(MostInThirtySeconds(PollsOf(kHttp, phase, is_down, site_fails)), 18);
       }
     }
   }
@@ -238,8 +239,13 @@ TEST(FrequentFailures, AreNotSeenInDeploymentsRestartsOrRareFailures) {
   const auto until = [](double end, IsDown is_down) -> IsDown {
     return [=](double at) { return at < end && is_down(at); };
   };
-  const IsDown cases[] = {DownFor(15, 3600),           DownFor(85, 3600),        until(160, DownFor(8, 32)),
-                          until(270, DownFor(50, 90)), until(40, AtRandom(0.5)), AtRandom(0.05)};
+  const IsDown cases[] = {DownFor(15, 3600),
+                          DownFor(85, 3600),
+                          until(160, DownFor(8, 32)),
+                          until(270, DownFor(50, 90)),
+                          until(40, AtRandom(0.5)),
+                          AtRandom(0.05),
+                          [](double at) { return at < 10 || (at >= 13 && at < 61); }};
   for (std::size_t i = 0; i < std::size(cases); ++i)
     EXPECT_THAT(PagesOf(kHttp, cases[i]).from, testing::IsEmpty()) << i;
 }
