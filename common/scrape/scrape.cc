@@ -71,9 +71,15 @@ const Metric kLocalServersUp(
     "or in its containers. Absent otherwise.",
     "scope");
 
-// A declared machine may have a name or a network that looks like a container's.
+bool IsLoopbackOrSocket(const std::string& host) {
+  return NormalHost(host) == "localhost" || IsLoopbackIp(host) || host.empty() || host.starts_with('/');
+}
+
+// A Service of Kubernetes is the same for every pod, and a declared machine may only look like a container.
 bool IsOnOwnMachine(const std::string& host) {
-  return IsLocalHost(host) && (IsLoopbackIp(host) || !FindMachine(host) || MachineOf(host) == MachineOf("localhost"));
+  if (IsLoopbackOrSocket(host)) return true;
+  if (!IsLocalHost(host) || NormalHost(host).ends_with(".cluster.local")) return false;
+  return !FindMachine(host) || MachineOf(host) == MachineOf("localhost");
 }
 
 // No broken path explains why a local server is dead while another exporter finds its namesake up.
@@ -84,7 +90,9 @@ void ShowLocalServers(const std::vector<std::shared_ptr<Worker>>& workers, Sampl
     if (!worker->target.host) continue;
     if (!IsOnOwnMachine(*worker->target.host)) groups_with_remote_server.insert(worker->group);
     const TargetState state = worker->state();
-    responding_by_group[worker->group] += state.known && state.ok;
+    // A container that only rejects this exporter may well be the one that serves the other.
+    const bool rejects = worker->denied() && !IsLoopbackOrSocket(*worker->target.host);
+    responding_by_group[worker->group] += state.known && (state.ok || rejects);
   }
   for (const auto& [group, responding] : responding_by_group)
     if (!groups_with_remote_server.contains(group)) out.Add(kLocalServersUp, {group}, responding);

@@ -328,6 +328,10 @@ TargetState Worker::state() {
   });
 }
 
+bool Worker::denied() {
+  return health_.With([](Health& h) { return Reason(h.look.ok() ? h.collection : h.look) == "denied"; });
+}
+
 bool Worker::ready() {
   return Overdue() || health_.With([](Health& h) { return h.settled; });
 }

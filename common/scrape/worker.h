@@ -61,6 +61,7 @@ class Worker {
   // The exporter's own metrics about this target; `slot` is its part of the page.
   void Report(Samples& self, const Round::Slot& slot);
   TargetState state();
+  bool denied();  // The server has rejected the last poll, or else the last collection.
   bool ready();  // its first look is over, or long overdue
 
   const Target target;  // without its collector

@@ -50,7 +50,8 @@ TEST(Scrape, IsCompleteWhileOneOfThreeHangs) {
 }
 
 TEST(Scrape, CountsTheServersOfAGroupIfAllAreLocal) {
-  const auto dead = [](const Deadline&, Samples&) { return absl::UnavailableError("refused"); };
+  absl::Status error = absl::UnavailableError("refused");
+  const auto dead = [&](const Deadline&, Samples&) { return error; };
   // The group has a dead server at the first host, and perhaps one that responds.
   const auto count = [&](const std::string& host, const std::optional<std::string>& responding = {}) {
     Target a = MakeTarget("a", dead), b = MakeTarget("b", Answers(1)), c = MakeTarget("c", Answers(1));
@@ -63,13 +64,17 @@ TEST(Scrape, CountsTheServersOfAGroupIfAllAreLocal) {
   };
   for (auto* host : {"127.0.0.1", "localhost", "::1", "/run/postgresql", "db", "172.18.0.2"})
     EXPECT_EQ(count(host), "0") << host;
-  for (auto* host : {"10.0.0.1", "db.example.org"}) EXPECT_EQ(count(host), "absent") << host;
+  for (auto* host : {"10.0.0.1", "db.example.org", "db.shop.svc.cluster.local"})
+    EXPECT_EQ(count(host), "absent") << host;
   EXPECT_EQ(count("localhost", "db"), "1");
   EXPECT_EQ(count("localhost", "10.0.0.2"), "absent");
   DeclareMachines({{"own", "", {"db"}}, {"far"}}, "own");
   EXPECT_EQ(count("db"), "0");
   EXPECT_EQ(count("far"), "absent");
   DeclareMachines({});
+  error = absl::PermissionDeniedError("wrong password");
+  EXPECT_EQ(count("db"), "1");
+  EXPECT_EQ(count("localhost"), "0");
 }
 
 TEST(Scrape, DoesNotWaitAgainForATargetThatDoesNotReturn) {
