@@ -20,7 +20,8 @@ bool OutageCauses::Name(double at_seconds, const std::string& cause) {
   named_seconds_ = at_seconds;
   if (cause == current_) return false;
   const bool is_new = std::ranges::count(totals_, cause, &Total::cause) == 0;
-  if (!current_.empty()) TotalOf(current_).seconds += at_seconds - changed_seconds_;
+  // An outage is recognised late, so the first cause also gets the time before it was named.
+  TotalOf(current_.empty() ? cause : current_).seconds += std::max(0.0, at_seconds - changed_seconds_);
   current_ = TotalOf(cause).cause;
   changed_seconds_ = at_seconds;
   return is_new;

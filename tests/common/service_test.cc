@@ -71,6 +71,7 @@ TEST(Service, RecordsTheCauseThatLastedLongest) {
       {{{4, "first"}, {4, "second"}, {5, "first"}, {5, "second"}}, "first"},
       {{{4, "stopped"}, {20, "stopped"}, {10, "hangs"}}, "hangs"},  // A cause may be recognised late.
       {{{4, "hangs"}, {20, "loading"}, {4, "hangs"}}, "loading"},
+      {{{40, "lock"}, {60, "full"}}, "lock"},  // The first one holds from the start.
       {many, "stopped"}};
   for (const auto& [causes, longest] : cases) {
     Service service(Options(1, 1));
