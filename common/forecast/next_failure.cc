@@ -85,7 +85,7 @@ void NameExceptions(Report& report) {
   if (is_down && std::ranges::all_of(report.forecasts, is_exception)) return;  // It has nothing more to lose.
   const bool may_be_down = is_down || report.now.grade == Grade::kUnknown;
   if (may_be_down && next.survival == Survival::kYes && IsOfOneService(report.forecasts.at(0))) {
-    next = CardFor(Survival::kUnknown, {{"Why", "The service is not known to serve its clients now."}});
+    next = CardFor(Survival::kUnknown, {{"Why", "The service has an outage or an unknown state now."}});
     return;
   }
   std::vector<std::string> lost;
