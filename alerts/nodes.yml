@@ -217,7 +217,7 @@ groups:
           summary: "{{ $labels.instance }}: the exporter cannot save its state"
           description: >-
             A restart would lose the recorded outages, failovers and data losses. The directory in --state.dir is not
-            writable, or the disk is full.
+            writable, the disk is full, or a second exporter uses it.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/NodeStateNotSaved.md{{ end }}
           dashboard_url: >-

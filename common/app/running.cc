@@ -98,11 +98,14 @@ void EndAtNextSignal() {
 }
 
 // A file that cannot be read may be another program's, or a newer version's, so the next save must not replace it.
-// Returns its new name, or "".
-std::string SetAside(const std::string& path) {
+// Returns its new name, or "". One that is `in_use` by another process also stays in its place.
+std::string SetAside(const std::string& path, bool in_use) {
   const std::string kept = absl::StrFormat("%s.unreadable-%.3f", path, Now::Read().unix_seconds);
-  std::error_code ignored;
-  return std::filesystem::is_regular_file(path, ignored) && rename(path.c_str(), kept.c_str()) == 0 ? kept : "";
+  std::error_code error;
+  if (!std::filesystem::is_regular_file(path, error)) return "";
+  if (in_use) std::filesystem::copy_file(path, kept, error);
+  else std::filesystem::rename(path, kept, error);
+  return error ? "" : kept;
 }
 
 }  // namespace
@@ -163,7 +166,8 @@ void Running::Wire(Group& group) {
       restored.Update(Contain("reading a state file", [&] { restored = group.judge->Restore(*saved, Now::Read()); }));
     if (!restored.ok() && !absl::IsNotFound(restored))
       Log(Level::kWarn, "cannot read the saved outages: starting without them",
-          {{"file", path}, {"error", std::string(restored.message())}, {"kept_as", SetAside(path)}});
+          {{"file", path}, {"error", std::string(restored.message())},
+           {"kept_as", SetAside(path, writer_.locked_out())}});
   }
   hooks.tell = [judge = group.judge.get()] { LogNews(*judge); };
   NewsOf(*group.judge);  // what an earlier process told

@@ -162,6 +162,17 @@ TEST(Facts, PassToASuccessorThatOverlaps) {
   EXPECT_EQ(Ask(second.port(), "/").body.find("Another test-exporter saves"), std::string::npos);
 }
 
+TEST(Facts, ThatASuccessorCannotReadStayWithThePredecessor) {
+  TemporaryDirectory state;
+  const std::string file = state / "test-exporter-the_2fgroup.json";
+  Exporting first("targets: [a]\n", {"--state.dir=" + state.path()});
+  ASSERT_TRUE(Looks(state)) << first.Log();
+  WriteText(file, "of a later version");
+  Exporting second("targets: [a]\n", {"--state.dir=" + state.path()});
+  EXPECT_TRUE(second.Says("kept_as=" + file));
+  EXPECT_EQ(ReadText(file), "of a later version");
+}
+
 TEST(Facts, WithoutADirectoryAreNoMetric) {
   Exporting e("targets: [a]\n");
   ASSERT_GT(e.port(), 0) << e.Log();

@@ -108,7 +108,7 @@ def rules(all_selected: bool) -> list[Rule]:
             summary="{{ $labels.instance }}: the exporter cannot save its state",
             description="""
                 A restart would lose the recorded outages, failovers and data losses. The directory in --state.dir is
-                not writable, or the disk is full.""",
+                not writable, the disk is full, or a second exporter uses it.""",
             dashboard=HEALTH),
 
         alert(
