@@ -1920,7 +1920,10 @@ groups:
               (redis:lost_writes:max1h and present_over_time(redis:lost_writes:max1h[89s])) > 0
               or on (namespace, env, environment, team, scope) (
                 max by (namespace, env, environment, team, scope, kind) (
-                  label_replace(redis_sentinel_recent_lost_writes{kind="failover"} > 0, "scope", "$1", "master_name", "(.+)")
+                  label_replace(
+                    last_over_time(redis_sentinel_recent_lost_writes{kind="failover"}[4m]) > 0,
+                    "scope", "$1", "master_name", "(.+)"
+                  )
                 )
                 unless on (namespace, env, environment, team, scope) max_over_time(redis:lost_writes:max1h[5m]) > 0
               )
@@ -1945,7 +1948,7 @@ groups:
               or on (namespace, env, environment, team, scope) group by (namespace, env, environment, team, scope) (
                 (redis:lost_writes:max1h and present_over_time(redis:lost_writes:max1h[89s]))
                 or (redis:canary_lost_writes and present_over_time(redis:canary_lost_writes[89s]))
-                or label_replace(redis_sentinel_recent_lost_writes, "scope", "$1", "master_name", "(.+)")
+                or label_replace(last_over_time(redis_sentinel_recent_lost_writes[4m]), "scope", "$1", "master_name", "(.+)")
               )
             )
         keep_firing_for: 1m

@@ -56,7 +56,7 @@ tests:
       - {series: 'ha_last_failover_info{service="redis",scope="a",from="m2",to="m1",kind="switchover"}', values: 1x70}
       - {series: 'ha_last_failover_timestamp_seconds{service="redis",scope="a"}', values: 0x70}
       - {series: 'redis_sentinel_last_failover_lost_low_writes{master_name="a"}', values: 0x70}
-      - {series: 'redis_sentinel_recent_lost_writes{master_name="a",kind="failover"}', values: 148x40 0x30}
+      - {series: 'redis_sentinel_recent_lost_writes{master_name="a",kind="failover"}', values: 148x20 stale _ _ 148x16 0x30}
       - {series: 'ha_last_failover_info{service="redis",scope="b",from="m1",to="m2",kind="failover"}', values: _x9 1x60}
       - {series: 'ha_last_failover_timestamp_seconds{service="redis",scope="b"}', values: _x9 0x60}
       - {series: 'redis_sentinel_last_failover_lost_low_writes{master_name="b"}', values: _x9 7x60}
@@ -69,6 +69,9 @@ tests:
             exp_annotations: {summary: "a: at least 148 writes were lost in a change or restart of the master"}
       - {eval_time: 65m, alertname: RedisWritesLost}
     promql_expr_test:
+      - eval_time: 23m
+        expr: 'count by (scope) (ALERTS{alertname="RedisWritesLost",scope="a"})'
+        exp_samples: [{labels: '{scope="a"}', value: 1}]
       - eval_time: 65m
         expr: 'count by (scope) (max_over_time(ALERTS{alertname="RedisWritesLost"}[65m]))'
         exp_samples: [{labels: '{scope="a"}', value: 1}, {labels: '{scope="b"}', value: 1}]

@@ -1036,7 +1036,7 @@ RULES: list[Rule] = [
             changes and a pause of Prometheus. It may also outlast a loss that has been paged by a moment.""",
         expr="""
             max by (scope, kind) (label_replace(
-              redis_sentinel_recent_lost_writes{kind="failover"} > 0, "scope", "$1", "master_name", "(.+)"))
+              last_over_time(redis_sentinel_recent_lost_writes{kind="failover"}[4m]) > 0, "scope", "$1", "master_name", "(.+)"))
             unless on (scope) max_over_time(redis:lost_writes:max1h[5m]) > 0"""),
     alert(
         "RedisWritesLost", P1, keep="1m", labels={"master_name": "{{ $labels.scope }}"},
@@ -1107,4 +1107,4 @@ RULES = with_failed_machine(RULES, "redis", "65m", {
     "RedisRtoMissed": "redis:rto_objective_seconds or max_over_time(redis:last_outage_low_seconds[1h])"})
 RULES = with_failed_machine(RULES, "redis", "65m", {
     "RedisWritesLost": """redis:lost_writes:max1h or redis:canary_lost_writes
-        or label_replace(redis_sentinel_recent_lost_writes, "scope", "$1", "master_name", "(.+)")"""})
+        or label_replace(last_over_time(redis_sentinel_recent_lost_writes[4m]), "scope", "$1", "master_name", "(.+)")"""})

@@ -93,8 +93,10 @@ std::string SentinelErrors(const DeploymentSnapshot& snapshot) {
   return errors;
 }
 
-std::vector<Found> WhyNoSentinelResponds(const DeploymentSnapshot& snapshot) {
-  std::vector<Found> causes = {{&kNoSentinel}};
+// Of the Sentinels, if none responds.
+std::vector<Found> FailedLookups(const DeploymentSnapshot& snapshot) {
+  std::vector<Found> causes;
+  if (SentinelErrors(snapshot).empty()) return causes;
   for (auto& [sentinel, seen] : snapshot.sentinel_polls)
     if (IsFailedLookup(seen.Last()->status)) causes.push_back({&kResolverFails, sentinel, &kNoSentinel});
   return causes;
@@ -129,11 +131,14 @@ void ExportDeployment(const Deployment& deployment, const Now& now, Samples& out
   }
   // Sentinels that respond and monitor nothing have no cause, because their masters were retired on purpose.
   if (snapshot.sets.empty() && !SentinelErrors(snapshot).empty())
-    ShowCauses("redis", snapshot.options.name, WhyNoSentinelResponds(snapshot), out);
+    ShowCauses("redis", snapshot.options.name, {{&kNoSentinel}}, out);
+  const std::vector<Found> failed_lookups = FailedLookups(snapshot);
+  if (snapshot.sets.empty()) ShowCauses("redis", snapshot.options.name, failed_lookups, out);
   for (auto& [name, set] : snapshot.sets) {
     out.Add(kDeployment, {set.nodes.master_name, snapshot.options.name}, 1);
     out.Add(kHasRto, {set.nodes.master_name}, !HasNoRto(set.options));
     ShowSet(set, out);
+    ShowCauses("redis", set.nodes.master_name, failed_lookups, out);
     ExportSitesOfNodes(set, out);
   }
 }

@@ -66,8 +66,8 @@ bool LacksMemory(const Dataset& before, const Info& info) {
   return is_blank && info.restored_keys_total <= 0 && HasShrunk(before.memory_bytes, MemoryBytes(info));
 }
 
-// Judges a master that does not continue the former one's history. `is_other_server`: it cannot be the former one after a
-// restart. Sizes do not tell a copy from stale data, so the operator has to. `lacks_keys` counts all databases.
+// Judges a master that does not continue the former one's history. `is_other_server`: it is not the former one after a
+// restart in place. Sizes do not tell a copy from stale data, so the operator has to. `lacks_keys` counts all databases.
 std::optional<Removal> JudgeStranger(const Dataset& before, const Info& info, TransientList transient, bool lacks_keys,
                                      bool is_other_server) {
   if (CountKeys(WithoutTransient(*before.databases, transient)).all == 0) transient.clear();
@@ -192,7 +192,8 @@ bool HasLoadedOtherData(const Dataset& before, const Info& info) {
 }
 
 std::optional<Removal> DatasetWatch::Step(const Info& info, bool in_use, const Now& at,
-                                          const std::optional<Dataset>& last_served, const TransientList& transient) {
+                                          const std::optional<Dataset>& last_served, const TransientList& transient,
+                                          bool has_moved) {
   missing_keys_ = 0;
   started_empty_ = false;
   const bool loads = info.loading == true || info.async_loading == true || info.sync_in_progress == true;
@@ -227,7 +228,8 @@ std::optional<Removal> DatasetWatch::Step(const Info& info, bool in_use, const N
   const bool keys_decide = !is_stranger || started_empty_ || (is_new && !is_other_server && lacks_keys);
   if (keys_decide) return lacks_keys ? std::optional(Removal::kReset) : std::nullopt;
   const std::optional<Removal> removal =
-      JudgeStranger(*before, info, is_new && !is_other_server ? TransientList() : transient, lacks_keys, is_other_server);
+      JudgeStranger(*before, info, is_new && !is_other_server ? TransientList() : transient, lacks_keys,
+                    is_other_server || has_moved);
   started_empty_ = removal && LacksMemory(*before, info);
   return removal;
 }

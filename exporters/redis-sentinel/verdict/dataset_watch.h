@@ -64,8 +64,9 @@ class DatasetWatch {
   // to, and a replica that follows. One that is away, or loads, may be empty for the moment.
   // A master that has not been in use for two minutes is compared with `last_served`, the data that
   // clients last had at any address. Returns kReset or kPossibleReset if it lost its data.
+  // `has_moved`: clients had another address until now.
   std::optional<Removal> Step(const Info& info, bool in_use, const Now& at, const std::optional<Dataset>& last_served = {},
-                              const TransientList& transient = {});
+                              const TransientList& transient = {}, bool has_moved = false);
   bool started_empty() const { return started_empty_; }  // In the last step.
   long long missing_keys() const { return missing_keys_; }  // Those that the last step found gone, however few.
   void CountReset() { ++resets_; }  // Only those that page are counted.

@@ -107,7 +107,8 @@ bool IncidentWatch::ObserveNode(const NodeLook& look, WatchedNode& node, const M
   if (is_serving && !observed_) observed_ = observed;
 
   const bool in_use = info.role == Role::kReplica ? info.link_up == true : is_serving;
-  std::optional<Removal> reset = node.dataset.Step(info, in_use, {at, now.Unix(at)}, served_, transient_);
+  const bool has_moved = is_master && !served_at_.empty() && served_at_ != look.node;
+  std::optional<Removal> reset = node.dataset.Step(info, in_use, {at, now.Unix(at)}, served_, transient_, has_moved);
   const bool lost_keys = reset == Removal::kReset;
   const std::optional<Loss> lost_writes = restarted && !lost_keys ? LostInRestart(look, node) : std::nullopt;
   const bool is_older = is_serving && !has_replicas && served_ && members.nodes.stale_after() <= kLastPollWithin &&
@@ -124,13 +125,12 @@ bool IncidentWatch::ObserveNode(const NodeLook& look, WatchedNode& node, const M
   }
   if (is_master && is_serving) {
     const double writes = missed_.ObserveMaster(look.node, info, at);
-    const bool has_moved = !served_at_.empty() && served_at_ != look.node;
     served_at_ = look.node;
     const bool is_reported = lost_keys || (reset == Removal::kOlderData && !has_moved);
     if (writes > 0 && !is_repair && !is_reported) {
-      RecordLoss({.removal = Removal::kStaleMaster, .node = look.node, .noticed = now.unix_seconds, .writes = writes},
-                 now);
-      if (has_moved) lost_in_change_ = writes;
+      const Removal removal = missed_.may_be_copy() ? Removal::kPossibleReset : Removal::kStaleMaster;
+      RecordLoss({.removal = removal, .node = look.node, .noticed = now.unix_seconds, .writes = writes}, now);
+      if (has_moved && !missed_.may_be_copy()) lost_in_change_ = writes;
     }
   }
   const bool has_size = is_serving && info.databases && node.dataset.last();

@@ -10,11 +10,11 @@ constexpr std::size_t kMaxGaps = 6;  // Of each kind. The state file must stay s
 
 // An operator may have copied the master's append-only file. Only just after the start can clients have added so little
 // that its size still tells.
-bool HasLoadedFileOfSize(const Info& info, Info::Number size_bytes) {
+bool HasLoadedFileOfSize(const Info& info, Info::Number size_bytes, double unpolled_bytes) {
   if (size_bytes <= 0 || info.aof_size_bytes < size_bytes) return false;
   const bool has_just_started = info.uptime && info.uptime <= std::chrono::seconds(2);
   const double added_bytes = has_just_started ? 2 * AsDouble(info.net_input_bytes_total) : 0;
-  return AsDouble(info.aof_size_bytes) - AsDouble(size_bytes) <= added_bytes;
+  return AsDouble(info.aof_size_bytes) - AsDouble(size_bytes) <= unpolled_bytes + added_bytes;
 }
 
 }  // namespace
@@ -33,12 +33,13 @@ void MissedWrites::ObserveNode(const NodeLook& look, const WatchedNode& node) {
   if (by_address_.size() >= kMaxGaps && !by_address_.contains(look.node))
     by_address_.erase(std::ranges::max_element(by_address_, {}, [](auto& entry) { return entry.second.writes; }));
   Gap& gap = by_address_[look.node];
+  if (look.info && look.info->role == Role::kReplica) gap.replication_id = look.info->replication_id;
   if (!look.info || look.info->loading == true || gap.run_id == look.info->run_id) return;
   gap.run_id = look.info->run_id;
-  if (HasLoadedFileOfSize(*look.info, aof_size_bytes_)) Close(by_address_, look.node);
+  if (HasLoadedFileOfSize(*look.info, aof_size_bytes_, 2 * aof_growth_bytes_)) Close(by_address_, look.node);
 }
 
-double MissedWrites::LackedBy(const std::string& node, const Info& successor) const {
+double MissedWrites::LackedBy(const std::string& node, const Info& successor) {
   double at_address = 0;
   for (const auto& [address, gap] : by_address_)
     if (address == node || gap.run_id == successor.run_id) at_address = std::max(at_address, gap.writes);
@@ -51,8 +52,13 @@ double MissedWrites::LackedBy(const std::string& node, const Info& successor) co
   if (restored_keys > 0 && IsBack(restored_keys, AsDouble(KeysOf(successor)))) return 0;  // It is a migrated copy.
   for (const std::string& id : {successor.replication_id, successor.second_replication_id})
     if (const auto gap = by_history_.find(id); gap != by_history_.end()) return gap->second.writes;
-  // It may have caught up with a history that the exporter has not seen.
-  return successor.replication_input_bytes_total > 0 ? 0 : at_address;
+  // It may have caught up with a history that the exporter has not seen. A full copy that broke off leaves its ID.
+  const auto own = by_address_.find(node);
+  const bool has_kept_history = own != by_address_.end() && !successor.second_replication_id.empty() &&
+                                own->second.replication_id == successor.second_replication_id;
+  if (successor.replication_input_bytes_total > 0) return has_kept_history ? at_address : 0;
+  may_be_copy_ = successor.aof_enabled == false && successor.loaded_keys > 0;
+  return at_address;
 }
 
 void MissedWrites::Count(const Info& master, Instant at) {
@@ -70,6 +76,7 @@ void MissedWrites::Count(const Info& master, Instant at) {
 double MissedWrites::ObserveMaster(const std::string& node, const Info& info, Instant at) {
   if (info.run_id.empty() || info.replication_id.empty()) return 0;
   const bool has_taken_over = !run_id_.empty() && info.run_id != run_id_;
+  may_be_copy_ = false;
   const double lost = has_taken_over ? LackedBy(node, info) : 0;
   if (lost > 0) {  // The other members lack the same writes, which must not count twice.
     by_address_.clear();
@@ -86,6 +93,8 @@ double MissedWrites::ObserveMaster(const std::string& node, const Info& info, In
   run_id_ = info.run_id;
   replication_id_ = info.replication_id;
   offset_bytes_ = info.offset_bytes;
+  const double growth_bytes = mark_ ? AsDouble(info.aof_size_bytes) - AsDouble(aof_size_bytes_) : 0;
+  aof_growth_bytes_ = std::max(growth_bytes, mark_ ? aof_growth_bytes_ / 2 : 0);
   aof_size_bytes_ = info.aof_size_bytes;
 
   Close(by_address_, node);

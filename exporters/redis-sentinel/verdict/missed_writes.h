@@ -20,6 +20,9 @@ class MissedWrites {
   // writes that it lacks, and otherwise 0. Departure measures a successor that continues the history.
   double ObserveMaster(const std::string& node, const Info& info, Instant at);
 
+  // Whether only the address of that master is against it. It has loaded a snapshot, which may be a copy.
+  bool may_be_copy() const { return may_be_copy_; }
+
   JsonValue Save() const;
   void Restore(JsonView saved);
   int revision() const { return revision_; }  // Grows when a member begins or ceases to lack writes.
@@ -27,12 +30,13 @@ class MissedWrites {
  private:
   struct Gap {
     double writes = 0;
-    bool is_counted = false;  // It was already open at the master's last poll.
-    std::string run_id = {};  // Of the last process that has responded with its data loaded.
+    bool is_counted = false;          // It was already open at the master's last poll.
+    std::string run_id = {};          // Of the last process that has responded with its data loaded.
+    std::string replication_id = {};  // At its last response as a replica.
   };
   using Gaps = std::map<std::string, Gap>;
 
-  double LackedBy(const std::string& node, const Info& successor) const;
+  double LackedBy(const std::string& node, const Info& successor);
   void Count(const Info& master, Instant at);
   void Close(Gaps& gaps, const std::string& key);
 
@@ -41,5 +45,7 @@ class MissedWrites {
   std::string run_id_, replication_id_;
   Info::Number offset_bytes_, aof_size_bytes_;
   std::optional<WriteMark> mark_;  // Absent until this process has polled a master.
+  double aof_growth_bytes_ = 0;    // The most of late between two polls.
+  bool may_be_copy_ = false;
   int revision_ = 0;
 };

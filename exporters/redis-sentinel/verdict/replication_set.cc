@@ -32,7 +32,7 @@ std::set<std::string> SeedsOf(const DeploymentOptions& options) {
   return names;
 }
 
-// An outage keeps its first cause, so a silence is named only once it has ended or lasted. Redis admits to a script only
+// A silence may turn out to be a script, so it is named only once it has ended or lasted. Redis admits to a script only
 // after busy-reply-threshold, when the Sentinels may already have replaced it. They then kill the script at once, so only
 // the count of its replies may remain. `node` still holds the previous poll.
 const Cause* WhyMasterWasSilent(const WatchedNode& node, const NodeLook& look, Instant at) {

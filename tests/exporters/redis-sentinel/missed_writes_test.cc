@@ -75,6 +75,24 @@ std::vector<Case> Cases() {
   return {{"from its snapshot", [](auto&) { return TwoNodes::Master("c", "third", "a"); }, true},
           {"from its append-only file", from_file, true},
           {"it was only frozen", [](auto&) { return TwoNodes::Master("a", "first"); }, true},
+          {"its full copy has broken off",
+           [](TwoNodes& two) {
+             two.nodes[k1] = TwoNodes::Replica("own", "third");
+             two.nodes[k1].link_up = false;
+             two.Run(1);
+             Info info = TwoNodes::Master("c", "third", "own");
+             info.replication_input_bytes_total = 9000;
+             return info;
+           },
+           true},
+          {"from a snapshot without a history, which may be a copy",
+           [=](TwoNodes& two) {
+             Info info = from_file(two);
+             info.aof_enabled = false;
+             info.loaded_keys = 2000;
+             return info;
+           },
+           false},
           {"it has caught up, and is restarted from its file",
            [=](TwoNodes& two) {
              two.nodes[k1] = TwoNodes::Replica("b", "caught up");
@@ -113,7 +131,7 @@ TEST(MissedWrites, AreLostIfAFormerMemberReturnsWithoutThem) {
         if (exporter_restarts) two.RestartExporter();
         two.Replace(k1, returning);
         EXPECT_GE(two.LostWrites(), c.is_lost ? 100 : 0);
-        EXPECT_LE(two.LostWrites(), c.is_lost ? 200 : 0);
+        EXPECT_LE(two.LostWrites(), c.is_lost ? 210 : 0);
         if (c.is_lost && !exporter_restarts) {
           EXPECT_EQ(two.Value("redis_sentinel_last_failover_lost_low_writes", kName), two.LostWrites());
         }

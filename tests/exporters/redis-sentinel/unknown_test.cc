@@ -157,6 +157,10 @@ TEST(Unknown, AFailedLookupOfTheSentinelsIsNamed) {
   c.Step(RedisEvidence{{"sentinel", At(0), At(1)}, SentinelLook{kS1, kLookupFails, {}, {}}});
   EXPECT_EQ(ExportedFaults(c.deployment, NowAt(c.end)),
             "lookup_fails danger RedisNoSentinelAnswers,no_sentinel danger RedisNoSentinelAnswers");
+  Course restarted;
+  restarted.RestartExporter();
+  restarted.Step(RedisEvidence{{"sentinel", At(6), At(7)}, SentinelLook{kS1, kLookupFails, {}, {}}});
+  EXPECT_NE(ExportedFaults(restarted.deployment, NowAt(7)).find("lookup_fails"), std::string::npos);
 }
 
 TEST(Unknown, NoSuchNameIsAnOutage) {
