@@ -37,9 +37,9 @@ groups:
         expr: >-
           (
             ha_service_up{service=~"postgres|postgres_clients|redis",exported_service=""}
-            and present_over_time(ha_service_up[89s])
+            or ha_service_up{service=~"site|dns",scope="all",exported_service=""}
           )
-          or (ha_service_up{service=~"site|dns",scope="all",exported_service=""} and present_over_time(ha_service_up[89s]))
+          and present_over_time(ha_service_up[89s])
 
       # The outages that are too young to tell from a broken link. They are counted at the next evaluation. Thresholds:
       # month:link_check_seconds = 45.
@@ -65,11 +65,9 @@ groups:
             * (
               (
                 ha_service_up{service=~"postgres|postgres_clients|redis",exported_service=""}
-                and present_over_time(ha_service_up[89s])
+                or ha_service_up{service=~"site|dns",scope="all",exported_service=""}
               )
-              or (
-                ha_service_up{service=~"site|dns",scope="all",exported_service=""} and present_over_time(ha_service_up[89s])
-              )
+              and present_over_time(ha_service_up[89s])
             )
           )
 
@@ -325,9 +323,9 @@ groups:
           and (
             (
               ha_service_up{service=~"postgres|postgres_clients|redis",exported_service=""}
-              and present_over_time(ha_service_up[89s])
+              or ha_service_up{service=~"site|dns",scope="all",exported_service=""}
             )
-            or (ha_service_up{service=~"site|dns",scope="all",exported_service=""} and present_over_time(ha_service_up[89s]))
+            and present_over_time(ha_service_up[89s])
           )
           unless (
             count_over_time(ha_service_up{exported_service=""}[90s])
@@ -464,12 +462,9 @@ groups:
                 max by (namespace, env, environment, team, service, scope) (
                   (
                     ha_service_up{service=~"postgres|postgres_clients|redis",exported_service=""}
-                    and present_over_time(ha_service_up[89s])
+                    or ha_service_up{service=~"site|dns",scope="all",exported_service=""}
                   )
-                  or (
-                    ha_service_up{service=~"site|dns",scope="all",exported_service=""}
-                    and present_over_time(ha_service_up[89s])
-                  )
+                  and present_over_time(ha_service_up[89s])
                 ) * 0
               ) + 60
             )

@@ -183,120 +183,123 @@ groups:
             time()
             * group by (namespace, env, environment, team, scope) (
               (
-                postgres:silent_leaders and present_over_time(postgres:silent_leaders[89s])
-                and on (namespace, env, environment, team, target_site) ALERTS{alertname="SiteLinkDown"}
-                unless on (namespace, env, environment, team, target_site) (
-                  (postgres:site_up:fresh and present_over_time(postgres:site_up:fresh[89s])) == 0
-                )
-              )
-              or (
                 (
-                  (
-                    postgres:silent_leaders and present_over_time(postgres:silent_leaders[89s])
-                    and on (namespace, env, environment, team, scope) (
-                      min by (namespace, env, environment, team, scope) (
-                        (
-                          ha_open_outage_seconds{service="postgres",exported_service=""}
-                          - (min_over_time(ha_open_outage_seconds{service="postgres",exported_service=""}[5m]) > 65)
-                        )
-                        or ha_open_outage_seconds{service="postgres",exported_service=""}
-                      ) <= 180
-                    )
-                    and on (namespace, env, environment, team, target_site) (
-                      (postgres:unreached_sites and present_over_time(postgres:unreached_sites[89s]))
-                      or (
-                        (
-                          (
-                            site_check_failures_total{check!~"public|provider",reason=~"connect_timeout|unreachable"}
-                            unless (
-                              site_check_failures_total{check!~"public|provider",reason=~"connect_timeout|unreachable"}
-                              == site_check_failures_total offset 1m
-                            )
-                            unless on (namespace, env, environment, team, job, instance, target_site, check)
-                              site_check_failure_info
-                          )
-                          or (
-                            last_over_time(postgres:unreached_sites[1m])
-                            and on (namespace, env, environment, team, target_site) (
-                              (
-                                (
-                                  postgres_ha_member_state{state=~"primary|read_only|standby"}
-                                  and present_over_time(postgres_ha_member_state[89s])
-                                ) == 1
-                              )
-                              or (postgres_ha_etcd_up and present_over_time(postgres_ha_etcd_up[89s])) == 1
-                              or (
-                                redis_sentinel_node_site_info
-                                and on (namespace, env, environment, team, master_name, node) (
-                                  (redis_sentinel_node_up and present_over_time(redis_sentinel_node_up[89s])) == 1
-                                )
-                              )
-                              or (site_observer_info and present_over_time(site_observer_info[89s]))
-                            )
-                          )
-                        )
-                        unless on (namespace, env, environment, team, target_site) (
-                          min_over_time(postgres:site_up:fresh[3m]) == 0
-                        )
-                      )
-                    )
-                  )
-                  or (
-                    postgres:silent_leaders and present_over_time(postgres:silent_leaders[89s])
-                    and on (namespace, env, environment, team, scope) (
-                      min by (namespace, env, environment, team, scope) (
-                        ha_open_outage_seconds{service="postgres",exported_service=""}
-                      ) <= 45
-                    )
-                    and on (namespace, env, environment, team, target_site) (
-                      (
-                        postgres_ha_member_state{state=~"timeout|unreachable"} == 1
-                        and on (namespace, env, environment, team, target_site) label_join(
-                          ha_cause_info{cause="site_silent",exported_service=""} and present_over_time(ha_cause_info[89s]),
-                          "target_site", "", "who"
-                        )
-                        unless on (namespace, env, environment, team, target_site) site_check_up{check!~"public|provider"}
-                      )
-                      or (
-                        (
-                          (
-                            (postgres:silent_leaders and present_over_time(postgres:silent_leaders[89s]))
-                            * on (namespace, env, environment, team, scope) group_left ()
-                              max by (namespace, env, environment, team, scope) (
-                                (
-                                  ha_open_outage_start_timestamp_seconds{service="postgres",exported_service=""}
-                                  - on (namespace, env, environment, team, job, instance) group_left ()
-                                    max by (namespace, env, environment, team, job, instance) (
-                                      sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
-                                    )
-                                )
-                                or ha_open_outage_start_timestamp_seconds{service="postgres",exported_service=""}
-                              )
-                          )
-                          >= on (namespace, env, environment, team, target_site) group_left ()
-                            max by (namespace, env, environment, team, target_site) (
-                              (
-                                (
-                                  site_check_last_success_timestamp_seconds{check!~"public|provider"}
-                                  - on (namespace, env, environment, team, job, instance) group_left ()
-                                    max by (namespace, env, environment, team, job, instance) (
-                                      sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
-                                    )
-                                )
-                                or site_check_last_success_timestamp_seconds{check!~"public|provider"}
-                              ) - 2
-                            )
-                        )
-                        unless on (namespace, env, environment, team, target_site)
-                          site_check_failure_info{check!~"public|provider",reason!~"connect_.*|unreachable|no_reply|tls_timeout|no_answer|slow_.*"}
-                      )
-                    )
+                  postgres:silent_leaders
+                  and on (namespace, env, environment, team, target_site) ALERTS{alertname="SiteLinkDown"}
+                  unless on (namespace, env, environment, team, target_site) (
+                    (postgres:site_up:fresh and present_over_time(postgres:site_up:fresh[89s])) == 0
                   )
                 )
-                and on (namespace, env, environment, team, target_site) (
-                  (postgres:site_up:fresh and present_over_time(postgres:site_up:fresh[89s])) == 1
+                or (
+                  (
+                    (
+                      postgres:silent_leaders
+                      and on (namespace, env, environment, team, scope) (
+                        min by (namespace, env, environment, team, scope) (
+                          (
+                            ha_open_outage_seconds{service="postgres",exported_service=""}
+                            - (min_over_time(ha_open_outage_seconds{service="postgres",exported_service=""}[5m]) > 65)
+                          )
+                          or ha_open_outage_seconds{service="postgres",exported_service=""}
+                        ) <= 180
+                      )
+                      and on (namespace, env, environment, team, target_site) (
+                        (postgres:unreached_sites and present_over_time(postgres:unreached_sites[89s]))
+                        or (
+                          (
+                            (
+                              site_check_failures_total{check!~"public|provider",reason=~"connect_timeout|unreachable"}
+                              unless (
+                                site_check_failures_total{check!~"public|provider",reason=~"connect_timeout|unreachable"}
+                                == site_check_failures_total offset 1m
+                              )
+                              unless on (namespace, env, environment, team, job, instance, target_site, check)
+                                site_check_failure_info
+                            )
+                            or (
+                              last_over_time(postgres:unreached_sites[1m])
+                              and on (namespace, env, environment, team, target_site) (
+                                (
+                                  (
+                                    postgres_ha_member_state{state=~"primary|read_only|standby"}
+                                    and present_over_time(postgres_ha_member_state[89s])
+                                  ) == 1
+                                )
+                                or (postgres_ha_etcd_up and present_over_time(postgres_ha_etcd_up[89s])) == 1
+                                or (
+                                  redis_sentinel_node_site_info
+                                  and on (namespace, env, environment, team, master_name, node) (
+                                    (redis_sentinel_node_up and present_over_time(redis_sentinel_node_up[89s])) == 1
+                                  )
+                                )
+                                or (site_observer_info and present_over_time(site_observer_info[89s]))
+                              )
+                            )
+                          )
+                          unless on (namespace, env, environment, team, target_site) (
+                            min_over_time(postgres:site_up:fresh[3m]) == 0
+                          )
+                        )
+                      )
+                    )
+                    or (
+                      postgres:silent_leaders
+                      and on (namespace, env, environment, team, scope) (
+                        min by (namespace, env, environment, team, scope) (
+                          ha_open_outage_seconds{service="postgres",exported_service=""}
+                        ) <= 45
+                      )
+                      and on (namespace, env, environment, team, target_site) (
+                        (
+                          postgres_ha_member_state{state=~"timeout|unreachable"} == 1
+                          and on (namespace, env, environment, team, target_site) label_join(
+                            ha_cause_info{cause="site_silent",exported_service=""} and present_over_time(ha_cause_info[89s]),
+                            "target_site", "", "who"
+                          )
+                          unless on (namespace, env, environment, team, target_site) site_check_up{check!~"public|provider"}
+                        )
+                        or (
+                          (
+                            (
+                              (postgres:silent_leaders and present_over_time(postgres:silent_leaders[89s]))
+                              * on (namespace, env, environment, team, scope) group_left ()
+                                max by (namespace, env, environment, team, scope) (
+                                  (
+                                    ha_open_outage_start_timestamp_seconds{service="postgres",exported_service=""}
+                                    - on (namespace, env, environment, team, job, instance) group_left ()
+                                      max by (namespace, env, environment, team, job, instance) (
+                                        sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
+                                      )
+                                  )
+                                  or ha_open_outage_start_timestamp_seconds{service="postgres",exported_service=""}
+                                )
+                            )
+                            >= on (namespace, env, environment, team, target_site) group_left ()
+                              max by (namespace, env, environment, team, target_site) (
+                                (
+                                  (
+                                    site_check_last_success_timestamp_seconds{check!~"public|provider"}
+                                    - on (namespace, env, environment, team, job, instance) group_left ()
+                                      max by (namespace, env, environment, team, job, instance) (
+                                        sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
+                                      )
+                                  )
+                                  or site_check_last_success_timestamp_seconds{check!~"public|provider"}
+                                ) - 2
+                              )
+                          )
+                          unless on (namespace, env, environment, team, target_site)
+                            site_check_failure_info{check!~"public|provider",reason!~"connect_.*|unreachable|no_reply|tls_timeout|no_answer|slow_.*"}
+                        )
+                      )
+                    )
+                  )
+                  and on (namespace, env, environment, team, target_site) (
+                    (postgres:site_up:fresh and present_over_time(postgres:site_up:fresh[89s])) == 1
+                  )
                 )
               )
+              and present_over_time(postgres:silent_leaders[89s])
             )
           )
           or (

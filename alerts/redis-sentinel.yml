@@ -115,8 +115,7 @@ groups:
             * group by (namespace, env, environment, team, scope) (
               (
                 (
-                  redis:master_site and present_over_time(redis:master_site[89s])
-                  and on (namespace, env, environment, team, target_site) ALERTS{alertname="SiteLinkDown"}
+                  redis:master_site and on (namespace, env, environment, team, target_site) ALERTS{alertname="SiteLinkDown"}
                   unless on (namespace, env, environment, team, target_site) (
                     (redis:site_up:fresh and present_over_time(redis:site_up:fresh[89s])) == 0
                   )
@@ -124,7 +123,7 @@ groups:
                 or (
                   (
                     (
-                      redis:master_site and present_over_time(redis:master_site[89s])
+                      redis:master_site
                       and on (namespace, env, environment, team, scope) (
                         min by (namespace, env, environment, team, scope) (
                           (
@@ -174,7 +173,7 @@ groups:
                       )
                     )
                     or (
-                      redis:master_site and present_over_time(redis:master_site[89s])
+                      redis:master_site
                       and on (namespace, env, environment, team, scope) (
                         min by (namespace, env, environment, team, scope) (
                           ha_open_outage_seconds{service="redis",exported_service=""}
@@ -230,6 +229,7 @@ groups:
                   )
                 )
               )
+              and present_over_time(redis:master_site[89s])
               unless on (namespace, env, environment, team, scope, target_site) label_join(
                 redis_sentinel_node_site_info
                 and on (namespace, env, environment, team, job, instance, master_name, node) redis_sentinel_node_up == 1,
@@ -2237,42 +2237,40 @@ groups:
       - record: redis:changes
         expr: >-
           (
-            redis:change_timestamp_seconds:max1h{kind="switchover"}
-            and present_over_time(redis:change_timestamp_seconds:max1h[89s])
-            unless ignoring (kind) (
-              abs(
-                (
-                  redis:change_timestamp_seconds:max1h{kind="switchover"}
-                  and present_over_time(redis:change_timestamp_seconds:max1h[89s])
-                )
-                - ignoring (kind) (
-                  redis:change_timestamp_seconds:max1h{kind="failover"}
-                  and present_over_time(redis:change_timestamp_seconds:max1h[89s])
-                )
-              ) < 300
-            )
-          )
-          or (
-            redis:change_timestamp_seconds:max1h{kind="unseen"}
-            and present_over_time(redis:change_timestamp_seconds:max1h[89s])
-            unless (
-              abs(
-                (
-                  redis:change_timestamp_seconds:max1h{kind="unseen"}
-                  and present_over_time(redis:change_timestamp_seconds:max1h[89s])
-                )
-                - on (namespace, env, environment, team, service, scope, to) group_left ()
-                  max by (namespace, env, environment, team, service, scope, to) (
-                    redis:change_timestamp_seconds:max1h{kind!="unseen"}
+            (
+              redis:change_timestamp_seconds:max1h{kind="switchover"}
+              unless ignoring (kind) (
+                abs(
+                  (
+                    redis:change_timestamp_seconds:max1h{kind="switchover"}
                     and present_over_time(redis:change_timestamp_seconds:max1h[89s])
                   )
-              ) < 300
+                  - ignoring (kind) (
+                    redis:change_timestamp_seconds:max1h{kind="failover"}
+                    and present_over_time(redis:change_timestamp_seconds:max1h[89s])
+                  )
+                ) < 300
+              )
             )
+            or (
+              redis:change_timestamp_seconds:max1h{kind="unseen"}
+              unless (
+                abs(
+                  (
+                    redis:change_timestamp_seconds:max1h{kind="unseen"}
+                    and present_over_time(redis:change_timestamp_seconds:max1h[89s])
+                  )
+                  - on (namespace, env, environment, team, service, scope, to) group_left ()
+                    max by (namespace, env, environment, team, service, scope, to) (
+                      redis:change_timestamp_seconds:max1h{kind!="unseen"}
+                      and present_over_time(redis:change_timestamp_seconds:max1h[89s])
+                    )
+                ) < 300
+              )
+            )
+            or redis:change_timestamp_seconds:max1h{kind="failover"}
           )
-          or (
-            redis:change_timestamp_seconds:max1h{kind="failover"}
-            and present_over_time(redis:change_timestamp_seconds:max1h[89s])
-          )
+          and present_over_time(redis:change_timestamp_seconds:max1h[89s])
 
       # A restart drops every connection, even if it is too quick for a failover. The rule subtracts instead of using
       # increase(), which extrapolates. A node that is down has no counter. A node's own series do not name its master, so

@@ -3,7 +3,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from rule_compiler.promql import Aggregation, Binary, Node
+from rule_compiler.promql import Aggregation, Binary, Call, Node
 from rule_compiler.rewrite import map_children
 
 
@@ -46,8 +46,26 @@ def _with_joined_exceptions(node: Binary) -> Binary:
     return (joined(node.left) if node.operator == "unless" else None) or node
 
 
+def _apart_from_guard(node: Node) -> tuple[Node, Node | None]:
+    """Splits off the `and present_over_time(...)` of `fresh`, whichever filters follow it."""
+    if not isinstance(node, Binary) or node.operator not in ("and", "unless"):
+        return node, None
+    if node.operator == "and" and not node.matching and isinstance(node.right, Call) and node.right.function == "present_over_time":
+        return node.left, node.right
+    left, guard = _apart_from_guard(node.left)
+    return replace(node, left=left), guard
+
+
+def _with_joined_guards(node: Binary) -> Binary:
+    """`a and guard or b and guard` is `(a or b) and guard`."""
+    (left, guard), (right, other_guard) = _apart_from_guard(node.left), _apart_from_guard(node.right)
+    return Binary("and", _either(left, right), guard) if guard and guard == other_guard else node
+
+
 def simplified(node: Node) -> Node:
     node = map_children(node, simplified)
+    if isinstance(node, Binary) and node.operator == "or" and not node.matching:
+        return _with_joined_guards(node)
     if isinstance(node, Binary) and _filters(node):
         return _with_joined_exceptions(replace(node, right=_for_presence(node.right, set(node.labels))))
     if isinstance(node, Aggregation) and not node.without:
