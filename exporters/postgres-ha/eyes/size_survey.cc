@@ -1,6 +1,7 @@
 #include "exporters/postgres-ha/eyes/size_survey.h"
 
 #include <algorithm>
+#include <limits>
 #include <utility>
 
 #include "absl/strings/str_format.h"
@@ -46,15 +47,17 @@ constexpr char kNameQuery[] =
     "select oid, datname, null, null, null, null, false, datistemplate, null, null, null from pg_catalog.pg_database"
     " where oid > '%d' and (%s) order by oid limit 1";
 
-// An empty table may have a page, and so may the index of its TOAST table. Measuring a table would wait for its lock.
+// An empty table may have a page, and so may the index of its TOAST table. Measuring a table would wait for its lock,
+// so a locked one that was never analysed may have any size.
 constexpr Statement kUnanalysedBytes = {
     "unanalysed_bytes",
-    "select coalesce(sum(greatest(0, case when relpages = 0 then pg_table_size(oid) - 2 * 8192"
+    "select coalesce(sum(greatest(0, case when is_locked then pg_database_size(current_database())"
+    "   when relpages = 0 then pg_table_size(oid) - 2 * 8192"
     "   else pg_relation_size(oid) - 8192 * relpages::bigint end)), 0)"
-    " from (select oid, relpages from pg_catalog.pg_class"
-    "   where relkind = 'r' and oid >= 16384 and relpersistence = 'p' and oid not in (select relation"
-    "     from pg_catalog.pg_lock_status() where mode = 'AccessExclusiveLock' and relation is not null)"
-    "   order by relpages limit 1000) as tables",
+    " from (select oid, relpages, oid in (select relation from pg_catalog.pg_lock_status()"
+    "     where mode = 'AccessExclusiveLock' and relation is not null) as is_locked"
+    "   from pg_catalog.pg_class where relkind = 'r' and oid >= 16384 and relpersistence = 'p'"
+    "   order by relpages limit 1000) as tables where relpages = 0 or not is_locked",
     false};
 
 std::optional<double> OnlyNumberOf(const absl::StatusOr<Rows>& response) {
@@ -109,7 +112,9 @@ std::vector<Statement> SizeSurvey::NextStep(bool doubts_rows) {
 }
 
 std::optional<DataSize> SizeSurvey::RecordStep(std::span<const absl::StatusOr<Rows>> responses, Instant now) {
-  return Record(responses[1], now, responses.size() > 2 ? OnlyNumberOf(responses[2]) : std::nullopt);
+  if (responses.size() <= 2) return Record(responses[1], now, std::nullopt);
+  // Tables that could not be measured may hold all the data.
+  return Record(responses[1], now, OnlyNumberOf(responses[2]).value_or(std::numeric_limits<double>::infinity()));
 }
 
 // A failed step is repeated for one database at a time, and then for only the name of the one that fails.
@@ -152,7 +157,7 @@ std::optional<DataSize> SizeSurvey::Record(const absl::StatusOr<Rows>& response,
                                                       .is_used = row[6] == "t",
                                                       .is_template = row[7] == "t",
                                                       .inserted_rows = ToNumber(row[10])};
-    if (database.rows) database.unanalysed_bytes = unanalysed_bytes;
+    if (database.rows) database.unanalysed_bytes = std::min(unanalysed_bytes, database.bytes);
     if (failure == failed_.end()) continue;
     failure->second.oid = *oid;
     size_.errors[name] = ErrorOf(failure->second.error);
