@@ -4,11 +4,12 @@ import json
 import os
 import pathlib
 import re
+from contextlib import closing
 from typing import Any, Sequence
 
 from rig.client import Client
 from rig.patroni import Cluster
-from rig.postgres import PASSWORD, Postgres, add_postgres, hold_sessions, members_entry, postgres_config, sql
+from rig.postgres import PASSWORD, Postgres, add_postgres, connect, hold_sessions, members_entry, postgres_config, sql
 from rig.waiting import until
 from table import ANY_TIME, Store, Table
 from trial import Trial
@@ -495,8 +496,11 @@ def staging_table_dropped_after_crash(trial: Trial) -> None:
     shop.host.kill("postgres")
     shop.server.start()
     await_survey(shop, rows=2 * ROWS)
-    shop.sql("drop table staging", "insert into orders values (0, 'after the crash')")
-    until("the status asks for ANALYZE", lambda: "run ANALYZE" in trial.status(), 90, pause=1)
+    shop.sql("insert into orders values (0, 'after the crash')")
+    with closing(connect(shop.server.address, dbname="shop")) as migration:
+        migration.cursor().execute("begin; lock table orders")
+        shop.sql("drop table staging")
+        until("the status asks for ANALYZE", lambda: "run ANALYZE" in trial.status(), 90, pause=1)
     await_survey(shop, tables=1)
     assert "danger" not in trial.levels() and PAGE not in trial.alerts("pending") | trial.alerts()
     shop.sql("analyze")
