@@ -91,7 +91,8 @@ bool NewestRun::Includes(const Item& item) const {
 // A name that has never occurred before may be a one-off, such as a manual dump, unless this is the first run.
 bool NewestRun::IsRegular(const Item& item) const {
   const bool is_first_run = items_.front().file->start > previous_start_;
-  return &item == checked_.back() || is_first_run || item.shrink || series_sizes_.at(item.series) > 1;
+  const bool is_newest = !checked_.empty() && &item == checked_.back();
+  return is_newest || is_first_run || item.shrink || series_sizes_.at(item.series) > 1;
 }
 
 void NewestRun::FindMissingDatabases(const BackupOptions& options, double now) {
