@@ -4,8 +4,6 @@
 #include <cmath>
 #include <utility>
 
-#include "common/verdict/words.h"
-
 namespace {
 
 // Just after a start, the exporter may take another server for the leader until the real one has responded.
@@ -357,9 +355,9 @@ DataStatus DataWatch::Status(const Now& now) const {
     const std::string name = databases_.NameAtServer(item.first);
     return !NeedsCount(item.first) || std::ranges::count(status.databases, name, &LostDatabase::name) > 0;
   });
-  for (auto& [name, bytes] : databases_.Uncountable())
-    status.uncounted[name] = "it has shrunk to less than half, and " + BytesInWords(bytes) +
-                             " of its tables were never analysed; run ANALYZE in that database";
+  for (const std::string& name : databases_.Uncountable())
+    status.uncounted[name] =
+        "it has shrunk to less than half, and some of its tables were never analysed; run ANALYZE in that database";
   const bool is_restored = restored_unix_seconds_ > hour_ago && !acceptance_.Covers(missing_since_, now.unix_seconds);
   const bool may_be_wrong_leader = IsUnsettled(now) && expected_->is_restored;
   if ((missing_ || is_restored) && !may_be_wrong_leader && !IsDisposable())

@@ -197,11 +197,11 @@ bool DatabaseWatch::DoubtsRows(const std::string& name) const {
   return found != histories_.end() && (found->second.may_be_reload || Uncountable().contains(name));
 }
 
-std::map<std::string, double> DatabaseWatch::Uncountable() const {
-  std::map<std::string, double> sizes;
+std::set<std::string> DatabaseWatch::Uncountable() const {
+  std::set<std::string> names;
   for (auto& [name, history] : histories_)
-    if (!history.lost_since && IsCollapseInDoubt(history)) sizes[name] = history.present->unanalysed_bytes.value();
-  return sizes;
+    if (!history.lost_since && IsCollapseInDoubt(history)) names.insert(name);
+  return names;
 }
 
 // Clients need a declared database under its name.

@@ -67,8 +67,8 @@ class DatabaseWatch {
   bool IsCountUrgent(const std::string& name) const;
   // Whether its rows have just seemed to go, or still seem so, which tables that were never analysed may explain.
   bool DoubtsRows(const std::string& name) const;
-  // The databases in which such tables leave it open whether the data is lost, with the size of those tables.
-  std::map<std::string, double> Uncountable() const;
+  // The databases in which such tables leave it open whether the data is lost.
+  std::set<std::string> Uncountable() const;
 
   int revision() const { return revision_; }
   JsonValue Save() const;
