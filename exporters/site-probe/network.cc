@@ -30,7 +30,8 @@ absl::StatusOr<std::vector<std::string>> Permitted(absl::StatusOr<std::vector<st
   std::erase_if(*addresses, [&](auto& address) { return !policy.Allows(address, host); });
   if (addresses->empty())
     return absl::FailedPreconditionError(host + ": the configuration forbids its address (network)");
-  std::ranges::stable_partition(*addresses, [&](auto& address) { return address == policy.first_address; });
+  std::stable_partition(addresses->begin(), addresses->end(),
+                        [&](auto& address) { return address == policy.first_address; });
   return addresses;
 }
 
