@@ -68,8 +68,8 @@ TEST_F(SiteFaults, ASilentNameServer) {
   ExporterConfig config = CloudByName("postgres.example");
   config.wrapper = WithResolver("files dns", address, lab.directory());
   Exporter exporter(config);
-  exporter.Await(8, "it is silent, the others are there", [&](const Page& p) {
-    return InState(p, "pgc1", "timeout") && OthersComplete(p, "pgc1");
+  exporter.Await(8, "it is unknown, the others are there", [&](const Page& p) {
+    return InState(p, "pgc1", "unknown") && OthersComplete(p, "pgc1");
   });
   int threads = Threads(exporter.pid());
   for (int i = 0; i < 3; ++i) EXPECT_TRUE(OthersComplete(exporter.ExpectSwift(), "pgc1"));
