@@ -13,7 +13,7 @@ class ClientOutages {
   void Configure(const DataSetOptions& options);
 
   // Call one of these after each poll round. `blockages` begins with the one that explains the others.
-  // An outage from the state file goes on while the check that had found it `is_awaited`.
+  // A restored outage continues while `is_awaited`, which means that its check has no result yet.
   void Observe(const std::vector<Blockage>& blockages, bool is_awaited, Instant end, const Now& now);
   void ObserveOtherOutage(Instant end, const Now& now);
 

@@ -122,7 +122,7 @@ def pg_unknown_resolver_hangs_at_boot(scene: Scene) -> None:
     expect_blindness(scene)
     assert causes_of(scene.exporter) == {"lookup_fails"}
     resolver.thaw("dnsmasq")
-    until("all is well", lambda: status_of(scene.exporter).grade == "good", 90, pause=1)
+    until("the status is good", lambda: status_of(scene.exporter).grade == "good", 90, pause=1)
     assert not any(count for _, count in scene.exporter.scrape().all("ha_outages_total"))
 
 
@@ -139,7 +139,7 @@ def pg_unknown_resolver_or_name(scene: Scene) -> None:
     exporter = scene.exporter
     expect_blindness(scene)
     resolver.start("dnsmasq")
-    until("all is well", lambda: status_of(exporter).grade == "good", 60, pause=1)
+    until("the status is good", lambda: status_of(exporter).grade == "good", 60, pause=1)
     assert not any(count for _, count in exporter.scrape().all("ha_outages_total"))
 
     server.host.stop("postgres")
