@@ -5,7 +5,7 @@
 
 #include "common/endpoint/unmatched.h"
 #include "common/metric.h"
-#include "common/pages/peer_reports.h"
+#include "common/topology/peer_reports.h"
 
 // Compares the declared machines with the servers that the exporters have found.
 

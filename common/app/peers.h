@@ -6,7 +6,7 @@
 #include "common/app/app.h"
 #include "common/app/machine_names.h"
 #include "common/guarded.h"
-#include "common/pages/peer_reports.h"
+#include "common/topology/peer_reports.h"
 
 // Polls the other exporters of the service in the background, for the page /service. A peer reports only its own
 // services, so exporters that list each other form no loop, and a visitor of the page causes no request.

@@ -9,9 +9,9 @@
 
 #include "common/forecast/next_failure.h"
 #include "common/pages/report_parts.h"
-#include "common/pages/site_failure.h"
 #include "common/text/quantity.h"
 #include "common/text/strings.h"
+#include "common/topology/site_failure.h"
 #include "common/verdict/words.h"
 
 namespace {

@@ -2,7 +2,7 @@
 #include <string>
 #include <vector>
 
-#include "common/pages/mapped_forecasts.h"
+#include "common/topology/mapped_forecasts.h"
 
 // The impact of one failure, with a line for each outcome and the services that have it. The map and its table show it.
 std::string ImpactHtml(const Selection& selection);

@@ -6,6 +6,7 @@
 
 #include "common/pages/html.h"
 #include "common/pages/report_parts.h"
+#include "common/topology/peer_reports.h"
 #include "common/verdict/words.h"
 
 namespace {

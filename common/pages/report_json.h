@@ -2,9 +2,9 @@
 #include <string>
 #include <vector>
 
-#include "common/pages/peer_reports.h"
 #include "common/pages/report_page.h"
 #include "common/text/json_writer.h"
+#include "common/topology/peer_reports.h"
 
 // Renders the status page as JSON, for sentinelctl and for the /service page of other exporters.
 //   {"program": "pihole-exporter", "version": ..., "id": of its process, "host": its machine, "time": Unix seconds,
@@ -19,7 +19,7 @@
 //    "machines": {"pg1": ["10.0.0.1"]}, "declared_machines": [{"name", "site", "addresses"}],
 //    "unmatched": [{"kind", "name", "text"}],
 //    "peer_forecasts": [{"url", "service", "scope", "by", "gone", "site"}], "silent_peers": [URL], "peers": [URL]}
-// Unknown values are absent. common/pages/peer_reports.h reads it.
+// Unknown values are absent. common/topology/peer_reports.h reads it.
 std::string ReportJson(const std::vector<Report>& reports, const ExporterState& exporter, const Now& now,
                        const std::vector<PeerState>& peers = {});
 

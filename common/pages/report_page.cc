@@ -8,9 +8,9 @@
 
 #include "common/forecast/next_failure.h"
 #include "common/pages/html.h"
-#include "common/pages/peer_reports.h"
 #include "common/pages/report_parts.h"
 #include "common/text/quantity.h"
+#include "common/topology/peer_reports.h"
 #include "common/verdict/words.h"
 
 namespace {

@@ -203,9 +203,3 @@ std::string LivePageHead(const ReportCard& headline, bool paused, const std::str
 }
 
 std::string PauseLink(bool paused) { return paused ? "<a href=\"?\">Resume</a>" : "<a href=\"?pause\">Pause</a>"; }
-
-std::string ServiceLabel(const Forecast& forecast) {
-  if (forecast.service == "site" && forecast.scope == "all") return "the public name";
-  const std::string scope = ScopeInWords(forecast.service, forecast.scope);
-  return scope == forecast.scope ? forecast.service + " " + scope : scope;
-}

@@ -17,9 +17,6 @@ std::string RunbookUrl(const std::string& name);
 // Shows a time in UTC. page.js adds the reader's local time.
 std::string TimeHtml(double unix_seconds, const Now& now);
 
-// "postgres orders", "DNS" or "the public name".
-std::string ServiceLabel(const Forecast& forecast);
-
 // `heading` is "h1" or "h2". `more_html` is added at the end of the card.
 std::string CardHtml(const ReportCard& card, const std::string& heading, const std::string& more_html = "");
 

@@ -3,7 +3,7 @@
 #include <string>
 #include <vector>
 
-#include "common/pages/mapped_forecasts.h"
+#include "common/topology/mapped_forecasts.h"
 
 // Renders the map on /service: a column for each site, and a box for each machine with its servers and what its loss
 // would mean. Returns "" if no machine is known.

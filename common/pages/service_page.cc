@@ -11,8 +11,8 @@
 #include "common/pages/reporters.h"
 #include "common/pages/runbooks.h"
 #include "common/pages/service_map.h"
-#include "common/pages/site_summary.h"
 #include "common/text/strings.h"
+#include "common/topology/site_summary.h"
 
 namespace {
 

@@ -2,8 +2,8 @@
 #include <string>
 #include <vector>
 
-#include "common/pages/peer_reports.h"
 #include "common/pages/report_page.h"
+#include "common/topology/peer_reports.h"
 
 // Renders /service: the reports of this exporter (`own`) and its peers, worst first, and the combined impact of losing
 // a machine, a site or a part. The page needs neither Grafana nor Prometheus, so it remains when those are down.

@@ -77,7 +77,7 @@ TEST(Rules, CommonKnowsNoExporterAndExportersNotEachOther) {
 }
 
 constexpr std::string_view kNetwork[] = {"common/net/", "common/http/", "common/app/", "common/pages/", "common/scrape/",
-                                         "common/postgres/"};
+                                         "common/postgres/", "common/topology/"};
 
 // The rooms of common/. Its top, text/, system/ and endpoint/ are the ground, which all rooms may include.
 TEST(Rules, RoomsIncludeOnlyWhatTheyMay) {
@@ -92,8 +92,9 @@ TEST(Rules, RoomsIncludeOnlyWhatTheyMay) {
       {"dns", {"net"}},
       {"postgres", {"net"}},
       {"scrape", {"forecast", "verdict", "net"}},
-      {"pages", {"scrape", "forecast", "verdict", "http", "net"}},
-      {"app", {"pages", "scrape", "forecast", "verdict", "config", "http", "net"}}};
+      {"topology", {"forecast", "verdict", "net"}},
+      {"pages", {"topology", "scrape", "forecast", "verdict", "http", "net"}},
+      {"app", {"pages", "topology", "scrape", "forecast", "verdict", "config", "http", "net"}}};
   auto room_of = [](const std::string& path) {
     std::size_t begin = sizeof "common", end = path.find('/', begin);
     const std::string folder = end == path.npos ? "" : path.substr(begin, end - begin);

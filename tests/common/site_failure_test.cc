@@ -1,5 +1,5 @@
 // Whether /service blames the site, the link or a part, in the set-up of packaging/compose.
-#include "common/pages/site_failure.h"
+#include "common/topology/site_failure.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -12,8 +12,8 @@
 #include "common/forecast/next_failure.h"
 #include "common/forecast/without.h"
 #include "common/pages/report_json.h"
-#include "common/pages/selection.h"
 #include "common/pages/service_page.h"
+#include "common/topology/selection.h"
 #include "tests/support/files.h"
 
 namespace site_failure_test {

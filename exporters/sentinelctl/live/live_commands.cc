@@ -7,9 +7,9 @@
 #include <map>
 
 #include "common/config/config.h"
-#include "common/pages/placement.h"
 #include "common/pages/report_json.h"
 #include "common/system/errors.h"
+#include "common/topology/placement.h"
 #include "common/verdict/words.h"
 #include "exporters/sentinelctl/command.h"
 #include "exporters/sentinelctl/live/local_exporters.h"

@@ -2,7 +2,7 @@
 #include <string>
 #include <vector>
 
-#include "common/pages/forecast_snapshot.h"
+#include "common/topology/forecast_snapshot.h"
 #include "exporters/sentinelctl/environment.h"
 #include "exporters/sentinelctl/prometheus.h"
 

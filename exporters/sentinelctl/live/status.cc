@@ -4,8 +4,8 @@
 #include <set>
 
 #include "common/forecast/next_failure.h"
-#include "common/pages/site_summary.h"
 #include "common/text/redact.h"
+#include "common/topology/site_summary.h"
 #include "common/verdict/words.h"
 
 namespace sentinelctl {

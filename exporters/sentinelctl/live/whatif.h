@@ -3,7 +3,7 @@
 #include <string>
 #include <vector>
 
-#include "common/pages/selection.h"
+#include "common/topology/selection.h"
 #include "exporters/sentinelctl/command.h"
 #include "exporters/sentinelctl/live/snapshot.h"
 

@@ -1,7 +1,7 @@
 // The card at the top of the status page: whether the public name works, why not, and what to do.
 #include <algorithm>
 
-#include "common/pages/site_failure.h"
+#include "common/topology/site_failure.h"
 #include "exporters/site-probe/causes.h"
 #include "exporters/site-probe/page/page.h"
 

@@ -1,4 +1,4 @@
-#include "common/pages/placement.h"
+#include "common/topology/placement.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -4,7 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "common/forecast/next_failure.h"
-#include "common/pages/peer_reports.h"
+#include "common/topology/peer_reports.h"
 #include "exporters/sentinelctl/command.h"
 #include "exporters/sentinelctl/live/snapshot.h"
 

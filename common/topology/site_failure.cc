@@ -1,4 +1,4 @@
-#include "common/pages/site_failure.h"
+#include "common/topology/site_failure.h"
 
 #include <algorithm>
 #include <map>

@@ -2,8 +2,8 @@
 #include <string>
 #include <vector>
 
-#include "common/pages/reporter.h"
-#include "common/pages/selection.h"
+#include "common/topology/reporter.h"
+#include "common/topology/selection.h"
 
 // The forecast for a part, a machine or a site. It says where a server is and what it does, and MappedFailure has the
 // outcome.

@@ -1,4 +1,4 @@
-#include "common/pages/mapped_forecasts.h"
+#include "common/topology/mapped_forecasts.h"
 
 #include <algorithm>
 #include <iterator>
@@ -6,7 +6,7 @@
 #include <set>
 
 #include "common/endpoint/machines.h"
-#include "common/pages/placement.h"
+#include "common/topology/placement.h"
 
 namespace {
 

@@ -1,4 +1,4 @@
-#include "common/pages/peer_reports.h"
+#include "common/topology/peer_reports.h"
 
 #include <algorithm>
 #include <set>
@@ -203,4 +203,10 @@ std::string_view ByNamed(std::string_view name) {
 
 std::string PartOnMachine(const std::string& part, const std::string& machine) {
   return PartInWords(part) + (part.find(machine) == part.npos ? " on " + machine : "");
+}
+
+std::string ServiceLabel(const Forecast& forecast) {
+  if (forecast.service == "site" && forecast.scope == "all") return "the public name";
+  const std::string scope = ScopeInWords(forecast.service, forecast.scope);
+  return scope == forecast.scope ? forecast.service + " " + scope : scope;
 }

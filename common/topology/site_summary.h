@@ -2,7 +2,7 @@
 #include <set>
 #include <vector>
 
-#include "common/pages/reporter.h"
+#include "common/topology/reporter.h"
 
 // Words the failures of sites and links (site_failure.h) for /service and sentinelctl status. Only the outermost
 // failure gives advice. Both show the outages that it does not explain, then its card, and then all other problems.

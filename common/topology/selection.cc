@@ -1,15 +1,15 @@
-#include "common/pages/selection.h"
+#include "common/topology/selection.h"
 
 #include <algorithm>
 #include <map>
 #include <tuple>
 
 #include "common/net/net.h"
-#include "common/pages/placement.h"
-#include "common/pages/site_failure.h"
-#include "common/pages/site_summary.h"
-#include "common/pages/standby_services.h"
 #include "common/text/strings.h"
+#include "common/topology/placement.h"
+#include "common/topology/site_failure.h"
+#include "common/topology/site_summary.h"
+#include "common/topology/standby_services.h"
 #include "common/verdict/words.h"
 
 namespace {

@@ -3,7 +3,7 @@
 #include <string>
 #include <vector>
 
-#include "common/pages/peer_reports.h"
+#include "common/topology/peer_reports.h"
 
 // An exporter that appears on /service, or that sentinelctl has queried.
 struct Reporter {

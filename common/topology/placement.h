@@ -1,7 +1,7 @@
 #pragma once
 #include <string>
 
-#include "common/pages/forecast_snapshot.h"
+#include "common/topology/forecast_snapshot.h"
 
 // An exporter has no forecast for a machine or site on which it knows no server. That means "unaffected" only if all
 // its servers are known to be elsewhere.

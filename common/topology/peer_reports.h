@@ -36,6 +36,9 @@ std::vector<Forecast> WhereaboutsOf(const PeerReports& peer);
 // Presents these entries like a service, for the pages and for sentinelctl status.
 Report UnmatchedReport(const std::vector<Unmatched>& unmatched);
 
+// "postgres orders", "DNS" or "the public name".
+std::string ServiceLabel(const Forecast& forecast);
+
 // "pg1 on db1", because two sites may each have a pg1. The machine is left out if the name of the part has it.
 std::string PartOnMachine(const std::string& part, const std::string& machine);
 

@@ -1,4 +1,4 @@
-#include "common/pages/forecast_snapshot.h"
+#include "common/topology/forecast_snapshot.h"
 
 #include <algorithm>
 #include <iterator>

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "common/pages/forecast_snapshot.h"
+#include "common/topology/forecast_snapshot.h"
 
 // What the failure of a machine, a site or a part would mean for all services. The map on /service, its table and
 // sentinelctl whatif all take their outcomes and their figures from here.

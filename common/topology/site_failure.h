@@ -3,7 +3,7 @@
 #include <string>
 #include <vector>
 
-#include "common/pages/reporter.h"
+#include "common/topology/reporter.h"
 
 // Decides from the reports of all exporters whether a whole site has failed, or the link to it. No exporter can do that
 // by itself: the database servers of a lost site are as silent as those behind a broken link.

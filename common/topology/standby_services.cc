@@ -1,4 +1,4 @@
-#include "common/pages/standby_services.h"
+#include "common/topology/standby_services.h"
 
 #include <algorithm>
 #include <optional>

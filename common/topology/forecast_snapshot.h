@@ -3,7 +3,7 @@
 #include <string>
 #include <vector>
 
-#include "common/pages/reporter.h"
+#include "common/topology/reporter.h"
 
 // The current state and forecasts of all services, for /service and for sentinelctl.
 

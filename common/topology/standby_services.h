@@ -1,7 +1,7 @@
 #pragma once
 #include <vector>
 
-#include "common/pages/forecast_snapshot.h"
+#include "common/topology/forecast_snapshot.h"
 
 // Sets `harms_no_user` where a failure stops a standby site's own service. All its servers must be at that site, and
 // site-probe must forecast no impact for the loss of the site. Nothing shows which service an application uses, so

@@ -1,9 +1,8 @@
-#include "common/pages/site_summary.h"
+#include "common/topology/site_summary.h"
 
 #include <algorithm>
 
-#include "common/pages/report_parts.h"
-#include "common/pages/site_failure.h"
+#include "common/topology/site_failure.h"
 #include "common/verdict/words.h"
 
 namespace {
