@@ -1,4 +1,5 @@
 #pragma once
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -40,6 +41,12 @@ struct Cause {
   std::string_view alert;
 };
 
+// The subject and the value of a ticket that fires on the exporter's judgement. See condition.h.
+struct TicketCondition {
+  TargetLabels labels;
+  double value = 1;  // What the ticket's summary quotes. It is never negative.
+};
+
 // A cause that applies now.
 struct Found {
   const Cause* cause;
@@ -48,6 +55,7 @@ struct Found {
   const Cause* judged_as = nullptr;
   std::string wording = {};  // Replaces the cause's text where more is known. It becomes a label, so it must be stable.
   std::string detail = {};   // Follows the text on the status page only, so it may have figures or quote a server.
+  std::optional<TicketCondition> condition = {};  // For the alert of `fault()`, if that reads the exporter's judgement.
 
   const Cause& fault() const { return judged_as != nullptr ? *judged_as : *cause; }
   std::string_view is() const { return wording.empty() ? cause->is : wording; }

@@ -9,6 +9,8 @@ from typing import Any, Callable, NamedTuple
 
 import yaml
 
+from judged_tests import generated_files
+
 HERE = pathlib.Path(__file__).resolve().parent
 ROOT = HERE.parent.parent
 ALERTS = ROOT / "alerts"
@@ -68,7 +70,7 @@ def metrics_of(expression):
 
 
 def test_files():
-    return sorted(HERE.glob("*_test.yml"))
+    return [*sorted(HERE.glob("*_test.yml")), *generated_files()]
 
 
 def rules_read_by(path):

@@ -4,6 +4,7 @@
 
 #include <gtest/gtest.h>
 
+#include "common/verdict/condition.h"
 #include "common/verdict/seen.h"
 #include "tests/common/seconds.h"
 
@@ -113,6 +114,27 @@ TEST(Cause, TheFaultThatItIsJudgedAsGivesLevelAndAlert) {
   EXPECT_NE(page.find(R"(cause="disk_full",is="its WAL disk is full",cause_level="outage",cause_alert="Blocked")"),
             std::string::npos)
       << page;
+}
+
+const Metric kCondition("test_cause_condition", Type::kGauge, "A ticket's condition.", "condition", "cluster",
+                        "member");
+
+TEST(Condition, ACheckedSubjectVetoesUnlessItHasACause) {
+  const auto on = [](const char* member, double value) { return TicketCondition{{{"member", member}}, value}; };
+  const std::vector<Found> found = {{.cause = &kLocked, .condition = on("a", 3)},
+                                    {.cause = &kFull, .judged_as = &kLocked, .condition = on("a", 2)},
+                                    {.cause = &kLocked, .judged_as = &kUntuned, .condition = on("b", 1)},
+                                    {.cause = &kOdd, .condition = on("c", -1)},
+                                    {.cause = &kOdd, .who = "d"}};
+  Samples samples;
+  ShowConditions(kCondition, {{"pg_cluster", "shop"}}, found,
+                 {{"Blocked", {{"member", "a"}}}, {"Blocked", {{"member", "b"}}}}, samples);
+  EXPECT_EQ(samples.count(), 3);
+  const std::string page = RenderPage({&samples}, Format::kText);
+  for (const char* line : {R"({condition="Blocked",pg_cluster="shop",member="a"} 3)",
+                           R"({condition="Blocked",cluster="shop",member="b"} -1)",
+                           R"({condition="NeedsAttention",pg_cluster="shop",member="c"} 0)"})
+    EXPECT_NE(page.find(line), std::string::npos) << page;
 }
 
 TEST(Cause, TheCatalogueHasEachDefinedCause) {
