@@ -16,7 +16,8 @@ constexpr char kFromCache[] = "get only the names that are in its cache.";
 constexpr char kMaybeUnaffected[] = "may not be affected.";
 constexpr char kUnaffectedYet[] = "are not affected yet.";
 constexpr char kCompareOutages[] =
-    "Read its log (FTL.log on a Pi-hole) at the times of the outages on the status page. If it starts anew each time, "
+    "Look for what the outages on the status page have in common, and read the server's log at those times. If FTL.log "
+    "shows that it starts anew each time, "
     "look for a crash report or a lack of memory. Otherwise check the load of its machine and its network.";
 constexpr char kKillIfHung[] =
     "Check that its machine is up, and check the firewall. On a Pi-hole, run `dig pi.hole @127.0.0.1` there. If that "
@@ -226,8 +227,8 @@ const PiholeCause kCauses[] = {
       "PiholeUpstreamDead", FaultLevel::kDefect},
      kFromCache},
     {{"upstream_fails", "new names fail with SERVFAIL",
-      "Either its upstream fails, or its own DNSSEC validation does, often because its clock is wrong. Check its clock "
-      "and its query log, then the upstream.",
+      "Check its clock and its query log, then the upstream. Either its upstream fails, or its own DNSSEC validation "
+      "does, often because its clock is wrong.",
       "PiholeUpstreamDead", FaultLevel::kDefect},
      kFromCache},
     {{"same_address", "names get an unexpected response, such as the same address for all",

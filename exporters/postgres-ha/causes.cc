@@ -13,6 +13,9 @@ using Text = std::string_view;
 
 constexpr char kTicket[] = "PostgresNeedsAttention";
 constexpr char kCandidate[] = "PostgresNoFailoverCandidate";
+constexpr char kFindClients[] =
+    "Find the clients that hold the connections. End idle sessions, as the runbook describes.";
+constexpr char kCheckLeader[] = "Check the leader at its console, and read its log. Then follow the runbook.";
 
 Cause RefusedWrites(Text name, Text is, Text advice, Text runbook = "PostgresNoLeader") {
   return {name, is, advice, runbook, FaultLevel::kOutage, "PostgresNoLeader"};
@@ -47,14 +50,15 @@ const Cause kFewSynchronous = RefusedWrites(
     "Check that standby at its console, and repair it. If it was promoted, this server must not accept writes again.");
 const Cause kNoTransactionIds = RefusedWrites(
     "transaction_ids", "it assigns no transaction IDs until every database has been vacuumed (wraparound)",
-    "Follow the runbook to find out what holds VACUUM back.");
+    "Find the transaction or slot that holds VACUUM back. The runbook has the queries.");
 const Cause kDiskFull = RefusedWrites("disk_full", "it cannot write a file, most often because its disk is full",
                                       "Free space on that disk, but delete nothing in the data directory.");
-const Cause kCommitsHang =
-    RefusedWrites("commits", "commits hang or fail",
-                  "Follow the runbook to find out whether commits wait for a synchronous standby or for the WAL disk.");
-const Cause kNewSessionsHang = RefusedWrites(
-    "new_sessions", "new sessions hang", "Follow the runbook to find out what blocks them.", "PostgresHungPostmaster");
+const Cause kCommitsHang = RefusedWrites("commits", "commits hang or fail",
+                                         "Read `wait_event` in `pg_stat_activity`. SyncRep is a synchronous standby, "
+                                         "and WALSync and WALWrite are the disk.");
+const Cause kNewSessionsHang =
+    RefusedWrites("new_sessions", "new sessions hang",
+                  "Try a new session on that server itself. Then follow the runbook.", "PostgresHungPostmaster");
 
 constexpr char kOwnError[] = "refuses sessions with an error of its own";
 constexpr char kActOnError[] = "Act on that error, and read its log. Delete nothing in the data directory.";
@@ -64,9 +68,8 @@ const Cause kNewSessionsDropped = RefusedWrites("new_sessions", "new sessions br
 const Cause kDatabaseClosed =
     RefusedWrites("new_sessions", "the application's database has CONNECTION LIMIT 0",
                   "Find out who set that limit. It may keep clients away from a migration or a restore.");
-const Cause kNoSessionLeft =
-    RefusedWrites("new_sessions", "has reached max_connections, or its pooler's limit",
-                  "End idle sessions, as the runbook describes.", "PostgresConnectionsNearLimit");
+const Cause kNoSessionLeft = RefusedWrites("new_sessions", "has reached max_connections, or its pooler's limit",
+                                           kFindClients, "PostgresConnectionsNearLimit");
 const Cause kCertificateExpired =
     RefusedWrites("new_sessions", "its TLS certificate has expired, so clients that verify it cannot connect",
                   "Install a new certificate, and run `pg_reload_conf()`. No restart is needed.");
@@ -79,11 +82,13 @@ const Cause kCommitsUnconfirmed = RefusedWrites(
 const std::vector<const Cause*> kWriteRefusals = {&kReadOnly, &kFewSynchronous, &kNoTransactionIds,
                                                   &kDiskFull, &kCommitsHang,    &kNewSessionsHang};
 
-const Cause kTwoLeaders{"two_leaders", "accepts writes at the same time as another member",
-                        "First block clients from one of them. The runbook explains how to choose.",
-                        "PostgresSplitBrain", FaultLevel::kOutage};
+const Cause kTwoLeaders{
+    "two_leaders", "accepts writes at the same time as another member",
+    "Check that both still accept writes. Then block clients from one of them. The runbook explains how to choose.",
+    "PostgresSplitBrain", FaultLevel::kOutage};
 const Cause kBesideLeader{"beside_leader", "accepts writes, although Patroni reports another member as the leader",
-                          "Block clients from that member. The runbook explains how to save its writes.",
+                          "Check that both still accept writes. Then block clients from that member. The runbook "
+                          "explains how to save its writes.",
                           "PostgresSplitBrain", FaultLevel::kOutage};
 
 const Cause kEtcdSilent{"etcd_silent", "etcd does not respond, and Patroni cannot keep a leader without it",
@@ -130,14 +135,15 @@ const Cause kHoldsLock =
     MissingLeader("successor_unknown", "still holds the leader lock, so it may be running or restarting",
                   "Check that member's log and disk, and leave the others as they are while it holds the lock. If its "
                   "PostgreSQL cannot start, stopping Patroni there releases the lock.");
-const Cause kMayRecover = MissingLeader("successor_unknown", "a member may still become the leader without an operator",
-                                        "Follow the runbook.");
+const Cause kMayRecover =
+    MissingLeader("successor_unknown", "a member may still become the leader without an operator", kCheckLeader);
 const Cause kAloneAfterwards{"alone_afterwards",
                              "once it is promoted, commits will wait for a synchronous standby, and none is left",
                              "Start another member.", "PostgresNoLeader", FaultLevel::kOutage};
 const Cause kNotTakenOver =
     MissingLeader("not_taken_over", "Patroni should have promoted it by now, and the reason for the delay is unknown",
-                  "Follow the runbook. Possible causes are the store, a lock that is still held, a watchdog, or a "
+                  "Read in Patroni's log there why it does not take the lock. Possible causes are the store, a lock "
+                  "that is still held, a watchdog, or a "
                   "pre_promote script.");
 const Cause kManualOnly{"only_by_hand",
                         "there is no automatic failover; this member can be promoted manually",
@@ -146,10 +152,10 @@ const Cause kManualOnly{"only_by_hand",
                         "",
                         FaultLevel::kOutage,
                         "PostgresPromoteByHand"};
-const Cause kNoEligibleMember = MissingLeader(
-    "nobody_takes_over", "no member is known to be eligible for automatic failover", "Follow the runbook.");
+const Cause kNoEligibleMember =
+    MissingLeader("nobody_takes_over", "no member is known to be eligible for automatic failover", kCheckLeader);
 const Cause kSuccessorUnknown =
-    MissingLeader("successor_unknown", "it is unknown whether there is an automatic failover", "Follow the runbook.");
+    MissingLeader("successor_unknown", "it is unknown whether there is an automatic failover", kCheckLeader);
 const Cause kNoPromotionQuorum{"no_promotion_quorum",
                                "too few quorum standbys are reachable to prove that a candidate has every commit",
                                "Start the missing standbys.", "PostgresNoLeader", FaultLevel::kOutage};
@@ -174,11 +180,11 @@ const Cause kManagerOverdue =
     MissingLeader("not_taken_over", "the failover manager has not promoted it within failover_time",
                   "Check whether the manager runs, is paused, or lacks its witness or monitor.");
 
-const Cause kCanReplaceLeader =
-    MissingLeader("nobody_takes_over", "no failover manager is configured, so only an operator can make it the leader",
-                  "Follow the runbook, which says when to repair the leader and when to replace it.");
+const Cause kCanReplaceLeader = MissingLeader(
+    "nobody_takes_over", "no failover manager is configured, so only an operator can make it the leader",
+    "Check the leader at its console, and read its log. The runbook says when to repair it and when to replace it.");
 const Cause kNoStandbyLeft =
-    MissingLeader("nobody_takes_over", "no standby is ready to replace the leader", "Follow the runbook.");
+    MissingLeader("nobody_takes_over", "no standby is ready to replace the leader", kCheckLeader);
 const Cause kRunsAsStandby =
     MissingLeader("no_leader", "runs as a standby, so it accepts no writes",
                   "Read in its log why it is in recovery. If another server has replaced it, follow the runbook.");
@@ -211,7 +217,8 @@ const Cause kUpgradeEmpty{"empty_upgrade", "has a new major version, but the dat
                           kDataLost, FaultLevel::kDanger};
 constexpr char kMayBeLost[] = "PostgresDataMayBeLost";
 constexpr char kCheckData[] =
-    "Ask the data's owner whether anything is missing. Until then, leave the previous volume, the standbys and the "
+    "Copy the last backup from before the change to where no clean-up removes it. Ask the data's owner whether "
+    "anything is missing. Until then, leave the previous volume, the standbys and the "
     "backups as they are: one of them may be the last copy.";
 const Cause kRestoreUnproven{"upgrade_unverified",
                              "has a new system identifier, and its size does not show that all data has arrived",
@@ -220,7 +227,7 @@ const Cause kRestored{"restored", "has a new system identifier, and data that ma
                       kMayBeLost, FaultLevel::kDefect};
 // They share a label, so that the alert continues while the operator creates the database and its tables again.
 constexpr char kKeepBackups[] =
-    "Unless that is intended, stop the backup job with its clean-up, and follow the runbook to get the data back.";
+    "Unless that is intended, stop the backup job with its clean-up. Then follow the runbook to get the data back.";
 const Cause kDatabaseGone{"size_collapsed", "no longer exists", kKeepBackups, kDataLost, FaultLevel::kDanger};
 const Cause kTablesGone{"size_collapsed", "has lost all its tables", kKeepBackups, kDataLost, FaultLevel::kDanger};
 const Cause kCollapsed{"size_collapsed", "has lost nearly all of its data", kKeepBackups, kDataLost,
@@ -316,8 +323,7 @@ const Cause kSlowLockQueue{"lock_queue", "sessions wait for their turn at a lock
                            FaultLevel::kNote};
 const Cause kSlowPool{"pool_exhausted", "clients wait for their turn in PgBouncer", "", "PostgresClientsBlocked",
                       FaultLevel::kNote};
-const Cause kOnlyReservedLeft =
-    ClientFault("new_sessions", "has reached max_connections", "End idle sessions, as the runbook describes.");
+const Cause kOnlyReservedLeft = ClientFault("new_sessions", "has reached max_connections", kFindClients);
 const Cause kTlsDistrusted = ClientFault(
     "new_sessions", "its TLS certificate is no longer trusted or TLS is off, and no other client is seen to log in",
     "Restore its certificate and chain. If the clients trust its new CA, add that to the exporter's sslrootcert "
@@ -436,7 +442,7 @@ const Cause kNewSessionsUnknown = Ticket(
     "new_sessions_unknown", "the exporter's open session works, but its new connections do not get there",
     "Check DNS, firewalls and connection tracking, and whether other clients can connect.", "PostgresDetailsHidden");
 const Cause kRowsUncounted = Ticket("data_unverified", "the exporter cannot count its rows, so a loss may go unnoticed",
-                                    "Act on that error, as the runbook describes.", "PostgresDetailsHidden");
+                                    "Act on that error. The runbook has the usual remedies.", "PostgresDetailsHidden");
 const Cause kSizeUnmeasured =
     Ticket("data_unverified", "the exporter cannot measure the size, so a loss may go unnoticed", kRowsUncounted.do_now,
            "PostgresDetailsHidden");
@@ -531,7 +537,7 @@ const Cause kFewMembersOfStandbyCluster = Ticket("few_members", kFewMembers.is, 
 const Cause kCommitsWouldWait =
     Ticket("alone_afterwards",
            "after a failover to it, commits would wait for a synchronous standby, and too few would remain",
-           "Add a standby, or require fewer synchronous standbys, as the runbook describes.", "PostgresWeakened");
+           "Add a standby, or require fewer synchronous standbys.", "PostgresWeakened");
 const Cause kCommitsWouldWaitInPair{"alone_afterwards", kCommitsWouldWait.is, "", "PostgresNoLeader",
                                     FaultLevel::kNote};
 const Cause kProxyMismatch{"proxy_mismatch", "HAProxy's view of it contradicts its role", "", "PostgresHaproxyMismatch",
@@ -574,8 +580,8 @@ const Cause kPollSilent =
 const Cause kPollUnreachable = FailedPoll("unreachable", "cannot be reached from the exporter");
 const Cause kPollStarting =
     FailedPoll("starting", "accepts no connections: it is starting or stopping, or hot_standby is off");
-const Cause kPollFull = FailedPoll("full", "has reached max_connections, or its pooler's limit",
-                                   "End idle sessions, as the runbook describes.", "PostgresConnectionsNearLimit");
+const Cause kPollFull = FailedPoll("full", "has reached max_connections, or its pooler's limit", kFindClients,
+                                   "PostgresConnectionsNearLimit");
 const Cause kPollFailing = FailedPoll("failing", kOwnError, kActOnError);
 const Cause kPollDenied = FailedPoll("denied", "rejects the exporter's login",
                                      "Correct the exporter's user, password, database or certificates, or its entry in "

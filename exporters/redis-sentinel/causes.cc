@@ -16,14 +16,14 @@ constexpr char kNeedsAttention[] = "RedisNeedsAttention";
 
 const Cause kNotRunning{
     "not_running", "the connection is refused",
-    "Check its data files as the runbook describes before you start it, because its replicas copy whatever it loads.",
+    "Check its data files before you start it, because its replicas copy whatever it loads. The runbook says how.",
     kNoMaster, FaultLevel::kOutage};
 const Cause kOnlyServerNotRunning{"not_running", "the connection is refused",
                                   "Start Redis there. If it already runs, check bind, port and the firewall.",
                                   kNoMaster, FaultLevel::kOutage};
 const Cause kMasterUnresponsive{"silent", "it does not respond (see query_timeout)",
-                                "Its machine may have failed, or only the link to it. Check from its console or "
-                                "from a client's host, and promote nothing before that. If it is only slow, raise "
+                                "Check from its console or from a client's host, and promote nothing before that. Its "
+                                "machine may have failed, or only the link to it. If it is only slow, raise "
                                 "query_timeout (SENTINEL_QUERY_TIMEOUT).",
                                 kNoMaster, FaultLevel::kOutage};
 const Cause kIsReplica{"is_replica", "it should be the master, but it is a replica", "", kNoMaster,
@@ -132,7 +132,7 @@ const Cause kRivalMaster{
 
 const Cause kUnannouncedMaster{
     "works_elsewhere", "it accepts writes, but the Sentinels send clients to an address that does not respond",
-    "Check the announced master from its console, and compare the nodes' data, as the runbook describes.", kNoMaster,
+    "Check the announced master from its console, and compare the nodes' data. Then follow the runbook.", kNoMaster,
     FaultLevel::kOutage};
 
 const Cause kLoopbackAnnounced{"loopback_announced",
@@ -295,7 +295,7 @@ const Cause kNoMajority{"no_majority", "only a minority of the Sentinels respond
 const Cause kSentinelsRejected{
     "sentinels_rejected",
     "the master rejects the Sentinels, so they consider it down: their auth-pass or auth-user may be wrong",
-    "Run `SENTINEL SET NAME auth-pass PASSWORD` on each Sentinel.", kFailoverNotPossible, FaultLevel::kDanger};
+    "Run `SENTINEL SET MASTER_NAME auth-pass PASSWORD` on each Sentinel.", kFailoverNotPossible, FaultLevel::kDanger};
 const Cause kSentinelsCutOff{
     "sentinels_cut_off", "the Sentinels cannot reach the master, although it accepts writes, so they consider it down",
     "Check the path from the Sentinels to the master's address.", kFailoverNotPossible, FaultLevel::kDanger};
@@ -309,8 +309,8 @@ const Cause kSentinelsApart{
     kFailoverNotPossible, FaultLevel::kDanger};
 const Cause kSentinelsInTilt{
     "tilt", "the Sentinels are in TILT: their clocks jumped, they were frozen, or a name lookup blocks them",
-    "TILT ends after 30 s. If it returns, make every host name resolve that the Sentinels know.", kFailoverNotPossible,
-    FaultLevel::kDanger};
+    "Wait, because TILT ends after 30 s. If it returns, make every host name resolve that the Sentinels know.",
+    kFailoverNotPossible, FaultLevel::kDanger};
 const Cause kSentinelsDisagree{"disagreement",
                                "the Sentinels disagree on which node is the master",
                                "",
@@ -332,7 +332,7 @@ const Cause kFailoverPaused{
 const Cause kCommandsRenamed{
     "commands_renamed",
     "the promotion fails, and the replica has renamed SLAVEOF, CONFIG or CLIENT: the Sentinels may lack the new name",
-    "Run `SENTINEL SET NAME rename-command COMMAND NEW_NAME` on each Sentinel.", kFailoverNotPossible,
+    "Run `SENTINEL SET MASTER_NAME rename-command COMMAND NEW_NAME` on each Sentinel.", kFailoverNotPossible,
     FaultLevel::kDanger};
 const Cause kNotPromoted{
     "not_promoted",
@@ -381,7 +381,7 @@ const Cause kRefusedConnections{"refused_connections", "it has repeatedly refuse
 
 const Cause kReplicationLoop{
     "replication_loop", "its chain of masters is a loop, so no write reaches it",
-    "Compare its keys with the master's, and follow the runbook. A new master replaces its data.",
+    "Compare its keys with the master's, because a new master replaces its data. Then follow the runbook.",
     "RedisReplicationLoop", FaultLevel::kDanger};
 const Cause kPersistenceOff{"persistence_off", "it does not save its data as the key persistence requires", "",
                             "RedisPersistenceOff", FaultLevel::kDanger};

@@ -260,7 +260,9 @@ Problem OverdueProblem(const BackupSnapshot& backup, const Now& now) {
     problem.lead += " The job still runs, but no longer dumps a database with data that must last.";
     AddAbandonedDatabases(backup, now, problem);
   } else {
-    problem.rows.emplace_back(kAdviceHeading, "Check whether it is still running. If not, start it.");
+    problem.rows.emplace_back(
+        kAdviceHeading,
+        "Check whether the job is still running. If not, check that the database has its data, and start the job.");
   }
   return problem;
 }
@@ -305,10 +307,13 @@ Problem WalGapProblem(const BackupSnapshot& backup, const Now& now) {
              {"If it is not", StrayTimelineAdvice(highest)}}};
   }
   const auto& limit = backup.wal_recovery_point;
-  Problem problem{name + " cannot be recovered to a point in time" + (limit ? " after " + ClockText(*limit, now) : ""),
-                  std::to_string(chain.missing) + (chain.missing == 1 ? " segment is" : " segments are") +
-                      " missing from the WAL archive.",
-                  {{"First missing", chain.first_missing}, {kAdviceHeading, "Make a new base backup."}}};
+  Problem problem{
+      name + " cannot be recovered to a point in time" + (limit ? " after " + ClockText(*limit, now) : ""),
+      std::to_string(chain.missing) + (chain.missing == 1 ? " segment is" : " segments are") +
+          " missing from the WAL archive.",
+      {{"First missing", chain.first_missing},
+       {kAdviceHeading, "Look for the first missing file in pg_wal of each server, and in other repositories."},
+       {"If it is gone", "Check that the database has its data, and make a new base backup."}}};
   if (chain.is_first_missing_broken) problem.lead += " The first has a file, but that is empty, cut off or corrupt.";
   if (chain.lacks_history) problem.lead = "A history file is missing, so a recovery stays on an earlier timeline.";
   if (backup.last_valid && backup.recovery.has_valid_backup.IsUnknown())
@@ -369,7 +374,9 @@ Problem CopiesProblem(const BackupSnapshot& backup, const BackupFault& fault) {
             "",
             {{"Late", std::to_string(fault.copies.late)},
              {"Different", std::to_string(fault.copies.different)},
-             {kAdviceHeading, "Check the job that copies the backups."}}};
+             {kAdviceHeading,
+              "Check the job that copies the backups. If copies differ, overwrite neither, because the original may be "
+              "the damaged one."}}};
   return {fault.source + " has no current backup of " + backup.options.name,
           fault.copies.late > 0 ? "It has none within pgbackrest.max_lag of the stanza's newest backup."
                                 : "Its newest backup would not restore the present cluster.",

@@ -116,12 +116,14 @@ ReportCard DownCard(const SetSnapshot& set, const std::vector<Found>& causes, co
       card.rows.emplace_back("Data at risk", UnsyncedSuccessorText(set));
     else
       card.rows.emplace_back("No failover", "Because " + std::string(obstacle->is) + ".");
-    if (card.runbook == "RedisNoMaster") card.runbook = obstacle->runbook;
   }
   // The Sentinels do not replace a master that responds but refuses writes.
   const bool responds = master != set.nodes.all.end() && master->second.info() != nullptr;
   std::string advice = AdviceOf(causes);
-  if (obstacle != nullptr && !obstacle->do_now.empty() && !responds) advice = obstacle->do_now;
+  if (obstacle != nullptr && !obstacle->do_now.empty() && !responds) {
+    advice = obstacle->do_now;
+    card.runbook = obstacle->runbook;
+  }
   const bool failover_expected = obstacle == nullptr && !set.options.standalone();
   if (failover_expected && !(responds && !advice.empty()))
     advice = "Wait for the failover. If none happens within a minute, follow the runbook.";
@@ -158,7 +160,7 @@ ReportCard RivalMastersCard(const SetSnapshot& set) {
       std::string(kRivalMaster.runbook)};
   for (auto& rival : set.rival_masters) card.AddFault("Why", {rival, InWords(set, {&kRivalMaster, rival}) + "."});
   card.rows.emplace_back(kAdviceHeading,
-                         "Choose one master, as the runbook describes. If these Sentinels belong to different "
+                         "Let the data's owner choose one master. If these Sentinels belong to different "
                          "deployments, configure each deployment separately.");
   return card;
 }
@@ -183,7 +185,7 @@ ReportCard TwoMastersCard(const SetSnapshot& set) {
   if (!set.rival_masters.empty()) return RivalMastersCard(set);
   const char* advice =
       set.options.standalone()
-          ? "Unless a switchover is running, find out which one the clients use, and follow the runbook."
+          ? "Unless a switchover is running, find out which one the clients use. Then follow the runbook."
           : "Wait 20 s for the Sentinels to demote the former master. If they do not, follow the runbook.";
   return {Grade::kDown,
           "Redis " + set.nodes.master_name + " has two masters",

@@ -85,7 +85,7 @@ TEST(PostgresReport, NamesTheErrorOfNewSessions) {
     const Report report = Describe(set, NowAt(40));
     EXPECT_EQ(report.now.grade, met == Answer::kDenied ? Grade::kWarn : Grade::kDown);
     EXPECT_THAT(RowOf(report.now, "Do now"), HasSubstr(met == Answer::kFull      ? "End idle sessions"
-                                                       : met == Answer::kTimeout ? "find out what blocks them"
+                                                       : met == Answer::kTimeout ? "Try a new session on that"
                                                                                  : "its entry in pg_hba.conf"));
   }
 }
