@@ -20,6 +20,7 @@
 #include "common/app/service_manager.h"
 #include "common/config/watched_files.h"
 #include "common/log.h"
+#include "common/pages/first_step.h"
 #include "common/pages/html.h"
 #include "common/pages/report_json.h"
 #include "common/pages/report_page.h"
@@ -329,7 +330,7 @@ ExporterState Running::OwnState(const std::vector<Report>& reports, const Now& n
 
 HttpResponse Running::StatusPage(const HttpRequest& request) {
   const Now now = Now::Read();
-  const std::vector<Report> reports = scraper_.Reports(now);
+  const std::vector<Report> reports = WithFirstSteps(scraper_.Reports(now));
   if (request.path == "/" && request.query == "explain")
     return HtmlResponse(ChecklistPage(reports, OwnState(reports, now), now));
   const bool paused = request.query == "pause";
@@ -358,7 +359,7 @@ HttpResponse Running::Route(const HttpRequest& request) {
   if (path == kRunbooks.substr(0, kRunbooks.size() - 1)) return TextResponse(308, "", "Location: runbooks/\r\n");
   if (path == "/report") {
     const Now now = Now::Read();
-    std::vector<Report> reports = scraper_.Reports(now);
+    std::vector<Report> reports = WithFirstSteps(scraper_.Reports(now));
     if (request.query == "brief") DropPreconditions(reports);
     return {200, "application/json", ReportJson(reports, OwnState(reports, now), now, peers_.Known())};
   }
