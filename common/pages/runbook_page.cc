@@ -8,6 +8,7 @@
 #include <filesystem>
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "common/pages/html.h"
 #include "common/pages/runbooks.h"
@@ -70,6 +71,32 @@ void LinkNames(cmark_node* node, const std::string& own, const std::string& up) 
   if (done > 0) cmark_node_set_literal(node, text.substr(done).c_str());
 }
 
+// A command continues on each line that is indented further than its first, and on the line that ends its loop.
+std::vector<std::string> CommandsOf(std::string_view block) {
+  const std::size_t margin = block.find_first_not_of(' ');
+  std::vector<std::string> commands;
+  for (std::string_view line : SplitWords(block, "\n")) {
+    line.remove_prefix(std::min({margin, line.find_first_not_of(' '), line.size()}));
+    const bool continues = line.starts_with(' ') || line.starts_with("done");
+    if (continues && !commands.empty())
+      commands.at(commands.size() - 1).append("\n").append(line);
+    else
+      commands.emplace_back(line);
+  }
+  return commands;
+}
+
+// Gives each command a block of its own, to which page.js adds a button. A block of `text` has no commands.
+void SeparateCommands(cmark_node* block) {
+  if (std::string_view(cmark_node_get_fence_info(block)) == "text") return;
+  for (const std::string& command : CommandsOf(cmark_node_get_literal(block))) {
+    cmark_node* own = cmark_node_new(CMARK_NODE_CODE_BLOCK);
+    cmark_node_set_literal(own, command.c_str());
+    cmark_node_insert_before(block, own);
+  }
+  cmark_node_free(block);
+}
+
 std::string HtmlOf(std::string_view markdown, const std::string& own, const std::string& up) {
   static const bool registered = [] {
     cmark_gfm_core_extensions_ensure_registered();
@@ -82,18 +109,20 @@ std::string HtmlOf(std::string_view markdown, const std::string& own, const std:
   const Owned<cmark_node> page(cmark_parser_finish(parser.get()));
   const Owned<cmark_iter> iter(cmark_iter_new(page.get()));
   // Nodes must not change during the iteration, so they are collected first.
-  std::vector<cmark_node*> links, texts;
+  std::vector<cmark_node*> links, texts, blocks;
   while (true) {
     const cmark_event_type event = cmark_iter_next(iter.get());
     if (event == CMARK_EVENT_DONE) break;
     cmark_node* node = cmark_iter_get_node(iter.get());
     const cmark_node_type type = cmark_node_get_type(node);
     if (event == CMARK_EVENT_EXIT && type == CMARK_NODE_LINK) links.push_back(node);
+    if (type == CMARK_NODE_CODE_BLOCK) blocks.push_back(node);
     if (type == CMARK_NODE_TEXT && cmark_node_get_type(cmark_node_parent(node)) != CMARK_NODE_LINK)
       texts.push_back(node);
   }
   for (auto* text : texts) LinkNames(text, own, up);
   for (auto* link : links) FixLink(link, own);
+  for (auto* block : blocks) SeparateCommands(block);
   return Owned<char>(cmark_render_html(page.get(), CMARK_OPT_DEFAULT, cmark_parser_get_syntax_extensions(parser.get())))
       .get();
 }
@@ -189,7 +218,12 @@ HttpResponse RunbookResponse(std::string_view name, std::string_view accept) {
     return TextResponse(200, list);
   }
   const std::string_view text = Runbook(name);
-  const std::string up = IsProcedure(name) ? "../" : "";
+  // A browser resolves links against the last slash of the path. They are relative, because a proxy may add a prefix.
+  std::string up;
+  for (const char c : name)
+    if (c == '/') up += "../";
+  if (const std::string proper(Trim(name, "/")); text.empty() && !Runbook(proper).empty())
+    return TextResponse(308, "", "Location: " + up + proper + "\r\n");
   if (text.empty() && wants_html)
     return Html(Page("There is no such runbook", up,
                      "<h1>There is no such runbook</h1>\n<p>This version has no runbook with that name.</p>\n"),

@@ -2,14 +2,18 @@
 
 #include <set>
 
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include "absl/strings/escaping.h"
+#include "common/pages/first_step.h"
 #include "common/pages/html.h"
 #include "common/pages/runbooks.h"
 #include "common/sha256.h"
 
 namespace runbook_page_test {
+
+using testing::HasSubstr;
 
 constexpr std::string_view kBrowser = "text/html,application/xhtml+xml,*/*;q=0.8", kTools = "*/*";
 
@@ -57,9 +61,86 @@ TEST(RunbookPage, ToolsGetTheTextAsItWasWritten) {
 
 // An alert of another version may link to a runbook that this version lacks.
 TEST(RunbookPage, AMissingRunbookLinksToTheIndex) {
-  const HttpResponse none = RunbookResponse("procedures/nonsense", kBrowser);
-  EXPECT_EQ(none.code, 404);
-  EXPECT_NE(none.body.find("<a href=\"../\">All runbooks</a>"), none.body.npos);
+  for (const auto& [name, index] : {std::pair("nonsense", "./"),
+                                    {"nonsense/", "../"},
+                                    {"procedures/", "../"},
+                                    {"procedures/nonsense", "../"},
+                                    {"PiholeDown/a/b", "../../"}}) {
+    const HttpResponse none = RunbookResponse(name, kBrowser);
+    EXPECT_EQ(none.code, 404) << name;
+    EXPECT_THAT(none.body, HasSubstr("<a href=\"" + std::string(index) + "\">All runbooks</a>")) << name;
+  }
+}
+
+TEST(RunbookPage, SurplusSlashesRedirectToTheRunbook) {
+  for (const auto& [name, target] : {std::pair("PiholeDown/", "../PiholeDown"),
+                                     {"PiholeDown.md/", "../PiholeDown.md"},
+                                     {"/PiholeDown//", "../../../PiholeDown"},
+                                     {"procedures/clone/", "../../procedures/clone"}}) {
+    const HttpResponse response = RunbookResponse(name, kBrowser);
+    EXPECT_EQ(response.code, 308) << name;
+    EXPECT_EQ(response.headers, "Location: " + std::string(target) + "\r\n");
+  }
+}
+
+TEST(RunbookPage, EachCommandHasABlockOfItsOwn) {
+  for (const auto& [name, html] :
+       {std::pair("procedures/save-data", "<pre><code>systemctl stop patroni</code></pre>"),
+        {"PostgresOldTransaction", "left(query, 60)\n  from pg_stat_activity"},
+        {"procedures/test-1-database-failover", "<pre><code>cd &quot;$(mktemp -d)&quot;</code></pre>"},
+        {"procedures/test-1-database-failover", "echo $n\ndone &gt;&gt;acknowledged</code></pre>"},
+        {"BackupWalGap", "\nfor: 5m\n</code></pre>"}})
+    EXPECT_THAT(RunbookResponse(name, kBrowser).body, HasSubstr(html));
+}
+
+TEST(FirstStep, ACardBeginsItsAdviceAsItsRunbookDoes) {
+  constexpr std::string_view kRunbook = R"(# Down
+
+## Do now
+
+| the page says | first |
+|---|---|
+| is silent; hangs *(one server)* | Ask [its **owner**](a.md) for `a.log`. Then wait. |
+| is silent again | Compare the times. |
+| *before a failover* | Request NAME elsewhere. |
+
+1. Read
+   the log. Then act.
+
+## What it means
+
+| is full | Its disk is too small. |
+)";
+  using Rows = decltype(ReportCard::rows);
+  const Rows::value_type ask("Do now", "Ask its owner for `a.log`."), read("Do now", "Read the log.");
+  const struct {
+    Rows before, after;
+  } cases[] = {
+      {{{"Why", "a: Hangs."}}, {ask}},
+      {{{"Why", "a is silent again."}}, {{"Do now", "Compare the times."}}},
+      {{{"Why", "a hangs. b is silent again."}}, {ask}},
+      {{{"Why", "a is full."}, {"Note", "b hangs."}}, {read, {"Note", "b hangs."}}},
+      {{{"Why", "a hangs."}, {"Do now", "Fix the cause."}}, {ask, {"Do now", "Fix the cause."}}},
+      {{{"Why", "a hangs."}, {"Do now on a", "Ask its owner for a.log."}},
+       {{"Do now on a", "Ask its owner for a.log."}}},
+      {{{"Why", "a hangs."}, {"Do now", "Request a.test elsewhere."}}, {{"Do now", "Request a.test elsewhere."}}},
+  };
+  for (const auto& [before, after] : cases) {
+    ReportCard card{Grade::kDown, "Down", "", before, "Down"};
+    AddFirstStep(kRunbook, card);
+    EXPECT_EQ(Rows(card.rows.begin() + 1, card.rows.end()), after) << before.at(0).second;
+  }
+}
+
+TEST(FirstStep, ComesFromTheLinkedRunbook) {
+  const auto advice = [](const std::string& why, const std::string& runbook) {
+    std::vector<Report> reports(1);
+    reports.at(0).now = {Grade::kWarn, "", "", {{"Why", why}}, runbook};
+    return WithFirstSteps(reports).at(0).now.rows.back().second;
+  };
+  EXPECT_THAT(advice("orders.dump is corrupt.", "BackupFailed"), HasSubstr("dmesg"));
+  EXPECT_EQ(advice("It has no runbook.", ""), "It has no runbook.");
+  for (auto name : RunbookNames()) EXPECT_THAT(advice("It is odd.", std::string(name)), testing::EndsWith(".")) << name;
 }
 
 TEST(RunbookPage, TheIndexSummarisesEveryRunbook) {
