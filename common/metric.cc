@@ -100,12 +100,16 @@ Samples::Sample& Samples::NewSample(const MetricBase& m, std::span<const std::st
   return sample;
 }
 
-void Samples::AddRaw(const MetricBase& m, std::span<const std::string_view> values, double v) {
+void Samples::AddRaw(const MetricBase& m, std::span<const std::string_view> values, double v,
+                     TargetLabels more_labels) {
   if (count_ >= max_samples_ && !IsNeverDropped(m)) {
     ++dropped_;
     return;
   }
-  NewSample(m, values).value = v;
+  Sample& sample = NewSample(m, values);
+  sample.value = v;
+  sample.more_labels = std::move(more_labels);
+  for (auto& [name, value] : sample.more_labels) value = ShortName(value);
 }
 
 void Samples::AddHistogram(const MetricBase& m, std::span<const std::string_view> values, Histogram histogram) {

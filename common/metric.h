@@ -59,6 +59,7 @@ class Samples {
   struct Sample {
     std::vector<std::string> label_values;  // In the order of the metric's labels.
     std::variant<double, Histogram> value;
+    TargetLabels more_labels = {};  // They follow the metric's labels.
   };
 
   // `base`: labels that every sample starts with; may be empty.
@@ -69,6 +70,11 @@ class Samples {
     AddRaw(m, values, v);
   }
   void Add(const Metric<0>& m, double v) { AddRaw(m, {}, v); }
+  // `more_labels` have names that the user has chosen, so the catalogue does not list them.
+  template <std::size_t N>
+  void Add(const Metric<N>& m, const std::array<std::string_view, N>& values, double v, TargetLabels more_labels) {
+    AddRaw(m, values, v, std::move(more_labels));
+  }
   // One series for each of `states`, 1 for `current` and 0 for the others: the last label is the
   // state. A `current` that is none of them gives all 0.
   template <std::size_t N>
@@ -80,7 +86,7 @@ class Samples {
     }
   }
   // `values` has one entry for each label of `m`.
-  void AddRaw(const MetricBase& m, std::span<const std::string_view> values, double v);
+  void AddRaw(const MetricBase& m, std::span<const std::string_view> values, double v, TargetLabels more_labels = {});
   void AddHistogram(const MetricBase& m, std::span<const std::string_view> values, Histogram histogram);
 
   const TargetLabels& base() const { return base_; }

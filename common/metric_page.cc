@@ -29,6 +29,7 @@ ClientMetric SeriesOf(const MetricBase& metric, const TargetLabels& base, const 
   for (const auto& [name, value] : base) series.label.push_back({name, value});
   for (std::size_t i = 0; i < metric.labels.size(); ++i)
     series.label.push_back({std::string(metric.labels.at(i)), sample.label_values.at(i)});
+  for (const auto& [name, value] : sample.more_labels) series.label.push_back({name, value});
 
   if (const auto* histogram = std::get_if<Histogram>(&sample.value)) {
     for (const auto& [bound, count] : histogram->buckets) {

@@ -197,13 +197,6 @@ void ReadAnchors(Fields& fields, SitesOptions& all, const std::optional<HttpProx
   if (all.anchors.size() > kMaxAnchors) fields.Error("anchors", "more than 16");
 }
 
-bool HasCheck(const SitesOptions& all, const WireguardPeer& peer) {
-  const auto has_it = [&](auto& checks) { return std::ranges::count(checks, peer.check, &CheckOptions::name) > 0; };
-  if (peer.target_site == kNoSite) return has_it(all.checks);
-  return std::ranges::any_of(all.sites,
-                             [&](auto& site) { return site.name == peer.target_site && has_it(site.checks); });
-}
-
 WireguardOptions ReadWireguard(Fields fields, const SitesOptions& all) {
   WireguardOptions wireguard;
   wireguard.file = fields.String("file");
@@ -214,7 +207,7 @@ WireguardOptions ReadWireguard(Fields fields, const SitesOptions& all) {
     WireguardPeer& peer = wireguard.peers.back();
     item.Once(names, "name", peer.name, "peer");
     if (peer.target_site.empty() && !peer.check.empty()) peer.target_site = kNoSite;
-    if (peer.target_site.empty() || HasCheck(all, peer)) continue;
+    if (peer.target_site.empty() || all.CheckOf(peer) != nullptr) continue;
     if (peer.target_site == kNoSite)
       item.Error("check",
                  "there is no check '" + peer.check + "' at the top level: for a site's check, set target_site");
@@ -286,6 +279,14 @@ Duration SitesOptions::longest_path() const {
 
 bool SitesOptions::HasResolver(ResolverRole role) const {
   return std::any_of(resolvers.begin(), resolvers.end(), [&](auto& resolver) { return resolver.role == role; });
+}
+
+const CheckOptions* SitesOptions::CheckOf(const WireguardPeer& peer) const {
+  const auto site = std::ranges::find(sites, peer.target_site, &SiteOptions::name);
+  if (site == sites.end() && peer.target_site != kNoSite) return nullptr;
+  const std::vector<CheckOptions>& candidates = peer.target_site == kNoSite ? checks : site->checks;
+  const auto check = std::ranges::find(candidates, peer.check, &CheckOptions::name);
+  return check == candidates.end() ? nullptr : &*check;
 }
 
 absl::StatusOr<SitesOptions> ReadSites(Fields& fields, const TargetFileState& before) {

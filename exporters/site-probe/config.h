@@ -211,6 +211,7 @@ struct SitesOptions {
   SiteAddresses Addresses() const;
   Duration longest_path() const;  // The longest time that a DNS query and the following request may take.
   bool HasResolver(ResolverRole role) const;
+  const CheckOptions* CheckOf(const WireguardPeer& peer) const;  // Null if the tunnel has none.
 };
 
 // Reads the whole file and reports errors as Fields::Finish() does. `before` is from the running configuration.

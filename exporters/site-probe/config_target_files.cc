@@ -92,7 +92,7 @@ class EntryReader {
     if (has_parameters_) Note("the labels __param_* are ignored: set the keys of the check in this entry instead");
     if (has_instance_) Note("the label instance is ignored: with /discovery, no series will have its values");
     if (has_relabelled_repeat_)
-      Note("a target is listed again with other labels: with /discovery, the series with those will be missing");
+      Note("a target is listed again with other labels: its alerts and /discovery have only the first ones");
   }
 
  private:

@@ -17,7 +17,7 @@ namespace {
 const Metric kTarget(
     "site_target_info", Type::kInfo,
     "What a check, a resolver, a tunnel or the public name stands for. Exporters watch the same target only if "
-    "its `fingerprint` is equal.",
+    "its `fingerprint` is equal. Each of a check's own labels follows as `check_NAME`.",
     "service", "scope", "target_site", "check", "fingerprint");
 
 // Two observers of one target may each have credentials of their own.
@@ -73,6 +73,14 @@ struct Request {
   }
 };
 
+// Under their own names, Prometheus would rename these labels wherever the exporter's target has them, too.
+TargetLabels OwnLabelsOf(const CheckOptions& check) {
+  TargetLabels labels;
+  for (const auto& [name, value] : check.labels)
+    if (!value.empty()) labels.emplace_back("check_" + name, value);
+  return labels;
+}
+
 void ExportChecks(const std::string& site, const std::vector<CheckOptions>& checks, const NetworkPolicy& network,
                   const ResolvedNames& names, Samples& out) {
   for (const CheckOptions& check : checks) {
@@ -81,7 +89,7 @@ void ExportChecks(const std::string& site, const std::vector<CheckOptions>& chec
     const std::string name = LabelOfCheck(site, check.name);
     const std::string fingerprint =
         FingerprintOf(HostOf(check), request, names.AddressesOf(HostResolvedFor(check, network)));
-    out.Add(kTarget, {kCheckService, ScopeOfCheck(site, name), site, name, fingerprint}, 1);
+    out.Add(kTarget, {kCheckService, ScopeOfCheck(site, name), site, name, fingerprint}, 1, OwnLabelsOf(check));
   }
 }
 
@@ -94,9 +102,12 @@ void ExportTargets(const SitesOptions& options, const ResolvedNames& names, Samp
     const std::string fingerprint = FingerprintOf(host, absl::StrCat(resolver.server.port), names.AddressesOf(host));
     out.Add(kTarget, {"site_path", resolver.name, "", "", fingerprint}, 1);
   }
-  // A tunnel begins on the exporter's own machine.
-  for (const WireguardPeer& peer : options.wireguard.peers)
-    out.Add(kTarget, {kCheckService, ScopeOfTunnel(peer.name), "", "", FingerprintOf("localhost", peer.public_key)}, 1);
+  // A tunnel begins on the exporter's own machine. Its ticket also reports the check that tests it.
+  for (const WireguardPeer& peer : options.wireguard.peers) {
+    const CheckOptions* check = options.CheckOf(peer);
+    out.Add(kTarget, {kCheckService, ScopeOfTunnel(peer.name), "", "", FingerprintOf("localhost", peer.public_key)}, 1,
+            check != nullptr ? OwnLabelsOf(*check) : TargetLabels());
+  }
   for (const SiteOptions& site : options.sites) ExportChecks(site.name, site.checks, options.network, names, out);
   ExportChecks(kNoSite, options.checks, options.network, names, out);
 }

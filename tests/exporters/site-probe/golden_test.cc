@@ -37,6 +37,7 @@ SitesOptions Options() {
   SitesOptions options = TwoSites(kMore);
   options.sites.back().addresses.push_back("10.0.0.22");
   options.sites.front().checks.back().pages = true;
+  options.sites.front().checks.back().labels = {{"team", "shop"}};
   return options;
 }
 

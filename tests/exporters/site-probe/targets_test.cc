@@ -2,6 +2,7 @@
 
 #include <set>
 
+#include "absl/strings/str_replace.h"
 #include "common/endpoint/fingerprint.h"
 #include "common/endpoint/machines.h"
 #include "exporters/site-probe/page/show_targets.h"
@@ -61,6 +62,16 @@ TEST(Fingerprint, IgnoresSpellingAndHowTheExporterPolls) {
     EXPECT_EQ(PageOf(check), PageOf("url: 'http://a.example/'")) << check;
   EXPECT_EQ(PageOf("url: 'http://a.example/', headers: {X-Tenant: a, Accept: b}"),
             PageOf("url: 'http://a.example/', headers: {accept: b, x-tenant: a}"));
+}
+
+TEST(TargetInfo, HasTheLabelsOfACheckAlsoForItsTunnelAndTheSameFingerprint) {
+  const auto page_with = [](const std::string& labels) {
+    return TargetsOf(Sites(OptionsOf("checks: [{name: vpn, ping: 10.0.0.1, labels: {" + labels + "}}]\n" +
+                                     "wireguard: {file: /run/peers, peers: [{name: b, public_key: K, check: vpn}]}")));
+  };
+  EXPECT_EQ(page_with("env: staging, team: '', scope: x"),
+            absl::StrReplaceAll(page_with(""), {{"} 1\n", ",check_env=\"staging\",check_scope=\"x\"} 1\n"}}));
+  EXPECT_NE(page_with("env: staging"), page_with(""));
 }
 
 TEST(Fingerprint, HasThePrivateAddressesOfANameButNotThePublicOnes) {
