@@ -31,6 +31,22 @@ std::string_view FirstToken(std::string_view query) {
   return query.substr(0, end);
 }
 
+constexpr char kLabelsFrom[] = "labels_from";
+
+// The alert has the check's value of `env` in `check_env`, too, and the exporter's in `exporter_env`.
+Labels WithExportersLabels(const Labels& alert) {
+  constexpr std::string_view kOfCheck = "check_";
+  Labels labels = alert;
+  for (const auto& [name, value] : alert) {
+    if (!name.starts_with(kOfCheck)) continue;
+    const std::string kept = name.substr(kOfCheck.size());
+    if (LabelOf(alert, kept) != value) continue;  // Thanos has replaced it with an external label.
+    labels[kept] = LabelOf(alert, "exporter_" + kept);
+  }
+  std::erase_if(labels, [](const auto& label) { return label.second.empty(); });
+  return labels;
+}
+
 }  // namespace
 
 Labels EnvironmentOf(const Series& series, const LabelNames& kept) {
@@ -89,6 +105,23 @@ std::string RestrictQuery(std::string_view query, const Labels& selector, const 
       restricted += "{" + matchers + "}";
   }
   return restricted;
+}
+
+std::string RestrictQueryExceptCheckAlerts(std::string_view query, Labels selector, const std::string& of_exporters) {
+  if (selector.empty() || query.find("ALERTS{") == query.npos) return RestrictQuery(query, selector, of_exporters);
+  selector[kLabelsFrom] = "";
+  return "(" + RestrictQuery(query, selector, of_exporters) + ") or (" +
+         RestrictQuery(query, {{kLabelsFrom, "check"}}, of_exporters) + ")";
+}
+
+std::vector<Series> RestrictCheckAlerts(std::vector<Series> all, const Labels& selector) {
+  for (Series& series : all)
+    if (series.labels.contains(kLabelsFrom)) series.labels = WithExportersLabels(series.labels);
+  std::erase_if(all, [&](const Series& series) {
+    const auto differs = [&](const auto& label) { return series.Label(label.first) != label.second; };
+    return series.labels.contains(kLabelsFrom) && std::ranges::any_of(selector, differs);
+  });
+  return all;
 }
 
 }  // namespace sentinelctl

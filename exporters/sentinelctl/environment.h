@@ -40,4 +40,12 @@ inline std::string ExporterMatchers(const Labels& labels) {
 // rules.
 std::string RestrictQuery(std::string_view query, const Labels& selector, const std::string& of_exporters = "");
 
+// An alert on a check with kept labels of its own belongs to its exporter's environment, as the check's series do.
+// These two functions make it look like any other alert of that environment.
+
+// Like RestrictQuery(), but a query of ALERTS also returns all such alerts.
+std::string RestrictQueryExceptCheckAlerts(std::string_view query, Labels selector, const std::string& of_exporters);
+// Gives such alerts their exporter's labels, and drops them if they then do not match `selector`.
+std::vector<Series> RestrictCheckAlerts(std::vector<Series> all, const Labels& selector);
+
 }  // namespace sentinelctl

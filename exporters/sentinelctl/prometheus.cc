@@ -54,11 +54,11 @@ absl::StatusOr<std::vector<Series>> Prometheus::Query(const std::string& path) c
   auto result = ParseQueryResult(*body);
   if (!result.ok()) return Named(url_, result.status());
   if (!result->partial.empty()) partial_ = result->partial;
-  return std::move(result->series);
+  return RestrictCheckAlerts(std::move(result->series), selector_);
 }
 
 absl::StatusOr<std::vector<Series>> Prometheus::At(std::optional<double> time, const std::string& query) const {
-  return Query(InstantPath(time, RestrictQuery(query, selector_, own_targets_.Matchers())));
+  return Query(InstantPath(time, RestrictQueryExceptCheckAlerts(query, selector_, own_targets_.Matchers())));
 }
 
 absl::StatusOr<std::vector<Series>> Prometheus::RuleQueryAt(double time, const std::string& query) const {
@@ -67,7 +67,7 @@ absl::StatusOr<std::vector<Series>> Prometheus::RuleQueryAt(double time, const s
 
 absl::StatusOr<std::vector<Series>> Prometheus::Between(double begin, double end, double step,
                                                         const std::string& query) const {
-  const std::string restricted = RestrictQuery(query, selector_, own_targets_.Matchers());
+  const std::string restricted = RestrictQueryExceptCheckAlerts(query, selector_, own_targets_.Matchers());
   const double chunk = std::floor(kMaxRangeSeconds / step) * step;
   std::map<Labels, Series> joined;
   for (double from = begin; from <= end; from += chunk + step) {

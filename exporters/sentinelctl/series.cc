@@ -82,8 +82,10 @@ Labels TargetLabels(const Series& series) {
   for (const char* own : {"__name__", "service", "scope", "pg_cluster", "master_name", "from", "to", "kind", "phase",
                           "seq", "by", "gone", "after", "is"})
     labels.erase(own);
-  if (labels.erase("fingerprint") > 0)
+  if (labels.erase("fingerprint") > 0) {
     for (const char* own : {"pihole", "route", "target_site", "check"}) labels.erase(own);
+    std::erase_if(labels, [](const auto& label) { return label.first.starts_with("check_"); });
+  }
   return labels;
 }
 

@@ -36,6 +36,21 @@ TEST(Environment, IsSeparateOnlyIfANameOccursTwice) {
   EXPECT_EQ(SeparateEnvironments(inventory, kDefaultKeptLabels).size(), 3u);
 }
 
+TEST(Environment, OfAnAlertWithTheLabelsOfItsCheckIsThatOfTheExporter) {
+  const Labels own = {{"labels_from", "check"}, {"env", "staging"}, {"check_env", "staging"}};
+  const auto environments = [&](Labels labels, const Labels& selector) {
+    labels.insert(own.begin(), own.end());
+    std::vector<std::string> found;
+    for (const Series& alert : RestrictCheckAlerts({{labels, {{0, 1}}}}, selector)) found.push_back(alert.Label("env"));
+    return found;
+  };
+  using Found = std::vector<std::string>;
+  EXPECT_EQ(environments({{"exporter_env", "prod"}}, {{"env", "prod"}}), Found{"prod"});
+  EXPECT_EQ(environments({{"exporter_env", "prod"}}, {{"env", "staging"}}), Found{});
+  EXPECT_EQ(environments({}, {{"env", ""}}), Found{""});
+  EXPECT_EQ(environments({{"env", "external"}}, {{"env", "external"}}), Found{"external"});
+}
+
 TEST(Document, KeepsOutsideTextFromBecomingMarkdown) {
   Document document("__nightly__ ~~a~~ &amp; pg_cluster");
   document.List({{"- a"}, {"1. b"}, {"# c"}, {{"d", "javascript:e"}}, {{"f", "https://docs.test/a b)"}}});
