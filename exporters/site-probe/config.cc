@@ -181,6 +181,7 @@ void ReadAnchors(Fields& fields, SitesOptions& all, const std::optional<HttpProx
       .interval = kAnchorInterval, .timeout = kAnchorTimeout, .proxy = proxy, .follows_redirects = false};
   for (Fields& item : fields.Maps("anchors")) {
     all.anchors.push_back(ReadCheck(item, defaults));
+    if (item.Has("objectives")) item.Error("objectives", "an anchor has none");
     const auto* http = std::get_if<HttpCheck>(&all.anchors.back().what);
     if (std::get<HttpCheck>(all.path.what).proxy && (http == nullptr || !http->proxy))
       item.Warn("name", "this anchor bypasses the proxy: if the proxy hangs, all sites will be reported as down");
@@ -233,7 +234,7 @@ std::vector<Cidr> ReadNetworks(Fields& fields, std::string_view key) {
 SiteObjectives ReadObjectives(Fields fields) {
   return {.rto_seconds = Seconds(fields.Time("rto", 300s, 1ms, 24h)),
           .down_seconds = Seconds(fields.Time("down", 15s, 0s, 24h)),
-          .certificate_seconds = Seconds(fields.Time("certificate", 24h * 21, 0s, 24h * 3650)),
+          .certificate_seconds = ReadCertificateObjective(fields),
           .failover_overdue_seconds = Seconds(fields.Time("failover_overdue", 30s, 0s, 24h))};
 }
 

@@ -107,6 +107,7 @@ struct CheckOptions {
   bool adapts_interval = false;      // The user has chosen none. See CheckSchedule.
   bool allows_for_distance = false;  // The user has chosen no timeout. See common/net/distance.h.
   std::string module = {};           // The module of blackbox_exporter that it stands for in /probe. Empty for any.
+  std::optional<double> certificate_objective_seconds = {};  // It overrides that of SiteObjectives.
   bool operator==(const CheckOptions&) const = default;
 };
 

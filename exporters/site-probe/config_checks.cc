@@ -188,6 +188,13 @@ DnsCheck ReadDns(Fields& fields) {
   return dns;
 }
 
+void ReadCheckObjectives(Fields objectives, CheckOptions& check) {
+  if (objectives.Has("certificate")) check.certificate_objective_seconds = ReadCertificateObjective(objectives);
+  for (const char* key : {"rto", "down", "failover_overdue"})
+    if (!objectives.String(key).empty())
+      objectives.Error(key, "applies only to sites: the objective of a check is `certificate`");
+}
+
 CheckOptions ReadCommonCheckKeys(Fields& fields, const CheckDefaults& defaults) {
   CheckOptions check;
   check.interval = fields.Time("interval", defaults.interval, 1s, 1h);
@@ -197,6 +204,7 @@ CheckOptions ReadCommonCheckKeys(Fields& fields, const CheckDefaults& defaults) 
   check.pages = fields.Bool("page", false);
   check.module = fields.String("module");
   ReadCheckLabels(fields, check);
+  ReadCheckObjectives(fields.Map("objectives"), check);
   return check;
 }
 
@@ -262,6 +270,10 @@ std::vector<std::string> ReadJsonPaths(Fields& fields, std::string_view key) {
 
 int ReadIpVersion(Fields& fields, int or_else) {
   return fields.Choice("ip_version", or_else, {{"any", 0}, {"4", 4}, {"6", 6}});
+}
+
+double ReadCertificateObjective(Fields& objectives) {
+  return Seconds(objectives.Time("certificate", 24h * 21, 0s, 24h * 3650));
 }
 
 CheckOptions ReadCheck(Fields& fields, const CheckDefaults& defaults) {

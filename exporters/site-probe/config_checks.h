@@ -16,6 +16,8 @@ struct CheckDefaults {
 };
 
 int ReadIpVersion(Fields& fields, int or_else);
+// Reads the key `certificate` of a map `objectives`, in seconds.
+double ReadCertificateObjective(Fields& objectives);
 
 // Like ReadExactUrl(), but the query may hold a token, because a check never shows its query.
 std::string ReadCheckedUrl(Fields& fields, std::string_view key, const std::string& url, const std::string& example);

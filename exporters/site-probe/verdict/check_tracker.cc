@@ -53,7 +53,7 @@ void CheckTracker::Configure(const std::string& site, const CheckOptions& option
   const Duration held_back = all.resolvers.empty() ? Duration::zero() : all.longest_path();
   stale_after_ = std::max(HoldsFor(options.interval, options.timeout), options.interval + options.timeout + held_back);
   stale_after_ = std::max(stale_after_, options.interval + 2 * options.timeout);  // See OtherAddresses.
-  certificate_objective_seconds_ = all.objectives.certificate_seconds;
+  certificate_objective_seconds_ = options.certificate_objective_seconds.value_or(all.objectives.certificate_seconds);
   failure_ratio_.Configure(options.interval);
   // A site or a check that pages is polled again soon after a failure. Those polls would understate the share of one
   // broken server of several.

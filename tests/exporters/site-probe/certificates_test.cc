@@ -55,6 +55,28 @@ TEST(Certificates, OneServerOfAPoolIsNotHiddenByTheOthers) {
   }
 }
 
+TEST(Certificates, TheObjectiveOfACheckOverridesTheExportersInMetricsAndOnThePage) {
+  Sites sites(OptionsOf(R"(
+public: {url: "https://shop.example/"}
+sites:
+  - name: home
+    addresses: 10.0.0.1
+    checks:
+      - {name: lenient, url: "https://a.example/", objectives: {certificate: 0s}}
+      - {name: strict, url: "https://a.example/", objectives: {certificate: 40d}}
+      - {name: usual, url: "https://a.example/", objectives: {}}
+objectives: {certificate: 10d}
+)"));
+  for (const auto& [check, days] : {std::pair("lenient", 0), {"strict", 40}, {"usual", 10}, {"public", 10}}) {
+    Step(sites, Handshake(0, check, 30));
+    EXPECT_EQ(Days(sites, 1, "warning", check), 30 - days) << check;
+  }
+  std::vector<std::string> overdue;
+  for (const Found& fault : sites.Snapshot(NowAt(1)).other_faults)
+    if (fault.fault().alert == "SiteCertificateExpiring") overdue.push_back(fault.who);
+  EXPECT_EQ(overdue, std::vector<std::string>{"home/strict"});
+}
+
 // The address with the expired certificate fails, so the public check as a whole does not report its results.
 TEST(Certificates, EveryAddressOfASiteCounts) {
   SitesOptions options = TwoSites();
