@@ -1,5 +1,6 @@
 #include "common/forecast/without.h"
 #include "common/metric_table.h"
+#include "common/verdict/condition.h"
 #include "exporters/site-probe/causes.h"
 #include "exporters/site-probe/forecast/forecast.h"
 #include "exporters/site-probe/page/page.h"
@@ -49,7 +50,8 @@ const MetricTable<SiteObjectives> kObjectives(
             {"site_down_objective_seconds", Type::kGauge,
              "Objective: how long a site may be down before an alert pages.", &SiteObjectives::down_seconds},
             {"site_certificate_objective_seconds", Type::kGauge,
-             "Objective: how long certificates must still be valid.", &SiteObjectives::certificate_seconds},
+             "Objective: how long certificates must still be valid, unless a check has its own.",
+             &SiteObjectives::certificate_seconds},
         });
 const Metric kAddressUp(
     "site_address_up", Type::kGauge,
@@ -197,6 +199,10 @@ void ExportSites(const SitesSnapshot& snapshot, Samples& out) {
   ExportFailovers(snapshot, out);
 }
 
+const Metric kCondition("site_condition", Type::kGauge,
+                        "The value of a ticket whose condition holds, or -1 if the exporter finds the subject healthy.",
+                        "condition", "anchor");
+
 // The ticket quotes the service "site". Unrelated checks stay out of that, because they are not one alternating fault.
 void ExportOtherFaults(const std::vector<Found>& faults, Samples& out) {
   // Each check has series of its own. The limit is for each alert, so that none is hidden behind the faults of another.
@@ -229,6 +235,7 @@ void ExportMetrics(const SitesSnapshot& snapshot, Samples& out) {
   if (snapshot.wireguard) ExportWireguard(*snapshot.wireguard, out);
   if (!snapshot.sites.empty()) ExportSites(snapshot, out);
   ExportOtherFaults(snapshot.other_faults, out);
+  ShowConditions(kCondition, {}, snapshot.other_faults, {}, out);
   // A check has no ha_service_up or objective, so that the rules and dashboards on services leave it to its own alerts.
   for (auto& check : snapshot.check_outages)
     if (WasDownLately(check, snapshot.now)) ExportOutagesOfCheck(check, snapshot.now, out);

@@ -150,7 +150,8 @@ std::vector<Found> OtherFaults(const SitesOptions& options, const SitesSnapshot&
       if (peer.up.IsNo()) add(FaultOfTunnel(peer.drops_large_packets), peer.name);
   }
   for (auto& [anchor, up] : snapshot.anchors.up)
-    if (!up) add(&kAnchorFails, anchor);
+    if (!up)
+      faults.push_back({.cause = &kAnchorFails, .who = anchor, .condition = TicketCondition{{{"anchor", anchor}}}});
   if (!options.target_files.first_errors.empty()) add(&kTargetsSkipped, "target_files");
   std::ranges::stable_sort(faults, std::greater(), [](const Found& found) { return found.fault().level; });
   return faults;

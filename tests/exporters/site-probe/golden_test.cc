@@ -15,7 +15,7 @@ bool NeedsData(std::string_view name) {
 
 constexpr char kMore[] = R"(
 observer_site: home
-anchors: [{name: gateway, ping: 10.0.0.7}]
+anchors: [{name: gateway, ping: 10.0.0.7}, {name: silent, ping: 10.0.0.8}]
 wireguard: {file: /run/peers, peers: [{name: cloud, public_key: KEY}]}
 )";
 
@@ -78,6 +78,7 @@ Samples Verdict() {
   Step(sites, From("10.0.0.2", Check(139, "cloud", "public")));
   Step(sites, Check(139, "cloud", "provider", Reason::kNoAnswer));
   for (double at = 140; at < 143; at += 1) Step(sites, Path(at, "a", "cloud", Reason::kStatus));
+  Step(sites, Anchor(142, "silent", false));
   Samples samples;
   ExportMetrics(sites.Snapshot(NowAt(143)), samples);
   DeclareMachines({{"monitor"}}, "monitor");  // Otherwise the fingerprint of a tunnel differs in each process.

@@ -117,6 +117,22 @@ TEST_F(Unwatched, AnAnchorThatCannotBeTested) {
   EXPECT_THAT(Causes(), IsEmpty());
 }
 
+TEST(AnchorTicket, HoldsOnlyWhileThatAnchorIsSilent) {
+  Sites sites(
+      OptionsOf("checks: [{name: web, ping: 10.0.0.1}]\n"
+                "anchors: [{name: a, ping: 192.0.2.1}, {name: b, ping: 192.0.2.2}]"));
+  const auto condition = [&](double at, const std::string& anchor) {
+    return ValueOf(sites, at, R"(site_condition{condition="SiteAnchorDown",anchor=")" + anchor + "\"}");
+  };
+  EXPECT_EQ(condition(0, "a"), "");
+  Step(sites, Anchor(0, "b", true));
+  Step(sites, Anchor(1, "a", false));
+  EXPECT_EQ(condition(3, "a"), "1");
+  EXPECT_EQ(condition(3, "b"), "");
+  Step(sites, Anchor(4, "a", true));
+  EXPECT_EQ(condition(5, "a"), "");
+}
+
 TEST(UnwatchedAnchor, ANameWithoutAnAddressProvesNoNetwork) {
   const SitesOptions options =
       OptionsOf("checks: [{name: a, ping: 127.0.0.1}]\nanchors: [{name: b, ping: 127.0.0.1, ip_version: 6}]");
