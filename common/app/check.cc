@@ -11,6 +11,7 @@
 #include "common/endpoint/address_claims.h"
 #include "common/text/redact.h"
 #include "common/text/strings.h"
+#include "common/verdict/service_kind.h"
 #include "common/verdict/words.h"
 
 using namespace std::chrono_literals;
@@ -136,8 +137,9 @@ std::map<std::string, ServersByService> ServersByMachine(const std::vector<Repor
   std::map<std::string, ServersByService> servers;
   for (const Report& report : reports)
     for (const Forecast& forecast : report.forecasts) {
+      const ServiceKind& kind = TraitsOf(forecast.service);
       const std::string service =
-          forecast.service == "site" ? "the public name" : ScopeInWords(forecast.service, forecast.scope);
+          kind.is_entry_point ? std::string(kind.name_of_all) : ScopeInWords(forecast.service, forecast.scope);
       if (forecast.by == "part") servers[forecast.machine][service].insert(PartInWords(forecast.gone));
       if (forecast.by == "machine") servers[forecast.gone].try_emplace(service);
     }

@@ -4,6 +4,7 @@
 #include <tuple>
 
 #include "common/text/strings.h"
+#include "common/verdict/service_kind.h"
 
 namespace {
 
@@ -36,7 +37,7 @@ bool IsProvidersBucket(const Forecast& forecast, const MachineList& machines) {
   const auto is_elsewhere = [&](auto& machine) {
     return !machine.site.empty() && AsciiLower(machine.site) != AsciiLower(forecast.site);
   };
-  return forecast.service == "backup" && !forecast.site.empty() && std::ranges::all_of(machines, is_elsewhere);
+  return TraitsOf(forecast.service).is_storage && !forecast.site.empty() && std::ranges::all_of(machines, is_elsewhere);
 }
 
 void AddUnplacedServers(const MachineIndex& declared, const std::vector<Report>& own,

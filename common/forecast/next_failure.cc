@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "common/verdict/service_kind.h"
+
 namespace {
 
 const char* GeneralTitle(Survival survival) {
@@ -84,7 +86,7 @@ void NameExceptions(Report& report) {
   const bool is_down = report.now.grade == Grade::kDown;
   if (is_down && std::ranges::all_of(report.forecasts, is_exception)) return;  // It has nothing more to lose.
   const bool may_be_down = is_down || report.now.grade == Grade::kUnknown;
-  if (may_be_down && next.survival == Survival::kYes && IsOfOneService(report.forecasts.at(0))) {
+  if (may_be_down && next.survival == Survival::kYes && !TraitsOf(report.forecasts.at(0).service).shares_report) {
     next = CardFor(Survival::kUnknown, {{"Why", "The service has an outage or an unknown state now."}});
     return;
   }

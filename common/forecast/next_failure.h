@@ -25,12 +25,6 @@ inline std::string WhyAndRemedy(const Forecast& forecast) {
 SurvivalCard NextFailure(const std::vector<Forecast>& forecasts, const std::string& holder, const std::string& called,
                          const std::function<std::string(const Forecast&)>& loss);
 
-// Whether the forecast's report has the status of that service alone. The outage of one check or backup says nothing
-// about the others in its report.
-inline bool IsOfOneService(const Forecast& forecast) {
-  return forecast.service != "site" && forecast.service != "backup";
-}
-
 // Makes the card `next` agree with the status and all forecasts of the report. A service that runs on one machine or
 // site was designed that way, so the card names the exception but keeps its grade.
 void NameExceptions(Report& report);

@@ -11,7 +11,6 @@
 #include "common/pages/report_parts.h"
 #include "common/text/quantity.h"
 #include "common/text/strings.h"
-#include "common/topology/site_failure.h"
 #include "common/verdict/words.h"
 
 namespace {
@@ -28,7 +27,7 @@ std::string OutcomeText(const ReportedForecast& forecast) {
   if (forecast.harms_no_user) return text + ", but users are unaffected";
   const bool fails_over = forecast.after == After::kTakesOver || forecast.after == After::kByHand;
   if (forecast.lost_seconds > 0) text += ", loses up to " + RoundedUpInWords(*forecast.lost_seconds) + " of writes";
-  if (!forecast.lost_seconds && fails_over && IsDatabase(forecast)) text += ", data loss unknown";
+  if (!forecast.lost_seconds && fails_over && TraitsOf(forecast).is_database) text += ", data loss unknown";
   if (forecast.after <= After::kTakesOver && !IsSafe(forecast).IsYes())
     text += IsSafe(forecast).IsNo() ? ", misses an objective" : ", may miss an objective";
   return text;

@@ -56,7 +56,7 @@ std::string NameOfService(const Report& report, const Reporter& reporter) {
   if (report.forecasts.empty()) return report.name.empty() ? "the service of " + reporter.program : report.name;
   // One report covers all backups.
   const Forecast& any = report.forecasts.at(0);
-  return any.service == "backup" ? "the backups" : ServiceLabel(any);
+  return TraitsOf(any).is_storage ? std::string(TraitsOf(any).name_of_all) : ServiceLabel(any);
 }
 
 // The page cannot know whether it has all exporters of a service, so its title says how many it covers.

@@ -6,15 +6,12 @@
 
 #include "common/endpoint/address_claims.h"
 #include "common/endpoint/url.h"
-#include "common/forecast/next_failure.h"
 
 namespace {
 
-// These exporters discover their servers. Until they have, a machine without a forecast may still belong to the
-// service.
+// Until the servers are discovered, a machine without a forecast may still belong to the service.
 bool MayHaveUndiscoveredServers(const std::string& program, const Report& report) {
-  const bool discovers = program == "postgres-ha-exporter" || program == "redis-sentinel-exporter";
-  return discovers && (report.now.grade == Grade::kUnknown || report.forecasts.empty());
+  return TraitsOfProgram(program).is_database && (report.now.grade == Grade::kUnknown || report.forecasts.empty());
 }
 
 Reporter ReporterAt(const std::string& url, const PeerReports& response) {
@@ -42,14 +39,11 @@ void AddConflicts(const std::string& url, const std::vector<MachineList>& earlie
 }  // namespace
 
 std::string ServiceText(const ReportedForecast& forecast) {
-  std::string name = forecast.service + " " + forecast.scope;
-  if (name == "dns all") name = "DNS";
-  if (name == "site all") name = "the public name";
-  return name + (forecast.environment.empty() ? "" : " (" + forecast.environment + ")");
+  return ServiceLabel(forecast) + (forecast.environment.empty() ? "" : " (" + forecast.environment + ")");
 }
 
 void DoubtDuringOutage(Forecast& forecast) {
-  if (forecast.after > After::kTakesOver || !IsOfOneService(forecast)) return;
+  if (forecast.after > After::kTakesOver || TraitsOf(forecast).shares_report) return;
   forecast.after = After::kUnknown;
   forecast.why = "Its exporter reports an outage, and a further failure may delay the recovery.";
   forecast.remedy = "Restore the service first.";

@@ -166,7 +166,7 @@ std::vector<Forecast> WhereaboutsOf(const PeerReports& peer) {
   for (const Report& report : peer.reports)
     for (const Forecast& forecast : report.forecasts) {
       // A backup folder is the only part that no forecast for a machine covers.
-      const bool is_folder = forecast.service == "backup" && forecast.machine.empty();
+      const bool is_folder = TraitsOf(forecast).is_storage && forecast.machine.empty();
       if (forecast.by == "part" && !is_folder) continue;
       all.push_back({.service = forecast.service,
                      .scope = forecast.scope,
@@ -206,7 +206,7 @@ std::string PartOnMachine(const std::string& part, const std::string& machine) {
 }
 
 std::string ServiceLabel(const Forecast& forecast) {
-  if (forecast.service == "site" && forecast.scope == "all") return "the public name";
-  const std::string scope = ScopeInWords(forecast.service, forecast.scope);
-  return scope == forecast.scope ? forecast.service + " " + scope : scope;
+  const ServiceKind& kind = TraitsOf(forecast);
+  const bool is_whole = forecast.scope == "all" && !kind.is_storage && !kind.name_of_all.empty();
+  return is_whole ? std::string(kind.name_of_all) : forecast.service + " " + forecast.scope;
 }

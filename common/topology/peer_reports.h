@@ -9,6 +9,7 @@
 #include "common/endpoint/machines.h"
 #include "common/endpoint/unmatched.h"
 #include "common/verdict/report.h"
+#include "common/verdict/service_kind.h"
 
 // The status page of another exporter, as /report transmits it (common/pages/report_json.h).
 
@@ -35,6 +36,8 @@ std::vector<Forecast> WhereaboutsOf(const PeerReports& peer);
 
 // Presents these entries like a service, for the pages and for sentinelctl status.
 Report UnmatchedReport(const std::vector<Unmatched>& unmatched);
+
+inline const ServiceKind& TraitsOf(const Forecast& forecast) { return TraitsOf(forecast.service); }
 
 // "postgres orders", "DNS" or "the public name".
 std::string ServiceLabel(const Forecast& forecast);

@@ -38,9 +38,7 @@ std::set<std::string> SitesApartFrom(const std::string& site, const Snapshot& sn
   return others;
 }
 
-bool IsBackupLocation(const ReportedForecast& forecast) {
-  return forecast.service == "backup" && forecast.by == "part";
-}
+bool IsBackupLocation(const ReportedForecast& forecast) { return TraitsOf(forecast).is_storage && forecast.by == "part"; }
 
 // A backup folder or repository whose machine is unknown. Prometheus stores the machine of no part, so all its backup
 // locations look like that.
@@ -134,7 +132,7 @@ std::string MachineGap(const Snapshot& snapshot) {
   const auto is_empty = [](const MachineList& list) { return list.empty(); };
   const auto is_unplaced = [&](const ReportedForecast& forecast) {
     if (forecast.by != "machine" || forecast.stale || !forecast.machine_name.empty()) return false;
-    if (forecast.service != "backup" || std::ranges::any_of(snapshot.machine_lists, is_empty))
+    if (!TraitsOf(forecast).is_storage || std::ranges::any_of(snapshot.machine_lists, is_empty))
       return DeclaresMachines(snapshot);
     // A provider's bucket needs no machine. Its exporter names all other servers, but a peer does not pass that on.
     const bool is_of_peer = forecast.exporter_host.empty();
@@ -173,7 +171,7 @@ std::string SiteGap(const Snapshot& snapshot, const std::string& site) {
                FolderRemedy(*server, "set its target_site to a site that the other exporters know");
       // MachineGap() finds a bucket that is neither on a declared machine nor at a provider.
       const bool is_at_provider =
-          server->service == "backup" && server->machine_name.empty() && DeclaresMachines(snapshot);
+          TraitsOf(*server).is_storage && server->machine_name.empty() && DeclaresMachines(snapshot);
       if (server->by != "machine" || has_forecast || is_at_provider) continue;
       const std::string remedy = server->site.empty() ? "give the machine of " + server->gone + " its site"
                                                       : "list machines of both " + site + " and " + server->site;

@@ -7,7 +7,6 @@
 #include "common/net/net.h"
 #include "common/text/strings.h"
 #include "common/topology/placement.h"
-#include "common/topology/site_failure.h"
 #include "common/topology/site_summary.h"
 #include "common/topology/standby_services.h"
 #include "common/verdict/words.h"
@@ -162,7 +161,7 @@ Selection MatchingForecasts(const PlacedSnapshot& snapshot, const std::string& n
 const ReportedForecast* BlockingDatabase(const ReportedForecast& users, const ForecastList& forecasts) {
   const ReportedForecast* unknown = nullptr;
   for (const ReportedForecast& other : forecasts) {
-    const bool is_needed = IsDatabase(other) && !other.harms_no_user && other.environment == users.environment;
+    const bool is_needed = TraitsOf(other).is_database && !other.harms_no_user && other.environment == users.environment;
     if (!is_needed || other.after <= After::kTakesOver) continue;
     if (other.after != After::kUnknown) return &other;
     if (unknown == nullptr) unknown = &other;
@@ -208,7 +207,7 @@ Selection SelectForecasts(const PlacedSnapshot& snapshot, const std::string& nam
 
 void ApplyDependencies(ForecastList& forecasts) {
   for (ReportedForecast& users : forecasts) {
-    if (users.service != "site" || users.after > After::kTakesOver) continue;
+    if (!TraitsOf(users).is_entry_point || users.after > After::kTakesOver) continue;
     const ReportedForecast* database = BlockingDatabase(users, forecasts);
     if (database == nullptr) continue;
     const bool is_known = database->after != After::kUnknown;
@@ -256,7 +255,7 @@ std::vector<const ReportedForecast*> WorstFirst(const ForecastList& forecasts) {
 }
 
 std::string ImpactText(const ReportedForecast& forecast) {
-  if (forecast.harms_no_user) return forecast.service == "backup" ? "unavailable" : "stops";
+  if (forecast.harms_no_user) return TraitsOf(forecast).is_storage ? "unavailable" : "stops";
   switch (forecast.after) {
     case After::kWorks:
       return forecast.seconds > 0 ? "stalls up to " + RoundedUpInWords(*forecast.seconds) : "no impact";

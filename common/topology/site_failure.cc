@@ -48,7 +48,7 @@ void AddProbeEvidence(const Forecast& forecast, const Report& report, const Repo
 }
 
 void AddDatabaseEvidence(const Forecast& part, bool machine_is_silent, SiteEvidence& site) {
-  const bool is_member = part.service == "postgres" && !part.role.empty();
+  const bool is_member = TraitsOf(part).needs_fencing && !part.role.empty();
   // A member that lags or refuses writes is not healthy, but it responds.
   const bool responds = part.healthy.IsYes() || (is_member && part.healthy.IsNo() && !machine_is_silent);
   site.service_responds = site.service_responds || responds;
@@ -64,10 +64,11 @@ void AddReportEvidence(const Report& report, const Reporter& reporter, EvidenceB
     const std::string name = SiteOfForecast(forecast);
     if (name.empty()) continue;
     SiteEvidence& site = sites[name];
-    if (forecast.service == "site") AddProbeEvidence(forecast, report, reporter, site);
+    const ServiceKind& kind = TraitsOf(forecast);
+    if (kind.is_entry_point) AddProbeEvidence(forecast, report, reporter, site);
     if (forecast.by != "part") continue;
-    if (IsDatabase(forecast)) AddDatabaseEvidence(forecast, silent_machines.contains(forecast.machine), site);
-    if (forecast.service == "dns" && forecast.healthy.IsYes()) site.pihole_responds = true;
+    if (kind.is_database) AddDatabaseEvidence(forecast, silent_machines.contains(forecast.machine), site);
+    if (kind.outlives_site && forecast.healthy.IsYes()) site.pihole_responds = true;
   }
 }
 

@@ -35,7 +35,3 @@ std::vector<SiteFailure> SiteFailuresOf(const std::vector<Reporter>& reporters);
 
 // Returns the site that a forecast concerns, or "" if it is unknown.
 std::string SiteOfForecast(const Forecast& forecast);
-
-inline bool IsDatabase(const Forecast& forecast) {
-  return forecast.service == "postgres" || forecast.service == "redis";
-}

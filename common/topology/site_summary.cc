@@ -82,8 +82,7 @@ Bearing BearingOfProbe(const Report& report, const SiteFailure& failure) {
 // A report that names no site goes with its exporter. One that still runs may well watch Pi-holes that outlive the
 // site.
 Bearing BearingWithoutSite(const Reporter& reporter, const SiteFailure& failure) {
-  const bool watches_database =
-      reporter.program == "postgres-ha-exporter" || reporter.program == "redis-sentinel-exporter";
+  const bool watches_database = TraitsOfProgram(reporter.program).is_database;
   const bool goes_with_site = failure.exporter_urls.contains(reporter.url) && (!reporter.responds || watches_database);
   return goes_with_site && failure.extent != FailureExtent::kPart ? Bearing::kContained : Bearing::kUnrelated;
 }
@@ -95,7 +94,7 @@ Bearing BearingOf(const Report& report, const Reporter& reporter, const SiteFail
   };
   if (!any([](auto& forecast) { return !SiteOfForecast(forecast).empty(); }))
     return BearingWithoutSite(reporter, failure);
-  if (any([](auto& forecast) { return forecast.service == "site"; })) return BearingOfProbe(report, failure);
+  if (any([](auto& forecast) { return TraitsOf(forecast).is_entry_point; })) return BearingOfProbe(report, failure);
 
   const bool is_affected = any([&](auto& part) {
     const bool counts = failure.extent != FailureExtent::kPart || part.role == kFormerLeaderRole;
@@ -106,7 +105,7 @@ Bearing BearingOf(const Report& report, const Reporter& reporter, const SiteFail
   if (report.now.grade == Grade::kDown) {
     const bool leads_elsewhere =
         any_elsewhere([](auto& part) { return part.role == "leader" || part.role == "master"; });
-    return any(IsDatabase) && !leads_elsewhere ? Bearing::kDown : Bearing::kUnrelated;
+    return TraitsOf(report.forecasts.at(0)).is_database && !leads_elsewhere ? Bearing::kDown : Bearing::kUnrelated;
   }
   const bool fails_elsewhere =
       any_elsewhere([](auto& part) { return part.healthy.IsNo(); }) || !ReasonsElsewhere(report, failure.site).empty();
@@ -115,15 +114,15 @@ Bearing BearingOf(const Report& report, const Reporter& reporter, const SiteFail
 
 void AddConsequences(const Report& report, Bearing bearing, const std::string& site, Consequences& all) {
   if (report.forecasts.empty() || bearing == Bearing::kContained) return;
-  const std::string& service = report.forecasts.at(0).service;
-  all.postgres_spans_sites = all.postgres_spans_sites || service == "postgres";
+  const ServiceKind& kind = TraitsOf(report.forecasts.at(0));
+  all.postgres_spans_sites = all.postgres_spans_sites || kind.needs_fencing;
   all.is_outage = all.is_outage || bearing == Bearing::kDown;
   all.is_standby_site = all.is_standby_site || report.now.runbook == "SiteStandbyNotReady";
   all.is_former_site = all.is_former_site || report.now.runbook == "SiteDown";
-  if (service == "site" && bearing != Bearing::kOwnFault)
+  if (kind.is_entry_point && bearing != Bearing::kOwnFault)
     for (auto& [heading, text] : report.now.rows)
       if (heading.starts_with(kAdviceHeading)) all.on_dns.insert(text);
-  if (service == "site" || bearing != Bearing::kDown) return;
+  if (kind.is_entry_point || bearing != Bearing::kDown) return;
   all.needs_promotion = all.needs_promotion || report.now.runbook == "PostgresPromoteByHand";
   for (std::string& reason : ReasonsElsewhere(report, site)) all.on_standbys.insert(std::move(reason));
   // A standby without its leader may lag, which is no fault of its own.

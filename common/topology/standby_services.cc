@@ -30,7 +30,7 @@ std::set<std::string> SitesInUseBeside(const std::string& standby, const std::st
   std::set<std::string> in_use;
   bool knows_standby = false;
   for (const ReportedForecast& forecast : all) {
-    if (forecast.service != "site" || forecast.by != "site" || forecast.environment != environment) continue;
+    if (!TraitsOf(forecast).is_entry_point || forecast.by != "site" || forecast.environment != environment) continue;
     knows_standby = knows_standby || forecast.gone == standby;
     if (forecast.after != After::kWorks) in_use.insert(forecast.gone);
   }
@@ -40,8 +40,10 @@ std::set<std::string> SitesInUseBeside(const std::string& standby, const std::st
 std::optional<std::string> CounterpartOf(const ReportedForecast& service, const std::string& standby,
                                          const std::string& active) {
   const std::string& name = service.scope;
-  if (service.service == "redis" && name.starts_with(standby + "/")) return active + name.substr(standby.size());
-  if (service.service == "backup" && name.ends_with(kCopySuffix))
+  const CounterpartName form = TraitsOf(service).counterpart_name;
+  if (form == CounterpartName::kSitePrefix && name.starts_with(standby + "/"))
+    return active + name.substr(standby.size());
+  if (form == CounterpartName::kCopySuffix && name.ends_with(kCopySuffix))
     return name.substr(0, name.size() - kCopySuffix.size());
   return std::nullopt;
 }
@@ -70,7 +72,7 @@ void MarkStandbyServices(AllForecasts& forecasts) {
     const bool stops = forecast.after == After::kDown || forecast.after == After::kByHand;
     if (!stops || !IsStandbysOwn(forecast, forecasts)) continue;
     forecast.harms_no_user = true;
-    if (forecast.service == "redis")
-      forecast.assumptions.push_back("No application of the active site uses redis " + forecast.scope + ".");
+    if (TraitsOf(forecast).is_database)
+      forecast.assumptions.push_back("No application of the active site uses " + ServiceLabel(forecast) + ".");
   }
 }

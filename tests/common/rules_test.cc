@@ -110,6 +110,23 @@ TEST(Rules, RoomsIncludeOnlyWhatTheyMay) {
   });
 }
 
+// The core and the live commands ask for a trait of a service, so that another exporter only needs a row in that table.
+// words.h names the scopes of events, and decides nothing.
+TEST(Rules, OnlyTheTableOfKindsNamesAService) {
+  const std::regex comparison(R"((service|program) [!=]= "|", &Forecast::service)");
+  const std::regex name(R"re("(postgres|redis|dns|backup|[a-z-]+-exporter)")re");
+  for (auto& source : All()) {
+    if (source.path == "common/verdict/service_kind.cc" || source.path == "common/verdict/words.h") continue;
+    const bool combines = source.In("common/topology") || source.In("common/forecast") || source.In("common/pages");
+    if (!source.In("common") && !source.In("exporters/sentinelctl/live")) continue;
+    for (auto& line : source.lines) {
+      const std::string code = line.substr(0, line.find("//"));
+      EXPECT_FALSE(std::regex_search(code, comparison) || (combines && std::regex_search(code, name)))
+          << source.path << ": " << line;
+    }
+  }
+}
+
 // Checks that the files of this folder of each exporter include neither the network nor one of the `later` folders, also
 // through other headers. Returns the number of files.
 int ExpectNoIncludeOf(const std::string& folder, const std::vector<std::string>& later) {

@@ -144,7 +144,7 @@ bool IsSuperseded(const Series& old, const std::map<Labels, LastScrape>& scrapes
 void AddUndiscovered(const LastScrape& scrape, std::set<std::string>& gaps) {
   for (auto& [key, series] : scrape) {
     const std::string service = series->Label("service");
-    const bool monitored = key[0] == "ha_look_interval_seconds" && (service == "postgres" || service == "redis");
+    const bool monitored = key[0] == "ha_look_interval_seconds" && TraitsOf(service).is_database;
     if (monitored && !scrape.contains(ServiceKey("ha_service_up", *series)))
       gaps.insert(series->Label("instance") + " does not know the state of " + service + " " + series->Label("scope"));
   }

@@ -35,7 +35,7 @@ const Forecast* FirstUnknownForecast(const Report& service) {
 }
 
 bool IsOfBackups(const Report& service) {
-  return std::ranges::count(service.forecasts, "backup", &Forecast::service) > 0;
+  return !service.forecasts.empty() && TraitsOf(service.forecasts.front()).is_storage;
 }
 
 Result SurvivalOf(const Report& service) {
