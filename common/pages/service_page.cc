@@ -160,10 +160,12 @@ std::string ServicesHtml(const std::vector<ServiceEntry>& entries) {
 
 std::string ServicePage(std::vector<Report> own, const std::vector<PeerState>& peers, const ExporterState& exporter,
                         bool paused, const Now& now) {
-  std::vector<Reporter> reporters = ReportersOf(std::move(own), peers, exporter, now);
-  const std::vector<MappedForecast> mapped = MappedForecastsOf(reporters);
-  const std::vector<MappedFailure> failures = FailuresOf(reporters, mapped);
-  const SiteSummary sites = SummarizeSites(reporters);  // The map shows its edits, because `mapped` has pointers.
+  Topology topology = TopologyOfMap(ReportersOf(std::move(own), peers, exporter, now));
+  std::vector<Reporter>& reporters = topology.reporters;
+  const std::vector<MappedForecast> mapped = MappedForecastsOf(topology);
+  const std::vector<MappedFailure> failures = FailuresOf(topology, mapped);
+  // The map shows the edits of this call, because `mapped` has pointers.
+  const SiteSummary sites = SummarizeSites(reporters, topology.site_failures);
   std::vector<ServiceEntry> entries;
   std::vector<ServiceEntry> details;
   for (const ServiceEntry& entry : EntriesBySeverity(reporters))

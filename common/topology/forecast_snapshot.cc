@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <iterator>
-#include <tuple>
 
 #include "common/endpoint/address_claims.h"
 #include "common/endpoint/url.h"
@@ -36,23 +35,7 @@ void AddConflicts(const std::string& url, const std::vector<MachineList>& earlie
     if (machines.insert(entry.name).second) reports.unmatched.push_back(std::move(entry));
 }
 
-}  // namespace
-
-std::string ServiceText(const ReportedForecast& forecast) {
-  return ServiceLabel(forecast) + (forecast.environment.empty() ? "" : " (" + forecast.environment + ")");
-}
-
-void DoubtDuringOutage(Forecast& forecast) {
-  if (forecast.after > After::kTakesOver || TraitsOf(forecast).shares_report) return;
-  forecast.after = After::kUnknown;
-  forecast.why = "Its exporter reports an outage, and a further failure may delay the recovery.";
-  forecast.remedy = "Restore the service first.";
-  forecast.seconds = forecast.measured_unix_seconds = forecast.lost_seconds = std::nullopt;
-  if (forecast.within_objectives == true) forecast.within_objectives.reset();
-}
-
-void AddReports(const std::string& url, PeerReports reports, Snapshot& snapshot) {
-  snapshot.reporters.push_back(ReporterAt(url, reports));
+void AddResponse(const std::string& url, PeerReports reports, Snapshot& snapshot) {
   if (reports.reports.empty()) snapshot.gaps.push_back(url + " reports no service");
   AddConflicts(url, snapshot.machine_lists, reports);
   snapshot.machine_lists.push_back(std::move(reports.declared_machines));
@@ -77,18 +60,51 @@ void AddReports(const std::string& url, PeerReports reports, Snapshot& snapshot)
   }
 }
 
+}  // namespace
+
+std::string ServiceText(const ReportedForecast& forecast) {
+  return ServiceLabel(forecast) + (forecast.environment.empty() ? "" : " (" + forecast.environment + ")");
+}
+
+void DoubtDuringOutage(Forecast& forecast) {
+  if (forecast.after > After::kTakesOver || TraitsOf(forecast).shares_report) return;
+  forecast.after = After::kUnknown;
+  forecast.why = "Its exporter reports an outage, and a further failure may delay the recovery.";
+  forecast.remedy = "Restore the service first.";
+  forecast.seconds = forecast.measured_unix_seconds = forecast.lost_seconds = std::nullopt;
+  if (forecast.within_objectives == true) forecast.within_objectives.reset();
+}
+
+void AddReports(const std::string& url, PeerReports reports, Snapshot& snapshot) {
+  snapshot.reporters.push_back(ReporterAt(url, reports));
+  AddResponse(url, std::move(reports), snapshot);
+}
+
 void AddSilentExporter(const std::string& url, Snapshot& snapshot) {
   Reporter& reporter = snapshot.reporters.emplace_back(ReporterAt(url, {}));
   reporter.responds = false;
   reporter.responded_unix_seconds = 0;
 }
 
-void AddServicesOfPeers(Snapshot& snapshot) {
-  std::set<std::pair<std::string, std::string>> queried;
-  for (const Forecast& forecast : snapshot.forecasts) queried.emplace(forecast.service, forecast.scope);
-  std::set<std::tuple<std::string, std::string, std::string_view, std::string>> added;
-  for (const Forecast& forecast : snapshot.peer_forecasts) {
-    const bool is_new = added.emplace(forecast.service, forecast.scope, forecast.by, forecast.gone).second;
-    if (is_new && !queried.contains({forecast.service, forecast.scope})) snapshot.forecasts.push_back({forecast, ""});
+Snapshot SnapshotOf(std::vector<Reporter> reporters) {
+  Snapshot snapshot;
+  std::vector<Forecast> whereabouts;
+  for (const Reporter& reporter : reporters) {
+    if (reporter.responds) {
+      AddResponse(reporter.program, *reporter.response, snapshot);
+      continue;
+    }
+    // It may have moved its servers since its last response.
+    snapshot.gaps.push_back(reporter.reports.at(0).now.title + ", so its services may run anywhere");
+    if (!reporter.response) continue;
+    for (Forecast& forecast : WhereaboutsOf(*reporter.response)) {
+      forecast.why = "Its exporter does not respond.";
+      whereabouts.push_back(std::move(forecast));
+    }
   }
+  for (Forecast& forecast : snapshot.peer_forecasts) forecast.remedy = "List that exporter under this one's peers.";
+  // The first entry for a service counts, and a silent peer is listed already.
+  snapshot.peer_forecasts.insert(snapshot.peer_forecasts.begin(), whereabouts.begin(), whereabouts.end());
+  snapshot.reporters = std::move(reporters);
+  return snapshot;
 }

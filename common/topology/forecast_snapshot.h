@@ -5,7 +5,7 @@
 
 #include "common/topology/reporter.h"
 
-// The current state and forecasts of all services, for /service and for sentinelctl.
+// What the exporters or Prometheus report of all services. topology.h resolves it.
 
 struct ReportedForecast : Forecast {
   std::string exporter_host;                // The machine that "localhost" stands for.
@@ -15,6 +15,7 @@ struct ReportedForecast : Forecast {
   std::string machine_name = {};            // The declared machine of a machine or part, as the user wrote it.
   bool service_is_healthy = false;          // Its status is good now. Only an exporter reports that.
   bool is_first_hand = false;               // It comes from its exporter, and not from Prometheus or a peer.
+  bool is_from_peer = false;                // Only a peer of the queried exporters monitors the service.
   bool harms_no_user = false;  // The service stops, but it is a standby site's own. See standby_services.h.
 };
 
@@ -41,5 +42,5 @@ void DoubtDuringOutage(Forecast& forecast);
 void AddReports(const std::string& url, PeerReports reports, Snapshot& snapshot);
 // Adds an exporter that does not respond. The caller adds the gap that says why.
 void AddSilentExporter(const std::string& url, Snapshot& snapshot);
-// Adds unknown forecasts for the services that only a peer of the queried exporters monitors.
-void AddServicesOfPeers(Snapshot& snapshot);
+// The snapshot of the exporters on /service.
+Snapshot SnapshotOf(std::vector<Reporter> reporters);

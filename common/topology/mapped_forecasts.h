@@ -2,8 +2,10 @@
 #include <string>
 #include <vector>
 
-#include "common/topology/reporter.h"
 #include "common/topology/selection.h"
+
+// It has no forecasts if there are too many for a page.
+Topology TopologyOfMap(std::vector<Reporter> reporters);
 
 // The forecast for a part, a machine or a site. It says where a server is and what it does, and MappedFailure has the
 // outcome.
@@ -15,8 +17,8 @@ struct MappedForecast {
   bool is_current;  // Otherwise it is from the last response of an exporter that is silent now.
 };
 
-// Lists the forecasts of all exporters. The result points into `reporters`.
-std::vector<MappedForecast> MappedForecastsOf(const std::vector<Reporter>& reporters);
+// Lists the forecasts of all exporters. The result points into `topology`.
+std::vector<MappedForecast> MappedForecastsOf(const Topology& topology);
 
 struct MappedFailure {
   std::string_view by;
@@ -25,6 +27,4 @@ struct MappedFailure {
 };
 
 // Answers for each machine, site and part as sentinelctl whatif would, if it queried all these exporters.
-// SummarizeSites() must not have edited `reporters` yet.
-std::vector<MappedFailure> FailuresOf(const std::vector<Reporter>& reporters,
-                                      const std::vector<MappedForecast>& mapped);
+std::vector<MappedFailure> FailuresOf(const Topology& topology, const std::vector<MappedForecast>& mapped);

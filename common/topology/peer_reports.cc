@@ -205,6 +205,11 @@ std::string PartOnMachine(const std::string& part, const std::string& machine) {
   return PartInWords(part) + (part.find(machine) == part.npos ? " on " + machine : "");
 }
 
+std::string SiteOfForecast(const Forecast& forecast) {
+  const std::string& site = forecast.by == "site" ? forecast.gone : forecast.site;
+  return site == "local" ? "" : site;  // A configuration without sites has one of that name.
+}
+
 std::string ServiceLabel(const Forecast& forecast) {
   const ServiceKind& kind = TraitsOf(forecast);
   const bool is_whole = forecast.scope == "all" && !kind.is_storage && !kind.name_of_all.empty();

@@ -39,6 +39,9 @@ Report UnmatchedReport(const std::vector<Unmatched>& unmatched);
 
 inline const ServiceKind& TraitsOf(const Forecast& forecast) { return TraitsOf(forecast.service); }
 
+// Returns the site that a forecast concerns, or "" if it is unknown.
+std::string SiteOfForecast(const Forecast& forecast);
+
 // "postgres orders", "DNS" or "the public name".
 std::string ServiceLabel(const Forecast& forecast);
 

@@ -7,6 +7,7 @@
 #include <set>
 
 #include "common/text/strings.h"
+#include "common/topology/machine_directory.h"
 #include "common/verdict/words.h"
 
 namespace {
@@ -38,7 +39,9 @@ std::set<std::string> SitesApartFrom(const std::string& site, const Snapshot& sn
   return others;
 }
 
-bool IsBackupLocation(const ReportedForecast& forecast) { return TraitsOf(forecast).is_storage && forecast.by == "part"; }
+bool IsBackupLocation(const ReportedForecast& forecast) {
+  return TraitsOf(forecast).is_storage && forecast.by == "part";
+}
 
 // A backup folder or repository whose machine is unknown. Prometheus stores the machine of no part, so all its backup
 // locations look like that.
@@ -86,27 +89,6 @@ std::string UnmatchedGap(const Snapshot& snapshot, std::string_view kind) {
 
 }  // namespace
 
-std::string HostOf(const ReportedForecast& forecast) {
-  const std::string& host = forecast.by == "machine" ? forecast.gone : forecast.machine;
-  return AsciiLower(host == "localhost" ? forecast.exporter_host : host);
-}
-
-MachineIndex PlaceForecasts(Snapshot& snapshot) {
-  const std::set<std::string> ambiguous = AmbiguousAddresses(snapshot.machine_lists);
-  MachineIndex declared = CombineMachines(snapshot.machine_lists);
-  for (ReportedForecast& forecast : snapshot.forecasts) {
-    std::erase_if(forecast.addresses, [&](const std::string& address) {
-      return ambiguous.contains(address) || address.find('/') != address.npos;
-    });
-    const DeclaredMachine* machine = declared.Find(HostOf(forecast));
-    if (machine == nullptr) continue;
-    forecast.machine_name = machine->written_name;
-    if (!machine->site.empty()) forecast.site = machine->site;
-    if (forecast.by == "machine") forecast.addresses.push_back(machine->name);
-  }
-  return declared;
-}
-
 std::string SharedAddressGap(const Snapshot& snapshot, const std::string& name,
                              const std::vector<ReportedForecast>& selected) {
   if (std::ranges::count(snapshot.unmatched, Unmatched::kMachineSharesAddress, &Unmatched::kind) == 0) return "";
@@ -135,8 +117,7 @@ std::string MachineGap(const Snapshot& snapshot) {
     if (!TraitsOf(forecast).is_storage || std::ranges::any_of(snapshot.machine_lists, is_empty))
       return DeclaresMachines(snapshot);
     // A provider's bucket needs no machine. Its exporter names all other servers, but a peer does not pass that on.
-    const bool is_of_peer = forecast.exporter_host.empty();
-    if (is_of_peer) return !IsUndeclaredSite(forecast.site, snapshot);
+    if (forecast.is_from_peer) return !IsUndeclaredSite(forecast.site, snapshot);
     return std::ranges::count(snapshot.unmatched, forecast.gone, &Unmatched::name) > 0;
   };
   for (const ReportedForecast& forecast : snapshot.forecasts)

@@ -4,19 +4,13 @@
 #include "common/topology/forecast_snapshot.h"
 
 // An exporter has no forecast for a machine or site on which it knows no server. That means "unaffected" only if all
-// its servers are known to be elsewhere.
-
-// The host of a machine or part, with the exporter's host in place of "localhost". Empty if it is unknown.
-std::string HostOf(const ReportedForecast& forecast);
-
-// Applies the machines that any exporter declares to the forecasts of all, and returns these machines.
-MachineIndex PlaceForecasts(Snapshot& snapshot);
+// its servers are known to be elsewhere. These functions need the placed forecasts of a Topology.
 
 // Returns why the servers of the machine or site `name`, or of the `selected` forecasts, may have been placed on
-// another machine, or "". Without a name, every machine counts. It needs PlaceForecasts() first.
+// another machine, or "". Without a name, every machine counts.
 std::string SharedAddressGap(const Snapshot& snapshot, const std::string& name,
                              const std::vector<ReportedForecast>& selected);
-// Returns why the forecasts for any machine may leave out a server, or "". It needs PlaceForecasts() first.
+// Returns why the forecasts for any machine may leave out a server, or "".
 std::string MachineGap(const Snapshot& snapshot);
 // The same for the forecasts for one site.
 std::string SiteGap(const Snapshot& snapshot, const std::string& site);

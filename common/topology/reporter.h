@@ -16,4 +16,7 @@ struct Reporter {
   bool responds = true;
   double responded_unix_seconds = 0;                 // 0 if it has never responded.
   std::shared_ptr<const PeerReports> response = {};  // For /service: the last one, unedited. Null if there was none.
+
+  // Those of its last response, if it is silent now.
+  const std::vector<Report>& LastReports() const { return responds || !response ? reports : response->reports; }
 };

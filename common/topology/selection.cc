@@ -1,66 +1,18 @@
 #include "common/topology/selection.h"
 
 #include <algorithm>
-#include <map>
+#include <iterator>
 #include <tuple>
 
 #include "common/net/net.h"
 #include "common/text/strings.h"
 #include "common/topology/placement.h"
-#include "common/topology/site_summary.h"
-#include "common/topology/standby_services.h"
 #include "common/verdict/words.h"
 
 namespace {
 
-// "pg1" and "pg1.example.org" are one host, but two different full names are not.
-bool IsSameName(const std::string& a, const std::string& b) {
-  if (a == b) return true;
-  if (IsNumeric(a) || IsNumeric(b)) return false;
-  const bool one_is_short = a.find('.') == a.npos || b.find('.') == b.npos;
-  return one_is_short && a.substr(0, a.find('.')) == b.substr(0, b.find('.'));
-}
-
 // "etcd 10.0.0.1:2379" and "10.0.0.1:6379" can only mean a process.
 bool CouldBeHost(const std::string& name) { return IsNumeric(name) || name.find_first_of(" :/") == name.npos; }
-
-// The names and addresses of the machine that fails.
-class MachineNames {
- public:
-  explicit MachineNames(const Resolver& resolve) : resolve_(resolve) {}
-
-  void Add(const std::string& host) {
-    hosts_.insert(host);
-    const std::set<std::string>& aliases = AliasesOf(host);
-    aliases_.insert(aliases.begin(), aliases.end());
-  }
-
-  bool Matches(const ReportedForecast& machine) {
-    const std::string host = HostOf(machine);
-    const auto is_same_name = [&](auto& name) { return IsSameName(host, name); };
-    const auto is_same_address = [&](auto& address) { return IsNumeric(address) && aliases_.contains(address); };
-    if (aliases_.contains(host) || std::any_of(hosts_.begin(), hosts_.end(), is_same_name)) return true;
-    const auto is_known = [&](auto& address) {
-      return is_same_address(address) || (address != "localhost" && hosts_.contains(address));
-    };
-    if (std::any_of(machine.addresses.begin(), machine.addresses.end(), is_known)) return true;
-    if (IsNumeric(host)) return false;
-    const std::set<std::string>& aliases = AliasesOf(host);
-    return std::any_of(aliases.begin(), aliases.end(), is_same_address);
-  }
-
- private:
-  const std::set<std::string>& AliasesOf(const std::string& host) {
-    const auto [entry, is_new] = resolved_.try_emplace(host);
-    if (is_new) entry->second = resolve_ ? resolve_(host) : std::set{host};
-    return entry->second;
-  }
-
-  const Resolver& resolve_;
-  std::set<std::string> hosts_;
-  std::set<std::string> aliases_;
-  std::map<std::string, std::set<std::string>> resolved_;
-};
 
 using ForecastList = std::vector<ReportedForecast>;
 
@@ -76,23 +28,6 @@ ForecastList WithName(const ForecastList& forecasts, std::string_view by, const 
     const std::string gone = AsciiLower(forecast.gone);
     if (gone == name || PartInWords(gone) == name || gone.ends_with(" " + name)) found.push_back(forecast);
   }
-  return found;
-}
-
-// Returns the forecasts of all services for the machine `name`, and for the machines that `parts` run on.
-ForecastList MachineForecasts(const ForecastList& forecasts, const std::string& name, const ForecastList& parts,
-                              const Resolver& resolve) {
-  MachineNames names(resolve);
-  names.Add(name);
-  for (const ReportedForecast& part : parts)
-    if (!part.machine.empty()) names.Add(HostOf(part));
-  // Another exporter may know the machine only by an address that this one has resolved.
-  for (const ReportedForecast& forecast : forecasts)
-    if (forecast.by == "machine" && names.Matches(forecast))
-      for (const std::string& address : forecast.addresses) names.Add(address);
-  ForecastList found;
-  for (const ReportedForecast& forecast : forecasts)
-    if (forecast.by == "machine" && names.Matches(forecast)) found.push_back(forecast);
   return found;
 }
 
@@ -115,19 +50,22 @@ std::vector<std::string> DeclaredMachinesOf(const ForecastList& parts) {
   return {names.begin(), names.end()};
 }
 
-Selection MatchingForecasts(const PlacedSnapshot& snapshot, const std::string& name, bool part_only,
-                            const Resolver& resolve) {
-  const ForecastList& forecasts = snapshot.forecasts;
+Selection MatchingForecasts(const Topology& topology, const WhatIfQuestion& question) {
+  const std::string& name = question.name;
+  const bool part_only = question.part_only;
+  const ForecastList& forecasts = topology.forecasts;
   const std::string wanted = AsciiLower(name);
   const ForecastList parts = WithName(forecasts, "part", wanted);
   ForecastList wholes = part_only ? ForecastList() : WithName(forecasts, "site", wanted);
   const bool means_site = !wholes.empty();
-  const DeclaredMachine* named = snapshot.declared.Find(wanted);
+  const DeclaredMachine* named = topology.machines.Declared(wanted);
   const bool means_machine = !part_only && CouldBeHost(wanted);
-  if (means_machine)
-    for (ReportedForecast& machine :
-         MachineForecasts(forecasts, named != nullptr ? named->name : wanted, parts, resolve))
-      wholes.push_back(std::move(machine));
+  if (means_machine) {
+    std::set<std::string> hosts = {named != nullptr ? named->name : wanted};
+    for (const ReportedForecast& part : parts)
+      if (!part.machine.empty()) hosts.insert(HostOf(part));
+    std::ranges::move(ForecastsForMachine(forecasts, hosts, question.resolve), std::back_inserter(wholes));
+  }
 
   Selection selection{wholes, SplitMachineGap(wholes, name)};
   for (const ReportedForecast& part : parts) {
@@ -143,17 +81,17 @@ Selection MatchingForecasts(const PlacedSnapshot& snapshot, const std::string& n
   if (means_machine && !means_site && named == nullptr)
     if (const auto machines = DeclaredMachinesOf(parts); machines.size() > 1)
       selection.gap = "there is a " + name + " on each of " + Joined(machines) + "; name one machine";
-  if (const std::string gap = part_only ? "" : SharedAddressGap(snapshot, name, wholes); !gap.empty())
+  if (const std::string gap = part_only ? "" : SharedAddressGap(topology, name, wholes); !gap.empty())
     selection.gap = gap;
-  if (selection.gap.empty() && means_site) selection.gap = SiteGap(snapshot, name);
+  if (selection.gap.empty() && means_site) selection.gap = SiteGap(topology, name);
   if (selection.gap.empty() && means_machine && (named != nullptr || !wholes.empty()))
-    selection.gap = MachineGap(snapshot);
+    selection.gap = MachineGap(topology);
   if (selection.gap.empty() && selection.forecasts.empty())
     selection.gap = (named != nullptr ? "no exporter has a server on " : "no exporter knows ") + name +
                     "; whatif without a name lists the known ones";
   if (!means_machine || means_site) return selection;
-  if (selection.gap.empty()) selection.gap = LeftOutGap(snapshot, selection.forecasts);
-  if (selection.gap.empty()) selection.gap = FolderGap(snapshot, selection.forecasts);
+  if (selection.gap.empty()) selection.gap = LeftOutGap(topology, selection.forecasts);
+  if (selection.gap.empty()) selection.gap = FolderGap(topology, selection.forecasts);
   return selection;
 }
 
@@ -161,7 +99,8 @@ Selection MatchingForecasts(const PlacedSnapshot& snapshot, const std::string& n
 const ReportedForecast* BlockingDatabase(const ReportedForecast& users, const ForecastList& forecasts) {
   const ReportedForecast* unknown = nullptr;
   for (const ReportedForecast& other : forecasts) {
-    const bool is_needed = TraitsOf(other).is_database && !other.harms_no_user && other.environment == users.environment;
+    const bool is_needed =
+        TraitsOf(other).is_database && !other.harms_no_user && other.environment == users.environment;
     if (!is_needed || other.after <= After::kTakesOver) continue;
     if (other.after != After::kUnknown) return &other;
     if (unknown == nullptr) unknown = &other;
@@ -169,40 +108,31 @@ const ReportedForecast* BlockingDatabase(const ReportedForecast& users, const Fo
   return unknown;
 }
 
-// An exporter that is cut off from the active servers judges each failure as if the service were down already.
-void DoubtForecastsBehindLinks(Snapshot& snapshot) {
-  const std::set<const Report*> hidden = ReportsBehindLinks(snapshot.reporters);
-  std::set<std::tuple<std::string, std::string, std::string>> services;
-  for (const Reporter& reporter : snapshot.reporters)
-    for (const Report& report : reporter.reports)
-      if (hidden.contains(&report))
-        for (const Forecast& forecast : report.forecasts)
-          services.emplace(reporter.host, forecast.service, forecast.scope);
-  if (services.empty()) return;
-  for (ReportedForecast& forecast : snapshot.forecasts) {
-    if (!services.contains({forecast.exporter_host, forecast.service, forecast.scope})) continue;
-    forecast.after = After::kUnknown;
-    forecast.why = "Its state cannot be seen from here, because the link to its site is down.";
-    forecast.remedy = "Restore the link first.";
-    forecast.seconds = forecast.measured_unix_seconds = forecast.lost_seconds = std::nullopt;
-    forecast.within_objectives.reset();
-    forecast.preconditions.clear();
-  }
-}
-
 }  // namespace
 
-PlacedSnapshot::PlacedSnapshot(Snapshot snapshot) : Snapshot(std::move(snapshot)), declared(PlaceForecasts(*this)) {
-  DoubtForecastsBehindLinks(*this);
-  MarkStandbyServices(forecasts);
+Selection WhatIf(const Topology& topology, const WhatIfQuestion& question) {
+  Selection selection = MatchingForecasts(topology, question);
+  if (const auto gaps = topology.Gaps(question.part_only); selection.gap.empty() && !gaps.empty())
+    selection.gap = gaps.at(0);
+  ApplyDependencies(selection.forecasts);
+  if (question.is_planned) std::ranges::for_each(selection.forecasts, RequireNoActiveRole);
+  return selection;
 }
 
-Selection SelectForecasts(const PlacedSnapshot& snapshot, const std::string& name, bool part_only,
-                          const Resolver& resolve) {
-  Selection selection = MatchingForecasts(snapshot, name, part_only, resolve);
-  if (selection.gap.empty() && !snapshot.gaps.empty()) selection.gap = snapshot.gaps.at(0);
-  ApplyDependencies(selection.forecasts);
-  return selection;
+void RequireNoActiveRole(ReportedForecast& forecast) {
+  if (forecast.harms_no_user) return;
+  // Prometheus does not name the active part, but a failover implies one.
+  if (forecast.active_part.empty() && forecast.after != After::kTakesOver) return;
+  const std::string evidence =
+      (forecast.active_part.empty() ? forecast.gone : forecast.active_part) + " has the active role.";
+  const std::string remedy = forecast.switchover.empty() ? "Switch over first, once the service is ready for it."
+                                                         : std::string(kBeforeCommand) + forecast.switchover;
+  // If no successor is known to be ready, its reason matters more, and a switchover could end in an outage.
+  const bool successor_is_ready = forecast.after <= After::kTakesOver;
+  forecast.preconditions.push_back({kNoActiveRole, false, evidence, std::nullopt, successor_is_ready ? remedy : ""});
+  if (!successor_is_ready) return;
+  forecast.why = evidence;
+  forecast.remedy = remedy;
 }
 
 void ApplyDependencies(ForecastList& forecasts) {

@@ -1,16 +1,11 @@
 #pragma once
-#include <functional>
-#include <set>
 #include <string>
 #include <vector>
 
-#include "common/topology/forecast_snapshot.h"
+#include "common/topology/topology.h"
 
 // What the failure of a machine, a site or a part would mean for all services. The map on /service, its table and
 // sentinelctl whatif all take their outcomes and their figures from here.
-
-// Returns a host's name and its addresses.
-using Resolver = std::function<std::set<std::string>(const std::string& host)>;
 
 // The forecasts that apply to one name.
 struct Selection {
@@ -18,17 +13,20 @@ struct Selection {
   std::string gap = {};  // Why they do not cover the failure, if they do not.
 };
 
-// A snapshot in which the machines that any exporter declares apply to the forecasts of all.
-struct PlacedSnapshot : Snapshot {
-  explicit PlacedSnapshot(Snapshot snapshot);
-  MachineIndex declared;
+struct WhatIfQuestion {
+  std::string name;            // Of a site, a part, or a machine.
+  bool part_only = false;      // Otherwise a part that could be a host, such as "pg1", stands for its whole machine.
+  bool is_planned = false;     // See RequireNoActiveRole().
+  Resolver resolve = nullptr;  // Without it, a host has only the addresses that the exporters report.
 };
 
-// Selects the forecasts for a site, a part, or a machine by any of its names, and applies their dependencies. A part's
-// name that could also be a host name, such as "pg1", stands for its whole machine, unless `part_only` is set. Without
-// `resolve`, a host has only the addresses that the exporters report.
-Selection SelectForecasts(const PlacedSnapshot& snapshot, const std::string& name, bool part_only = false,
-                          const Resolver& resolve = nullptr);
+// Selects the forecasts of all services for that failure, and applies their dependencies.
+Selection WhatIf(const Topology& topology, const WhatIfQuestion& question);
+
+inline constexpr std::string_view kBeforeCommand = "Switch over first: ";
+inline constexpr char kNoActiveRole[] = "no_active_role";
+// Planned work must not rely on a failover. This adds the failed precondition kNoActiveRole if it would.
+void RequireNoActiveRole(ReportedForecast& forecast);
 
 // Users are not served while their database is down, however quickly DNS follows. For the forecasts of one failure,
 // this gives the public service the outcome of a database that would not recover by itself, or might not.

@@ -72,36 +72,11 @@ void AddReportEvidence(const Report& report, const Reporter& reporter, EvidenceB
   }
 }
 
-// Maps the machines of all forecasts to their sites. A name that several sites use maps to "".
-std::map<std::string, std::string> SitesByMachine(const std::vector<Reporter>& reporters) {
-  std::map<std::string, std::string> sites;
-  for (auto& reporter : reporters)
-    for (auto& report : reporter.reports)
-      for (auto& forecast : report.forecasts) {
-        const std::string site = SiteOfForecast(forecast);
-        if (forecast.by != "machine" || site.empty()) continue;
-        const std::string machine = forecast.gone == "localhost" ? NormalHost(reporter.host) : forecast.gone;
-        std::string& known = sites.try_emplace(machine, site).first->second;
-        if (known != site) known.clear();
-      }
-  return sites;
-}
-
-void AddExporterEvidence(const std::vector<Reporter>& reporters, EvidenceBySite& sites) {
-  std::vector<MachineList> lists;
-  for (auto& reporter : reporters) lists.push_back(reporter.declared_machines);
-  const MachineIndex declared = CombineMachines(lists);
-  const std::map<std::string, std::string> sites_by_machine = SitesByMachine(reporters);
-  const auto site_of = [&](const std::string& host) -> std::string {
-    if (host.empty()) return "";
-    const DeclaredMachine* machine = declared.Find(host);
-    if (machine != nullptr && !machine->site.empty()) return machine->site;
-    const auto found = sites_by_machine.find(machine != nullptr ? machine->name : NormalHost(host));
-    return found == sites_by_machine.end() ? "" : found->second;
-  };
+void AddExporterEvidence(const std::vector<Reporter>& reporters, const MachineDirectory& machines,
+                         EvidenceBySite& sites) {
   for (auto& reporter : reporters) {
-    std::string name = site_of(reporter.address);
-    if (name.empty()) name = site_of(reporter.host);
+    std::string name = machines.SiteOf(reporter.address);
+    if (name.empty()) name = machines.SiteOf(reporter.host);
     if (name.empty()) continue;
     SiteEvidence& site = sites[name];
     site.exporter_urls.insert(reporter.url);
@@ -135,16 +110,11 @@ std::optional<FailureExtent> ExtentOf(const SiteEvidence& site, bool another_is_
 
 }  // namespace
 
-std::string SiteOfForecast(const Forecast& forecast) {
-  const std::string& site = forecast.by == "site" ? forecast.gone : forecast.site;
-  return site == "local" ? "" : site;  // A configuration without sites has one of that name.
-}
-
-std::vector<SiteFailure> SiteFailuresOf(const std::vector<Reporter>& reporters) {
+std::vector<SiteFailure> SiteFailuresOf(const std::vector<Reporter>& reporters, const MachineDirectory& machines) {
   EvidenceBySite sites;
   for (auto& reporter : reporters)
     for (auto& report : reporter.reports) AddReportEvidence(report, reporter, sites);
-  AddExporterEvidence(reporters, sites);
+  AddExporterEvidence(reporters, machines, sites);
 
   int alive = 0;
   std::set<std::string> serving;

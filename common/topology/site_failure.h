@@ -3,7 +3,7 @@
 #include <string>
 #include <vector>
 
-#include "common/topology/reporter.h"
+#include "common/topology/machine_directory.h"
 
 // Decides from the reports of all exporters whether a whole site has failed, or the link to it. No exporter can do that
 // by itself: the database servers of a lost site are as silent as those behind a broken link.
@@ -31,7 +31,4 @@ struct SiteFailure {
 };
 
 // Returns nothing if all is well, or if only parts have failed.
-std::vector<SiteFailure> SiteFailuresOf(const std::vector<Reporter>& reporters);
-
-// Returns the site that a forecast concerns, or "" if it is unknown.
-std::string SiteOfForecast(const Forecast& forecast);
+std::vector<SiteFailure> SiteFailuresOf(const std::vector<Reporter>& reporters, const MachineDirectory& machines);

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "common/topology/site_failure.h"
 #include "common/verdict/words.h"
 
 namespace {
@@ -242,9 +241,9 @@ ReportCard CardOfFailure(const SiteFailure& failure, const Consequences& consequ
 
 }  // namespace
 
-SiteSummary SummarizeSites(std::vector<Reporter>& reporters) {
+SiteSummary SummarizeSites(std::vector<Reporter>& reporters, const std::vector<SiteFailure>& failures) {
   SiteSummary summary;
-  for (const SiteFailure& failure : SiteFailuresOf(reporters)) {
+  for (const SiteFailure& failure : failures) {
     Consequences consequences;
     for (Reporter& reporter : reporters)
       for (Report& report : reporter.reports) {
@@ -266,9 +265,10 @@ SiteSummary SummarizeSites(std::vector<Reporter>& reporters) {
   return summary;
 }
 
-std::set<const Report*> ReportsBehindLinks(const std::vector<Reporter>& reporters) {
+std::set<const Report*> ReportsBehindLinks(const std::vector<Reporter>& reporters,
+                                           const std::vector<SiteFailure>& failures) {
   std::set<const Report*> reports;
-  for (const SiteFailure& failure : SiteFailuresOf(reporters)) {
+  for (const SiteFailure& failure : failures) {
     if (failure.extent != FailureExtent::kLink) continue;
     for (const Reporter& reporter : reporters)
       for (const Report& report : reporter.reports)

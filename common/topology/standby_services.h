@@ -9,6 +9,4 @@
 //
 //   redis STANDBY/NAME   redis ACTIVE/NAME
 //   backup NAME-copy     backup NAME
-//
-// It needs PlaceForecasts() first.
 void MarkStandbyServices(std::vector<ReportedForecast>& forecasts);

@@ -135,7 +135,7 @@ struct World {
          {Peer(kCloud, "postgres-ha-exporter", Postgres()), Peer(kCloud, "redis-sentinel-exporter", Redis(kCloud)),
           Peer(kCloud, "site-probe-exporter", Probe())})
       AddReports(peer.url, *peer.response, snapshot);
-    return SelectForecasts(PlacedSnapshot(std::move(snapshot)), name);
+    return ::WhatIf(Topology(std::move(snapshot)), {name});
   }
 
   // MAP_PAGES names a directory in which the pages are kept, to look at them.
@@ -438,7 +438,7 @@ TEST(SiteFailure, OneStoppedServerOrOneSiteAloneIsNoSiteFailure) {
   const auto failures = [](const std::vector<ServicePart>& parts) {
     Report report = ReportOf("postgres", "shop", parts, kOtherSiteSilent);
     report.failed_machines = {"db1", "db2"};
-    return SiteFailuresOf({{"./", "postgres-ha-exporter", "watch", {report}}}).size();
+    return Topology({.reporters = {{"./", "postgres-ha-exporter", "watch", {report}}}}).site_failures.size();
   };
   const ServicePart first{"pg1", "db1", "north", "standby", false};
   const ServicePart second{"pg2", "db2", "north", "standby", false};

@@ -76,7 +76,8 @@ struct WhatIfAnswer {
 // For the list of all failures.
 std::vector<ReportedForecast> WithDependencies(const std::vector<ReportedForecast>& forecasts) {
   std::map<std::string, std::vector<ReportedForecast>> by_failure;
-  for (const ReportedForecast& forecast : forecasts) by_failure[FailureName(forecast)].push_back(forecast);
+  for (const ReportedForecast& forecast : forecasts)
+    if (!forecast.is_from_peer) by_failure[FailureName(forecast)].push_back(forecast);
   std::vector<ReportedForecast> all;
   for (auto& [failure, together] : by_failure) {
     ApplyDependencies(together);
@@ -86,17 +87,14 @@ std::vector<ReportedForecast> WithDependencies(const std::vector<ReportedForecas
 }
 
 // The list must call no failure harmless for which the question about its name gives an unknown answer.
-std::set<std::string> IncompleteFailures(Snapshot snapshot) {
-  AddServicesOfPeers(snapshot);
-  const PlacedSnapshot placed(std::move(snapshot));
+std::set<std::string> IncompleteFailures(const Topology& topology) {
   std::set<std::string> asked;
   std::set<std::string> incomplete;
-  for (const ReportedForecast& forecast : placed.forecasts) {
+  for (const ReportedForecast& forecast : topology.forecasts) {
     if (!HasNoImpact(forecast) || !asked.insert(FailureName(forecast)).second) continue;
     const std::string name = forecast.by == "machine" ? HostOf(forecast) : forecast.gone;
-    const bool is_complete = forecast.by == "part"
-                                 ? placed.gaps.empty()
-                                 : placed.silent_peers.empty() && IsSafe(SelectForecasts(placed, name)).IsYes();
+    const bool is_complete =
+        forecast.by == "part" ? topology.Gaps(/*for_part=*/true).empty() : IsSafe(WhatIf(topology, {name})).IsYes();
     if (!is_complete) incomplete.insert(FailureName(forecast));
   }
   return incomplete;
@@ -113,29 +111,26 @@ WhatIfAnswer EvaluateWhatIf(const CommandLine& command, const WhatIfOptions& opt
     snapshot.machine_lists.insert(snapshot.machine_lists.end(), stored.machine_lists.begin(),
                                   stored.machine_lists.end());
     snapshot.unmatched.insert(snapshot.unmatched.end(), stored.unmatched.begin(), stored.unmatched.end());
+    snapshot.silent_peers.clear();  // Prometheus has their forecasts, or knows that they are missing.
   }
-  WhatIfAnswer answer{.gaps = snapshot.gaps};
-  if (snapshot.forecasts.empty()) {
+  const Topology topology(std::move(snapshot));
+  WhatIfAnswer answer{.gaps = topology.gaps};
+  if (std::ranges::all_of(topology.forecasts, &ReportedForecast::is_from_peer)) {
     if (answer.gaps.empty()) answer.gaps.push_back("the exporters have no forecasts");
   } else if (command.operands.empty()) {
-    const PlacedSnapshot placed(snapshot);
-    answer.by_name.emplace_back("", WithDependencies(placed.forecasts));
-    answer.incomplete_failures = IncompleteFailures(snapshot);
-    if (std::any_of(snapshot.forecasts.begin(), snapshot.forecasts.end(),
-                    [](auto& forecast) { return forecast.stale; }))
+    answer.by_name.emplace_back("", WithDependencies(topology.forecasts));
+    answer.incomplete_failures = IncompleteFailures(topology);
+    if (std::ranges::any_of(topology.forecasts, &ReportedForecast::stale))
       answer.gaps.push_back("some forecasts are stale");
-    if (const std::string gap = SharedAddressGap(placed, "", {}); !gap.empty()) answer.gaps.push_back(gap);
+    if (const std::string gap = SharedAddressGap(topology, "", {}); !gap.empty()) answer.gaps.push_back(gap);
   } else {
-    AddServicesOfPeers(snapshot);
-    if (command.prometheus.empty() && !command.Has("part"))
-      for (const std::string& url : snapshot.silent_peers)
-        answer.gaps.push_back("the peer " + url + " does not respond, so its services may run anywhere");
-    const PlacedSnapshot placed(std::move(snapshot));
+    answer.gaps = topology.Gaps(command.Has("part"));
     const Deadline resolving = Deadline::In(kResolveTimeout);
     const Resolver resolve = [&](const std::string& host) { return NamesOf(host, resolving); };
     for (const std::string& name : command.operands) {
-      Selection selection = SelectForecasts(placed, name, command.Has("part"), resolve);
-      if (command.Has("planned")) std::ranges::for_each(selection.forecasts, RequireNoActiveRole);
+      Selection selection = WhatIf(
+          topology,
+          {.name = name, .part_only = command.Has("part"), .is_planned = command.Has("planned"), .resolve = resolve});
       answer.result = Worse(answer.result, ResultOf(selection));
       if (!selection.gap.empty() && std::ranges::count(answer.gaps, selection.gap) == 0)
         answer.gaps.push_back(selection.gap);

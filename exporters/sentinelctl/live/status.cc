@@ -6,6 +6,7 @@
 #include "common/forecast/next_failure.h"
 #include "common/text/redact.h"
 #include "common/topology/site_summary.h"
+#include "common/topology/topology.h"
 #include "common/verdict/words.h"
 
 namespace sentinelctl {
@@ -95,22 +96,23 @@ std::string StatusText(std::vector<Report> services) {
 }
 
 std::string StatusWithSitesText(Snapshot snapshot) {
-  const SiteSummary sites = SummarizeSites(snapshot.reporters);
+  Topology topology(std::move(snapshot));
+  const SiteSummary sites = SummarizeSites(topology.reporters, topology.site_failures);
   std::vector<Report> outages;
   std::vector<Report> others;
   std::vector<std::string> details;
-  for (const Reporter& reporter : snapshot.reporters)
+  for (const Reporter& reporter : topology.reporters)
     for (const Report& report : reporter.reports) {
       if (sites.details.contains(&report))
         details.push_back("detail   " + report.now.title + "\n" + CardRowsText(report.now));
       else
         (report.now.grade == Grade::kDown ? outages : others).push_back(report);
     }
-  if (!snapshot.unmatched.empty()) others.push_back(UnmatchedReport(snapshot.unmatched));
+  if (!topology.unmatched.empty()) others.push_back(UnmatchedReport(topology.unmatched));
   std::string text = StatusText(std::move(outages));
   for (const ReportCard& card : sites.cards) text += CardText(card);
-  std::erase_if(snapshot.gaps, [&](const std::string& gap) { return RepeatsService(gap, snapshot.services); });
-  return text + JoinedOnce(details) + StatusText(std::move(others)) + GapsText(snapshot.gaps);
+  std::erase_if(topology.gaps, [&](const std::string& gap) { return RepeatsService(gap, topology.services); });
+  return text + JoinedOnce(details) + StatusText(std::move(others)) + GapsText(topology.gaps);
 }
 
 std::string GapsText(const std::vector<std::string>& gaps) {

@@ -12,22 +12,6 @@ Result ExitStatusOf(Tri is_safe) {
 
 }  // namespace
 
-void RequireNoActiveRole(ReportedForecast& forecast) {
-  if (forecast.harms_no_user) return;
-  // Prometheus does not name the active part, but a failover implies one.
-  if (forecast.active_part.empty() && forecast.after != After::kTakesOver) return;
-  const std::string evidence =
-      (forecast.active_part.empty() ? forecast.gone : forecast.active_part) + " has the active role.";
-  const std::string remedy = forecast.switchover.empty() ? "Switch over first, once the service is ready for it."
-                                                         : std::string(kBeforeCommand) + forecast.switchover;
-  // If no successor is known to be ready, its reason matters more, and a switchover could end in an outage.
-  const bool successor_is_ready = forecast.after <= After::kTakesOver;
-  forecast.preconditions.push_back({kNoActiveRole, false, evidence, std::nullopt, successor_is_ready ? remedy : ""});
-  if (!successor_is_ready) return;
-  forecast.why = evidence;
-  forecast.remedy = remedy;
-}
-
 Result ResultOf(const ReportedForecast& forecast) { return ExitStatusOf(IsSafe(forecast)); }
 
 Result ResultOf(const Selection& selection) { return ExitStatusOf(IsSafe(selection)); }

@@ -15,11 +15,6 @@ namespace sentinelctl {
 // because Debian's /etc/hosts maps the host name to 127.0.1.1, which no other machine uses for it.
 std::set<std::string> NamesOf(const std::string& host, const Deadline& deadline);
 
-inline constexpr std::string_view kBeforeCommand = "Switch over first: ";
-inline constexpr char kNoActiveRole[] = "no_active_role";
-// Planned work must not rely on a failover. This adds the failed precondition kNoActiveRole if it would.
-void RequireNoActiveRole(ReportedForecast& forecast);
-
 // IsSafe() as an exit status.
 Result ResultOf(const ReportedForecast& forecast);
 Result ResultOf(const Selection& selection);

@@ -105,7 +105,8 @@ const ReportedForecast* DecidingForecast(Result result, const std::vector<Report
   if (result == Result::kYes) return nullptr;
   ForecastPointers sorted = WorstFirst(forecasts);
   // The public name may only be following a database, whose forecast has the remedy.
-  std::stable_partition(sorted.begin(), sorted.end(), [](auto* forecast) { return !TraitsOf(*forecast).is_entry_point; });
+  std::stable_partition(sorted.begin(), sorted.end(),
+                        [](auto* forecast) { return !TraitsOf(*forecast).is_entry_point; });
   const auto found = std::ranges::find_if(sorted, [&](auto* forecast) { return ResultOf(*forecast) == result; });
   return found == sorted.end() ? nullptr : *found;
 }

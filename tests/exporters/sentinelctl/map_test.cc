@@ -110,7 +110,7 @@ struct World {
   }
 
   // What whatif has read after querying all exporters.
-  PlacedSnapshot Queried(const std::vector<State>& states) const {
+  Topology Queried(const std::vector<State>& states) const {
     Snapshot snapshot;
     for (std::size_t i = 0; i < peers.size(); ++i) {
       const PeerReports& peer = peers.at(i);
@@ -123,9 +123,7 @@ struct World {
       AddReports(peer.id, ReadReportJson(ReportJson(peer.reports, {peer.program}, kNow, polled)).value(), snapshot);
     }
     DeclareMachines({});
-    AddServicesOfPeers(snapshot);
-    for (const std::string& url : snapshot.silent_peers) snapshot.gaps.push_back(url + " has not responded yet");
-    return PlacedSnapshot(std::move(snapshot));
+    return Topology(std::move(snapshot));
   }
 
   std::mt19937 random;
@@ -188,11 +186,11 @@ TEST(MapAndWhatIf, AgreeAndAreNeverReassuredBySilence) {
     for (std::size_t silent = 0; silent < states.size(); ++silent) {
       if (silent > 0) states.at(1 + (seed + silent) % 3) = world.Any(3) > 0 ? State::kSilent : State::kNeverResponded;
       const std::string page = world.Page(states);
-      const PlacedSnapshot snapshot = world.Queried(states);
+      const Topology topology = world.Queried(states);
       const bool remembers_all = world.IsRemembered(states);
       for (const std::string name : {"192.0.2.1", "192.0.2.2", "192.0.2.3", "north", "south"}) {
         SCOPED_TRACE("seed " + std::to_string(seed) + ", " + std::to_string(silent) + " silent, " + name);
-        const Selection selection = SelectForecasts(snapshot, name);
+        const Selection selection = WhatIf(topology, {name});
         const std::string impact = ImpactOnMap(page, name);
         ++results[ResultOf(selection)];
         EXPECT_EQ(impact, ImpactInTable(page, name));

@@ -25,9 +25,7 @@ Snapshot PostgresOnTwoSites(const std::vector<ReportedForecast>& others) {
   return snapshot;
 }
 
-Selection Ask(const Snapshot& snapshot, const std::string& name) {
-  return SelectForecasts(PlacedSnapshot(snapshot), name);
-}
+Selection Ask(const Snapshot& snapshot, const std::string& name) { return WhatIf(Topology(snapshot), {name}); }
 
 TEST(Placement, WithoutDeclaredMachinesEveryServiceNeedsAForecastForTheMachine) {
   const Snapshot snapshot = PostgresOnTwoSites({Harmless("redis", "machine", "host1")});
@@ -129,7 +127,6 @@ TEST(Placement, AStaleFolderMayBeAnywhere) {
 TEST(Placement, TheFolderOfAPeerCounts) {
   Snapshot snapshot = PostgresOnTwoSites({});
   snapshot.peer_forecasts = {{"backup", "main", "part", "place disk"}};
-  AddServicesOfPeers(snapshot);
   for (const char* name : {"cloud", "host2"}) EXPECT_THAT(Ask(snapshot, name).gap, HasSubstr("name backup-status"));
 }
 
@@ -138,7 +135,6 @@ TEST(Placement, APeersBackupServerNeedsAMachineUnlessItIsAtAProvider) {
     Snapshot snapshot = PostgresOnTwoSites({});
     snapshot.machine_lists = {{{"host1", "home"}, {"host2", "cloud"}}};
     snapshot.peer_forecasts = {Harmless("backup", "machine", "nas", site)};
-    AddServicesOfPeers(snapshot);
     EXPECT_EQ(ResultOf(Ask(snapshot, "host1")), site == "s3" ? Result::kYes : Result::kUnknown) << site;
   }
 }

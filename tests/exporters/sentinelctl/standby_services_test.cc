@@ -41,9 +41,9 @@ class StandbyServices : public testing::Test {
   // Returns the output of `whatif --planned`.
   std::string Ask(const std::string& name) const {
     const MachineList machines = {{"on-premise-host", "on-premise"}, {"cloud-host", "cloud"}};
-    Selection selection = SelectForecasts(PlacedSnapshot({.forecasts = forecasts_, .machine_lists = {machines}}), name);
-    std::vector<ReportedForecast>& found = selection.forecasts;
-    std::ranges::for_each(found, RequireNoActiveRole);
+    const Topology topology({.forecasts = forecasts_, .machine_lists = {machines}});
+    const Selection selection = WhatIf(topology, {.name = name, .is_planned = true});
+    const std::vector<ReportedForecast>& found = selection.forecasts;
     const Result result = ResultOf(selection);
     return ImpactList(found, DecidingForecast(result, found), 100) +
            (result == Result::kYes ? AssumptionsText(found, 100) : "") +

@@ -19,13 +19,14 @@ ReportedForecast Make(const std::string& by, const std::string& gone, const std:
 }
 
 Selection Select(const std::vector<ReportedForecast>& forecasts, const std::string& name, bool part_only = false) {
-  return SelectForecasts(PlacedSnapshot({forecasts}), name, part_only, [](const std::string& host) {
+  const auto resolve = [](const std::string& host) {
     const std::map<std::string, std::string> addresses = {
         {"pg1", "10.0.0.1"}, {"pg1.example.org", "10.0.0.1"}, {"db", "10.0.0.1"}};
     std::set<std::string> names = {host};
     if (addresses.contains(host)) names.insert(addresses.at(host));
     return names;
-  });
+  };
+  return WhatIf(Topology({forecasts}), {.name = name, .part_only = part_only, .resolve = resolve});
 }
 
 std::vector<std::string> Names(const Selection& selection) {

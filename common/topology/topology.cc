@@ -1,0 +1,63 @@
+#include "common/topology/topology.h"
+
+#include <set>
+#include <tuple>
+
+#include "common/topology/site_summary.h"
+#include "common/topology/standby_services.h"
+
+namespace {
+
+// Their forecasts are unknown.
+void AddServicesOfPeers(Snapshot& snapshot) {
+  std::set<std::pair<std::string, std::string>> queried;
+  for (const Forecast& forecast : snapshot.forecasts) queried.emplace(forecast.service, forecast.scope);
+  std::set<std::tuple<std::string, std::string, std::string_view, std::string>> added;
+  for (const Forecast& forecast : snapshot.peer_forecasts) {
+    const bool is_new = added.emplace(forecast.service, forecast.scope, forecast.by, forecast.gone).second;
+    if (!is_new || queried.contains({forecast.service, forecast.scope})) continue;
+    snapshot.forecasts.emplace_back(ReportedForecast{forecast, ""}).is_from_peer = true;
+  }
+}
+
+// An exporter that is cut off from the active servers judges each failure as if the service were down already.
+void DoubtForecastsBehindLinks(Topology& topology) {
+  const std::set<const Report*> hidden = ReportsBehindLinks(topology.reporters, topology.site_failures);
+  std::set<std::tuple<std::string, std::string, std::string>> services;
+  for (const Reporter& reporter : topology.reporters)
+    for (const Report& report : reporter.reports)
+      if (hidden.contains(&report))
+        for (const Forecast& forecast : report.forecasts)
+          services.emplace(reporter.host, forecast.service, forecast.scope);
+  if (services.empty()) return;
+  for (ReportedForecast& forecast : topology.forecasts) {
+    if (!services.contains({forecast.exporter_host, forecast.service, forecast.scope})) continue;
+    forecast.after = After::kUnknown;
+    forecast.why = "Its state cannot be seen from here, because the link to its site is down.";
+    forecast.remedy = "Restore the link first.";
+    forecast.seconds = forecast.measured_unix_seconds = forecast.lost_seconds = std::nullopt;
+    forecast.within_objectives.reset();
+    forecast.preconditions.clear();
+  }
+}
+
+}  // namespace
+
+Topology::Topology(Snapshot snapshot, std::size_t max_forecasts)
+    : Snapshot(std::move(snapshot)), machines(*this), site_failures(SiteFailuresOf(reporters, machines)) {
+  AddServicesOfPeers(*this);
+  has_dropped_forecasts = forecasts.size() > max_forecasts;
+  if (has_dropped_forecasts) forecasts.clear();
+  for (ReportedForecast& forecast : forecasts) machines.Place(forecast);
+  DoubtForecastsBehindLinks(*this);
+  MarkStandbyServices(forecasts);
+}
+
+std::vector<std::string> Topology::Gaps(bool for_part) const {
+  std::vector<std::string> all = gaps;
+  if (for_part) return all;
+  for (const std::string& url : silent_peers)
+    all.push_back("the peer " + url +
+                  " does not respond to an exporter that lists it, so its services may run anywhere");
+  return all;
+}
