@@ -51,6 +51,8 @@ struct Histogram {
   double sum = 0;
 };
 
+struct PresentCauses;
+
 // The samples of one target, kept apart by metric. Label values are made valid UTF-8 and cut to
 // 128 bytes. Beyond `max_samples` they are dropped and counted, so that a server gone mad cannot
 // flood Prometheus.
@@ -93,6 +95,9 @@ class Samples {
   std::span<const Sample> of(const MetricBase& m) const;
   int count() const { return count_; }
   int dropped() const { return dropped_; }
+
+  // While this is set, the causes among the samples are also listed there. See verdict/present_causes.h.
+  PresentCauses* present_causes = nullptr;
 
  private:
   Sample& NewSample(const MetricBase& m, std::span<const std::string_view> values);

@@ -27,6 +27,7 @@
 #include "common/pages/runbook_page.h"
 #include "common/pages/service_page.h"
 #include "common/system/internal_error.h"
+#include "common/system/threads.h"
 #include "common/text/json_writer.h"
 #include "common/text/strings.h"
 
@@ -52,11 +53,7 @@ HttpResponse OnlyBy(const std::string& methods) {
   return TextResponse(405, "use " + methods + "\n", "Allow: " + methods + "\r\n");
 }
 
-double ThreadCpuMilliseconds() {
-  timespec used{};
-  clock_gettime(CLOCK_THREAD_CPUTIME_ID, &used);
-  return static_cast<double>(used.tv_sec) * 1e3 + static_cast<double>(used.tv_nsec) / 1e6;
-}
+double ThreadCpuMilliseconds() { return 1e3 * Seconds(ThreadCpuTime()); }
 
 Deadline ScrapeDeadline(const HttpRequest& request) {
   return Deadline::In(ScrapeTimeout(request.scrape_timeout, kScrapeTimeout));

@@ -1,5 +1,6 @@
 #include "common/system/threads.h"
 
+#include <ctime>
 #include <string>
 #include <system_error>
 #include <utility>
@@ -19,4 +20,10 @@ std::thread NewThread(std::string_view purpose, std::function<void()> work) {
           {{"for", std::string(purpose)}, {"error", error.what()}});
     throw;
   }
+}
+
+std::chrono::nanoseconds ThreadCpuTime() {
+  timespec used{};
+  clock_gettime(CLOCK_THREAD_CPUTIME_ID, &used);
+  return std::chrono::seconds(used.tv_sec) + std::chrono::nanoseconds(used.tv_nsec);
 }

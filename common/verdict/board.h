@@ -10,6 +10,7 @@
 #include "common/verdict/evidence_queue.h"
 #include "common/verdict/eye_board.h"
 #include "common/verdict/judge.h"
+#include "common/verdict/sampled_causes.h"
 
 // What a board requires of its verdict. A verdict touches neither network nor clock, so that recorded evidence can be
 // replayed through it.
@@ -76,20 +77,33 @@ class Board : public Judge, public EyeBoard<typename Verdict::Evidence> {
     Apply([&](State& s) {
       s.queue.Add(std::move(evidence));
       Settle(s, now);
+      if (s.hooks) s.causes.SampleIfDue(now, MetricsOf(s, now));
     }, now);
   }
   void Show(const Now& now, Samples& out) override {
     Apply([&](State& s) { Settle(s, now); }, now);
-    state_.With([&](State& s) { renderer_.metrics(s.verdict, now, out); });
+    Apply([&](State& s) { s.causes.Sample(now, MetricsOf(s, now), out); }, now);
   }
   std::vector<Report> Reports(const Now& now) override {
-    return state_.With([&](State& s) { return renderer_.reports(s.verdict, now); });
+    Apply([&](State& s) { s.causes.SampleForPage(now, MetricsOf(s, now)); }, now);
+    return state_.With([&](State& s) { return s.causes.AddTo(renderer_.reports(s.verdict, now)); });
+  }
+  // Adds the history of causes to `events`, for a report that another judge renders.
+  std::vector<Story> WithCauses(std::vector<Story> events, const Now& now) {
+    Apply([&](State& s) { s.causes.SampleForPage(now, MetricsOf(s, now)); }, now);
+    return state_.With([&](State& s) { return s.causes.AddTo(std::move(events)); });
   }
   std::vector<Story> News() override {
-    return state_.With([&](State& s) { return TakeNews(renderer_.events(s.verdict, Now::Read()), s.told); });
+    return state_.With([&](State& s) {
+      return TakeNews(s.causes.AddTo(renderer_.events(s.verdict, Now::Read())), s.told);
+    });
   }
   absl::Status Restore(const std::string& saved, const Now& now) override {
-    return state_.With([&](State& s) { return s.verdict.Restore(saved, now); });
+    return state_.With([&](State& s) {
+      absl::Status status = s.verdict.Restore(saved, now);
+      if (status.ok()) s.causes.Restore(saved, now);
+      return status;
+    });
   }
   Pace pace() override { return state_.With([](State& s) { return s.verdict.pace(); }); }
   // Reads or reconfigures the verdict under the board's lock.
@@ -106,7 +120,12 @@ class Board : public Judge, public EyeBoard<typename Verdict::Evidence> {
     std::vector<Story> told;  // to the log
     std::optional<Now> changed = {};  // The time of the newest change that has yet to be logged and saved.
     bool publishing = false;
+    SampledCauses causes = {};
   };
+
+  SampledCauses::Render MetricsOf(const State& s, const Now& now) const {
+    return [this, &s, &now](Samples& out) { renderer_.metrics(s.verdict, now, out); };
+  }
 
   static void Settle(State& s, const Now& now) {
     s.queue.Take(now.at, [&](Evidence&& evidence) {
@@ -120,9 +139,9 @@ class Board : public Judge, public EyeBoard<typename Verdict::Evidence> {
   void Apply(F&& change, const Now& now) {
     bool poke = false, refresh = false, publish = false;
     auto hooks = state_.With([&](State& s) {
-      auto before = RevisionsOf(s.verdict);
+      auto before = RevisionsOf(s);
       change(s);
-      auto after = RevisionsOf(s.verdict);
+      auto after = RevisionsOf(s);
       poke = before.pace != after.pace || before.looks != after.looks;
       refresh = before.targets != after.targets;
       publish = before.saved != after.saved;
@@ -145,7 +164,7 @@ class Board : public Judge, public EyeBoard<typename Verdict::Evidence> {
     while (const std::optional<Now> now = state_.With(take_change))
       Contain("saving the state", [&] {
         hooks.tell();
-        hooks.save(state_.With([&](State& s) { return s.verdict.Save(*now); }));
+        hooks.save(state_.With([&](State& s) { return s.causes.AddToStateFile(s.verdict.Save(*now)); }));
       }).IgnoreError();
   }
 
@@ -153,8 +172,9 @@ class Board : public Judge, public EyeBoard<typename Verdict::Evidence> {
     Pace pace;
     int looks, targets, saved;
   };
-  static Revisions RevisionsOf(const Verdict& v) {
-    return {v.pace(), v.looks_revision(), v.targets_revision(), v.saved_revision()};
+  static Revisions RevisionsOf(const State& s) {
+    const Verdict& v = s.verdict;
+    return {v.pace(), v.looks_revision(), v.targets_revision(), v.saved_revision() + s.causes.revision()};
   }
 
   const Renderer<Verdict> renderer_;

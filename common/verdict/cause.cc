@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "common/text/json_writer.h"
+#include "common/verdict/present_causes.h"
 #include "common/verdict/words.h"
 
 namespace {
@@ -90,6 +91,7 @@ ReportCard CardOf(const std::string& what, Tri works, std::string lead, std::vec
 }
 
 void ShowCauses(std::string_view service, std::string_view scope, const std::vector<Found>& found, Samples& out) {
+  NoteCauses(service, scope, found, out);
   for (const Found& each : found) {
     const Cause& fault = each.fault();
     out.Add(kCause, {service, scope, each.who, each.cause->name, each.is()}, 1);

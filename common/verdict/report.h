@@ -6,16 +6,38 @@
 #include <vector>
 
 #include "common/deadline.h"
+#include "common/verdict/restore_range.h"
 #include "common/verdict/tri.h"
 
 // The contents of a status page as plain data, which report_page.h renders as HTML. All strings are plain text, so
 // nothing from outside can become markup. Texts are short, complete sentences and name no metric.
 
+// What leads from an event to the alerts and runbooks. Both are empty if the cause is unknown.
+struct CauseLabel {
+  std::string name = {};     // The label `cause`, such as "disk_full".
+  std::string runbook = {};  // The name of an alert.
+
+  auto operator<=>(const CauseLabel&) const = default;
+};
+
 // An event, described in one sentence.
 struct Story {
+  struct Outage {
+    std::string service, scope;
+    std::optional<double> end_unix_seconds;  // Absent while it lasts.
+    bool has_cause;                          // The text names one.
+  };
+  struct FurtherCause {
+    std::string text;
+    CauseLabel label;
+  };
+
   double unix_seconds;
   std::string text;
-  std::string runbook = {};  // The name of an alert, or empty.
+  std::string runbook = {};     // The name of an alert, or empty.
+  std::string cause_name = {};  // See CauseLabel.
+  std::optional<Outage> outage = {};
+  std::vector<FurtherCause> causes = {};  // Those that belong to it, and that the text does not name.
 };
 
 enum class Grade { kGood, kWarn, kDown, kUnknown };
@@ -136,6 +158,7 @@ struct Report {
   std::vector<std::string> failed_machines = {};  // See failed_machines.h.
   bool is_unprotected = false;     // Backups lack data. That is no outage, but fails --check-config=connect.
   bool awaits_first_read = false;  // The status is unknown only until a backup has been read. That check passes.
+  std::vector<RestoreRange> restore_ranges = {};  // One for each backup.
 };
 
 std::vector<Story> NewestFirst(std::vector<Story> stories);
@@ -144,9 +167,12 @@ std::vector<Story> NewestFirst(std::vector<Story> stories);
 // of the figures alone does not count. Replaces `logged` with `stories`.
 std::vector<Story> TakeNews(std::vector<Story> stories, std::vector<Story>& logged);
 
-// Formats a time in UTC, with the date unless it is today: "03:06:02", "17 Dec 13:10".
+// Formats a time, with the date unless it is today: "03:06:02 UTC", "17 Dec 13:10 UTC", "17 Dec 2028 13:10 UTC". page.js
+// adds the reader's local time to each such text, and to "2028-12-17 13:10:05 UTC".
 std::string ClockText(double unix_seconds, const Now& now);
-// "4 min 22 s ago", "for 4 min 22 s (since 03:06:02)".
+// The same, but always with the seconds: "17 Dec 13:10:05 UTC".
+std::string ExactClockText(double unix_seconds, const Now& now);
+// "4 min 22 s ago", "for 4 min 22 s (since 03:06:02 UTC)". For an outage, use the ForSince() of service.h.
 std::string AgoText(double unix_seconds, const Now& now);
 std::string ForSince(double unix_seconds, const Now& now);
 // Formats "a, b and c". More than six names become "a, b, c, d and 26 others".

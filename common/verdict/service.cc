@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "common/metric_table.h"
+#include "common/verdict/present_causes.h"
 
 namespace {
 
@@ -157,11 +158,13 @@ void Service::LoseSight(const Now& now) {
   if (watch_.open()) Close(*watch_.LoseSight(), now);
 }
 
-void Service::Explain(double unix_seconds, const std::string& cause) {
+void Service::Explain(double unix_seconds, const std::string& cause, const Cause* of_catalogue) {
   constexpr double kStartToleranceSeconds = 2;  // The start of an outage is an estimate.
+  CauseLabel label;
+  if (of_catalogue != nullptr) label = {std::string(of_catalogue->name), std::string(of_catalogue->runbook)};
   if (watch_.open()) {
     const double at_seconds = unix_seconds - open_start_unix_seconds_;
-    if (at_seconds >= -kStartToleranceSeconds && causes_.Name(at_seconds, cause)) ++saved_revision_;
+    if (at_seconds >= -kStartToleranceSeconds && causes_.Name(at_seconds, cause, label)) ++saved_revision_;
     return;
   }
   if (outages_.empty()) return;
@@ -169,8 +172,9 @@ void Service::Explain(double unix_seconds, const std::string& cause) {
   if (unix_seconds < last.start_unix_seconds - kStartToleranceSeconds || unix_seconds > last.end_unix_seconds) return;
   const bool is_explained_by_predecessor = causes_.current().empty() && !last.cause.empty();
   if (is_explained_by_predecessor) return;
-  causes_.Name(unix_seconds - last.start_unix_seconds, cause);
+  causes_.Name(unix_seconds - last.start_unix_seconds, cause, label);
   const std::string longest = causes_.Longest(last.end_unix_seconds - last.start_unix_seconds);
+  last.cause_label = causes_.LabelOf(longest);
   if (std::exchange(last.cause, longest) != longest) ++saved_revision_;
 }
 
@@ -178,6 +182,7 @@ void Service::Close(const Outage& outage, const Now& now) {
   OutageFact fact{now.Unix(outage.Start()), now.Unix(outage.End()), outage.LowSeconds(),
                   outage.MidSeconds(), outage.HighSeconds(), !outage.first_ok,
                   causes_.Longest(Seconds(outage.End() - outage.Start()))};
+  fact.cause_label = causes_.LabelOf(fact.cause);
   Outage counted = Counted(outage);
   unavailable_seconds_ += std::max({std::exchange(open_counted_seconds_, 0), counted.LowSeconds(),
                                     counted.MidSeconds().value_or(0)});
@@ -243,7 +248,11 @@ void Service::Show(const Now& now, const std::vector<std::string>& holders, Samp
   out.Add(kLookInterval, {service, scope}, options_.look_interval_seconds);
   out.Add(kRto, {service, scope}, options_.rto_objective_seconds);
   bool known = Known(now) && watch_.state() != OutageWatch::State::kUnknown;
-  if (known) out.Add(kUp, {service, scope}, watch_.state() == OutageWatch::State::kUp);
+  const bool is_up = known && watch_.state() == OutageWatch::State::kUp;
+  if (known) out.Add(kUp, {service, scope}, is_up);
+  // Most faults are judged only while the service is up. An unknown state also hides the causes of an outage.
+  if (!is_up) NoteUnobserved({.service = service, .scope = scope}, out);
+  if (!known) NoteUnobserved({.service = service, .scope = scope}, out);
   if (looked_ != Instant()) out.Add(kLastLook, {service, scope}, now.Unix(looked_));
   out.Add(kOutages, {service, scope}, outages_total_);
   out.Add(kShortFailures, {service, scope}, short_failures_total_);

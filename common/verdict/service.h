@@ -45,7 +45,13 @@ struct Headline {
   std::string holder;            // who holds the active role; "" if nobody or if there is none
   double down_unix_seconds = 0;  // when the open outage began; 0 without one
   bool split_brain = false;
+  // How long the open outage is known to have lasted. It stops growing at the last failed poll, although the outage stays
+  // open for a while, so that it never exceeds the final length.
+  double down_seconds = 0;
 };
+
+// The length of the open outage, as its strip shows it: "for 39.5 s (since 03:06:02 UTC)".
+std::string ForSince(const Headline& service, const Now& now);
 
 constexpr std::size_t kKeptFacts = 20;  // outages, and failovers
 
@@ -56,6 +62,12 @@ struct OutageFact {
   std::optional<double> mid_seconds, high_seconds;
   bool end_unknown = false;  // nobody saw it end
   std::string cause = {};    // See Service::Explain().
+  CauseLabel cause_label = {};
+  bool has_gap = false;  // The estimate includes half of a time without polls.
+
+  // The length in every text of a page.
+  bool is_lower_bound() const { return !mid_seconds || has_gap; }
+  double shown_seconds() const { return is_lower_bound() ? low_seconds : *mid_seconds; }
 };
 
 // Outages of which only the sum is kept. They lie between the two times.
@@ -91,7 +103,8 @@ class Service {
   void LoseSight(const Now& now);
   // Names the cause of the outage, open or just closed, from `unix_seconds` until another one is named. Its record keeps
   // the cause that lasted longest: "10.0.0.1:6379: a script blocks it". So the text must have no running figure.
-  void Explain(double unix_seconds, const std::string& cause);
+  // With an entry of the catalogue, the event of the outage has its name and its runbook.
+  void Explain(double unix_seconds, const std::string& cause, const Cause* of_catalogue = nullptr);
   // The newest moment at which the slowest needed eye looked; exported, and old age means unknown.
   void Looked(Instant oldest_needed_look) { looked_ = oldest_needed_look; }
   // `holder` has the active role now; nothing is counted. "" = nobody.
@@ -142,6 +155,9 @@ class Service {
  private:
   void Close(const Outage& outage, const Now& now);
   void Keep(OutageFact outage);
+  bool HasGap(const OutageFact& outage) const;
+  double OpenSeconds() const;
+  std::string OutageClause(const FailoverFact& change) const;
   void Forget(const OutageFact& outage);
   void NoteGapBefore(const Attempt& attempt);
   void FindOutageOf(FailoverFact& change) const;

@@ -5,6 +5,7 @@
 
 #include "common/metric_table.h"
 #include "common/verdict/service.h"
+#include "common/verdict/words.h"
 
 namespace {
 
@@ -40,6 +41,7 @@ bool LiesIn(const FailoverFact& change, const OutageFact& outage) {
 }  // namespace
 
 void Service::Keep(OutageFact outage) {
+  outage.has_gap = HasGap(outage);
   outages_.push_back(std::move(outage));
   if (outages_.size() > kKeptFacts) {
     Forget(outages_.front());
@@ -57,6 +59,15 @@ bool Service::IsOutageLowerBound(const FailoverFact& change) const {
   return std::ranges::any_of(outages_, [&](const OutageFact& outage) {
     return !outage.mid_seconds && outage.low_seconds == change.outage_seconds;
   });
+}
+
+// "; the outage lasted 3.10 s", or "" if the change lies in no finished outage.
+std::string Service::OutageClause(const FailoverFact& change) const {
+  if (!change.outage_seconds) return "";
+  std::string length = InWords(*change.outage_seconds);
+  for (const OutageFact& outage : outages_)
+    if (LiesIn(change, outage)) length = (outage.is_lower_bound() ? "at least " : "") + InWords(outage.shown_seconds());
+  return "; the outage lasted " + length;
 }
 
 void Service::ShowChanges(Samples& out) const {

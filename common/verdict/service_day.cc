@@ -14,15 +14,6 @@ constexpr double kTallySeconds = 3600;
 constexpr std::size_t kMaxTallies = 26;  // A day needs no more, unless the wall clock is set back.
 constexpr std::size_t kMaxGaps = 32;
 
-// The estimate of an outage includes half of any gap in the polls at its ends, which was not monitored. Without a
-// gap, each end is known to within the patience.
-OutageFact WithoutGaps(OutageFact outage, double patience_seconds) {
-  constexpr double kNegligibleSeconds = 10;
-  const double usual_seconds = std::max(kNegligibleSeconds, 2 * patience_seconds);
-  if (outage.high_seconds > outage.low_seconds + usual_seconds) outage.mid_seconds.reset();
-  return outage;
-}
-
 // Returns the part of an outage that follows `from`.
 OutageTally PartSince(double from, const OutageFact& outage) {
   OutageTally part = OutageTally::Of(outage);
@@ -47,8 +38,8 @@ OutageTally OutageTally::Of(const OutageFact& outage) {
   return {.start_unix_seconds = outage.start_unix_seconds,
           .end_unix_seconds = outage.end_unix_seconds,
           .count = 1,
-          .seconds = outage.mid_seconds.value_or(outage.low_seconds),
-          .is_lower_bound = !outage.mid_seconds};
+          .seconds = outage.shown_seconds(),
+          .is_lower_bound = outage.is_lower_bound()};
 }
 
 void OutageTally::Add(const OutageTally& later) {
@@ -58,12 +49,24 @@ void OutageTally::Add(const OutageTally& later) {
   is_lower_bound = is_lower_bound || later.is_lower_bound;
 }
 
+// Without a gap, each end of an outage is known to within the patience. Its upper bound says nothing about that, because
+// some outages are known to be over only long after their end.
+bool Service::HasGap(const OutageFact& outage) const {
+  constexpr double kNegligibleSeconds = 10;
+  return outage.mid_seconds > outage.low_seconds + std::max(kNegligibleSeconds, options_.patience_seconds);
+}
+
+double Service::OpenSeconds() const {
+  const std::optional<Outage>& open = watch_.open();
+  return open ? std::max(0.0, Seconds(open->End() - open->Start())) : 0;
+}
+
 void Service::Forget(const OutageFact& outage) {
   std::erase_if(forgotten_,
                 [&](auto& tally) { return tally.end_unix_seconds < outage.end_unix_seconds - kStripSeconds; });
   const bool begins_tally =
       forgotten_.empty() || outage.start_unix_seconds - forgotten_.back().start_unix_seconds >= kTallySeconds;
-  const OutageTally tally = OutageTally::Of(WithoutGaps(outage, options_.patience_seconds));
+  const OutageTally tally = OutageTally::Of(outage);
   if (begins_tally && forgotten_.size() < kMaxTallies)
     forgotten_.push_back(tally);
   else
@@ -99,13 +102,12 @@ ReportStrip Service::Day(const std::string& name, const Now& now) const {
   for (const OutageFact& outage : outages_) {
     if (outage.end_unix_seconds < from) continue;
     strip.outages.emplace_back(outage.start_unix_seconds, outage.end_unix_seconds);
-    total.Add(PartSince(from, WithoutGaps(outage, options_.patience_seconds)));
+    total.Add(PartSince(from, outage));
   }
 
   if (watch_.open()) {
     strip.outages.emplace_back(open_start_unix_seconds_, known_until);
-    strip.words = Known(now) ? "down now, " + RoundedInWords(std::max(0.0, now.unix_seconds - open_start_unix_seconds_))
-                             : "down when last seen";
+    strip.words = Known(now) ? "down now, " + RunningInWords(OpenSeconds()) : "down when last seen";
   } else if (total.count == 0 && !total.is_lower_bound && (!has_watched || known_until <= from)) {
     strip.words = "not monitored";
   } else {

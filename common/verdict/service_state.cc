@@ -48,6 +48,7 @@ JsonObject Write(const OutageFact& f) {
                      {"mid_seconds", Microseconds(f.mid_seconds)},
                      {"high_seconds", Microseconds(f.high_seconds)}};
   if (!f.cause.empty()) json.emplace_back("cause", f.cause);
+  WriteLabel(f.cause_label, json);
   return json;
 }
 
@@ -97,7 +98,7 @@ std::optional<OutageFact> ReadOutage(JsonView j) {
   auto start = Within(j["start"], kMaxUnixSeconds), end = Within(j["end"], kMaxUnixSeconds);
   auto low = Within(j["low_seconds"], kMaxUnixSeconds);
   if (!start || !end || !low || *end < *start) return std::nullopt;
-  OutageFact f{*start, *end, *low, {}, {}, j["end_unknown"].Bool().value_or(false), Text(j["cause"])};
+  OutageFact f{*start, *end, *low, {}, {}, j["end_unknown"].Bool().value_or(false), Text(j["cause"]), ReadLabel(j)};
   f.mid_seconds = Within(j["mid_seconds"], kMaxFigure);
   f.high_seconds = Within(j["high_seconds"], kMaxFigure);
   return f;
@@ -159,6 +160,7 @@ JsonValue Service::Save(const Now& now, std::size_t most) const {
                       {"start", Microseconds(open_start_unix_seconds_)},
                       {"cause", cause.empty() ? std::nullopt : std::optional(cause)}};
     if (most > 0) open->emplace_back("causes", causes_.Save());
+    if (most > 0) WriteLabel(causes_.LabelOf(cause), *open);
   }
   JsonObject json = {{"service", options_.service},
                      {"scope", options_.scope},
@@ -174,6 +176,7 @@ JsonValue Service::Save(const Now& now, std::size_t most) const {
 
 void Service::Restore(JsonView saved, std::optional<double> age_seconds, const Now& now) {
   ReadList(saved["outages"], ReadOutage, outages_);
+  for (OutageFact& outage : outages_) outage.has_gap = HasGap(outage);
   forgotten_ = ReadUnlisted(saved["unlisted"], outages_);
   ReadList(saved["failovers"], ReadFailover, failovers_);
   last_holder_ = Text(saved["holder"]);
@@ -187,13 +190,13 @@ void Service::Restore(JsonView saved, std::optional<double> age_seconds, const N
   if (!first || !last || !start || (ok && *ok < std::max(*first, *last))) return;
   if (!age_seconds || *age_seconds > kOpenAtMostSeconds) {
     double low = std::max(0.0, *first - *last);
-    return Keep({*start, *start + low, low, {}, {}, true, Text(open["cause"])});
+    return Keep({*start, *start + low, low, {}, {}, true, Text(open["cause"]), ReadLabel(open)});
   }
   auto instant = [&](double ago) { return now.at - FromSeconds(ago + *age_seconds); };
   watch_.Resume({ok ? std::optional(instant(*ok)) : std::nullopt, instant(*first), instant(*last),
                  std::nullopt});
   open_start_unix_seconds_ = *start;
-  causes_.Restore(open["causes"], Text(open["cause"]));
+  causes_.Restore(open["causes"], Text(open["cause"]), ReadLabel(open));
 }
 
 std::string StateFile(const std::vector<const Service*>& services, const Now& now,

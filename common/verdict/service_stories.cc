@@ -7,7 +7,8 @@ namespace {
 
 std::string StoryOf(const OutageFact& f, const ServiceOptions& o) {
   std::string text = ScopeInWords(o.service, o.scope) + ": no " + o.essence + " for " +
-                     InWords(f.low_seconds, f.mid_seconds, f.high_seconds);
+                     InWords(f.low_seconds, f.is_lower_bound() ? std::nullopt : f.mid_seconds, f.high_seconds);
+  if (f.has_gap && f.high_seconds) text += ", and at most " + RoundedUpInWords(*f.high_seconds);
   if (f.end_unknown) text += "; its end was not observed";
   else if (!f.high_seconds) text += "; its beginning was not observed";
   bool missed = f.low_seconds > o.rto_objective_seconds;
@@ -25,17 +26,25 @@ std::string StoryOf(const FailoverFact& f, const ServiceOptions& o) {
   return o.rpo_objective_seconds < 0 ? text : text + "; " + InWords(f.loss);
 }
 
-// "; the outage lasted 3.10 s", or "" if the change lies in no finished outage.
-std::string OutageClause(const FailoverFact& change, bool is_lower_bound) {
-  if (!change.outage_seconds) return "";
-  return std::string("; the outage lasted ") + (is_lower_bound ? "at least " : "") + InWords(*change.outage_seconds);
+Story OutageStory(double unix_seconds, std::string text, const CauseLabel& cause, Story::Outage outage,
+                  const ServiceOptions& options) {
+  return {.unix_seconds = unix_seconds,
+          .text = std::move(text),
+          .runbook = cause.runbook.empty() ? options.outage_runbook : cause.runbook,
+          .cause_name = cause.name,
+          .outage = std::move(outage)};
 }
 
 }  // namespace
 
+std::string ForSince(const Headline& service, const Now& now) {
+  return "for " + RunningInWords(service.down_seconds) + " (since " + ClockText(service.down_unix_seconds, now) + ")";
+}
+
 Headline Service::Summary(const Now& now) const {
   Headline h;
   if (watch_.open()) h.down_unix_seconds = open_start_unix_seconds_;
+  h.down_seconds = OpenSeconds();
   if (!Known(now) || watch_.state() == OutageWatch::State::kUnknown) return h;
   h.up = watch_.state() == OutageWatch::State::kUp;
   h.holder = holder_;
@@ -47,7 +56,7 @@ std::string Service::RecentChange(const Now& now) const {
   if (failovers_.empty() || now.unix_seconds - failovers_.back().unix_seconds > 3600) return "";
   const FailoverFact& f = failovers_.back();
   const std::string kind = f.kind == "failover" ? "Failover" : f.kind == "switchover" ? "Switchover" : "Change";
-  return kind + " from " + f.from + " to " + f.to + " " + AgoText(f.unix_seconds, now) + OutageClause(f, IsOutageLowerBound(f)) +
+  return kind + " from " + f.from + " to " + f.to + " " + AgoText(f.unix_seconds, now) + OutageClause(f) +
          (f.kind == "unseen" || options_.rpo_objective_seconds < 0 ? "." : "; " + InWords(f.loss) + ".");
 }
 
@@ -58,11 +67,13 @@ std::vector<Story> Service::Stories(const std::string& why) const {
                        (why.empty() ? " (ongoing)" : ": " + why);
     // An exporter that is new finds it so.
     if (!watch_.open()->last_ok) text += "; its earlier state was not observed";
-    stories.push_back({open_start_unix_seconds_, std::move(text), options_.outage_runbook});
+    stories.push_back(OutageStory(open_start_unix_seconds_, std::move(text), causes_.LabelOf(causes_.current()),
+                                  {options_.service, options_.scope, std::nullopt, !why.empty()}, options_));
   }
   for (auto& f : outages_)
-    stories.push_back({f.start_unix_seconds, StoryOf(f, options_) + (f.cause.empty() ? "" : "; cause: " + f.cause),
-                       options_.outage_runbook});
+    stories.push_back(OutageStory(f.start_unix_seconds,
+                                  StoryOf(f, options_) + (f.cause.empty() ? "" : "; cause: " + f.cause), f.cause_label,
+                                  {options_.service, options_.scope, f.end_unix_seconds, !f.cause.empty()}, options_));
   for (auto& f : failovers_)
     stories.push_back({f.unix_seconds, StoryOf(f, options_),
                        f.loss.low_seconds.value_or(0) > 0 ? options_.loss_runbook : options_.change_runbook});

@@ -48,6 +48,8 @@ std::string RoundedUpInWords(double seconds) {
   return RoundedInWords(std::ceil(seconds / unit_seconds) * unit_seconds);
 }
 
+std::string RunningInWords(double seconds) { return seconds < kMinute ? InWords(seconds) : RoundedInWords(seconds); }
+
 std::string InWords(double low_seconds, std::optional<double> mid_seconds,
                     std::optional<double> high_seconds) {
   if (!mid_seconds || !high_seconds) return "at least " + InWords(low_seconds);

@@ -14,6 +14,8 @@ std::string InWords(double seconds);
 std::string RoundedInWords(double seconds);
 // The same for a cost, which must not be understated.
 std::string RoundedUpInWords(double seconds);
+// How long something has lasted so far: "27.2 s", "1 min 11 s", "14 min".
+std::string RunningInWords(double seconds);
 
 // "27.2 s (27.0 s to 27.5 s)", the bounds only if they differ; "at least 27.0 s" if no more is known.
 std::string InWords(double low_seconds, std::optional<double> mid_seconds,

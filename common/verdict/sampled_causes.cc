@@ -1,0 +1,65 @@
+#include "common/verdict/sampled_causes.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "absl/cleanup/cleanup.h"
+#include "common/system/internal_error.h"
+#include "common/system/state_files.h"
+#include "common/system/threads.h"
+#include "common/verdict/cause_history.h"
+
+namespace {
+
+constexpr Duration kShortestSampleInterval = std::chrono::seconds(2);
+constexpr Duration kLongestSampleInterval = std::chrono::seconds(60);
+constexpr int kSampleIntervalPerCpuTime = 500;
+constexpr int kPageSamplesPerInterval = 8;
+
+}  // namespace
+
+SampledCauses::SampledCauses() : history_(std::make_unique<CauseHistory>()) {}
+SampledCauses::SampledCauses(SampledCauses&&) noexcept = default;
+SampledCauses::~SampledCauses() = default;
+
+void SampledCauses::Sample(const Now& now, const Render& render, Samples& out) {
+  sampled_ = now.at;
+  const Duration cpu_time_before = ThreadCpuTime();
+  PresentCauses present;
+  out.present_causes = &present;
+  const absl::Cleanup detach = [&out] { out.present_causes = nullptr; };
+  render(out);
+  history_->Observe(std::move(present), now);
+  interval_ = std::clamp(kSampleIntervalPerCpuTime * (ThreadCpuTime() - cpu_time_before), kShortestSampleInterval,
+                         kLongestSampleInterval);
+}
+
+void SampledCauses::SampleIfDue(const Now& now, const Render& render) { SampleIfOlderThan(interval_, now, render); }
+
+void SampledCauses::SampleForPage(const Now& now, const Render& render) {
+  SampleIfOlderThan(interval_ / kPageSamplesPerInterval, now, render);
+}
+
+void SampledCauses::SampleIfOlderThan(Duration age, const Now& now, const Render& render) {
+  if (sampled_ && now.at - *sampled_ < age) return;
+  Samples discarded({}, 0);
+  if (!Contain("listing causes", [&] { Sample(now, render, discarded); }).ok()) interval_ = kLongestSampleInterval;
+}
+
+std::vector<Report> SampledCauses::AddTo(std::vector<Report> reports) const {
+  for (Report& report : reports) {
+    const auto scope = reports.size() > 1 ? std::optional(report.name) : std::nullopt;
+    report.events = history_->AddTo(std::move(report.events), scope);
+  }
+  return reports;
+}
+
+std::vector<Story> SampledCauses::AddTo(std::vector<Story> events) const { return history_->AddTo(std::move(events)); }
+
+std::string SampledCauses::AddToStateFile(std::string file) const { return history_->AddToStateFile(std::move(file)); }
+
+int SampledCauses::revision() const { return history_->revision(); }
+
+void SampledCauses::Restore(const std::string& state_file, const Now& now) {
+  if (const auto json = ParseState(state_file); json.ok()) history_->Restore(json->view(), now);
+}
