@@ -89,7 +89,7 @@ std::string ChecklistPage(const std::vector<Report>& reports, const ExporterStat
     for (const Forecast* forecast : WorstForecastsFirst(report)) checklists += ChecklistHtml(*forecast);
   if (checklists.empty()) checklists = Tag("p", "This exporter has no forecasts.");
   return LivePageHead({Grade::kUnknown, title, "", {}, ""}, false, "explain") + "<header>" +
-         Tag("b", exporter.program) + "<span>UTC " + TimeHtml(now.unix_seconds, now) +
+         Tag("b", exporter.program) + "<span>" + TimeHtml(now.unix_seconds, now) +
          "</span><a href=\"./\">Status</a></header>\n<main>\n" + Tag("h1", title) + checklists + "</main>\n" +
          PageEnd();
 }

@@ -64,22 +64,31 @@ std::string StripHtml(const ReportStrip& strip, const Now& now) {
          bars + "</svg>" + Tag("span", strip.words) + "</li>\n";
 }
 
+// Alerts and runbooks know a cause by its name.
+std::string EventTextHtml(const std::string& text, const CauseLabel& label) {
+  std::string out = "<p>" + TextHtml(text);
+  if (!label.name.empty()) out += " " + Tag("code", label.name);
+  if (!label.runbook.empty())
+    out += " <a href=\"" + RunbookUrl(label.runbook) + "\">Runbook: " + TextHtml(label.runbook) + "</a>";
+  return out + "</p>";
+}
+
 std::string EventHtml(const Story& story, const Now& now) {
   std::string out = "<li><div>" + TimeHtml(story.unix_seconds, now) + " " +
-                    Tag("small", AgoText(story.unix_seconds, now)) + "</div><p>" + TextHtml(story.text);
-  if (!story.runbook.empty())
-    out += " <a href=\"" + RunbookUrl(story.runbook) + "\">Runbook: " + TextHtml(story.runbook) + "</a>";
-  return out + "</p></li>\n";
+                    Tag("small", AgoText(story.unix_seconds, now)) + "</div>" +
+                    EventTextHtml(story.text, {story.cause_name, story.runbook});
+  for (const Story::FurtherCause& cause : story.causes) out += EventTextHtml(cause.text, cause.label);
+  return out + "</li>\n";
 }
 
 std::string EventsHtml(const Report& report, const Now& now) {
   std::string shown, collapsed;
   for (std::size_t i = 0; i < report.events.size(); ++i)
     (i < kEventsShown ? shown : collapsed) += EventHtml(report.events.at(i), now);
-  std::string out = "<ul>" + shown + "</ul>";
+  std::string out = "<ul class=events>" + shown + "</ul>";
   if (!collapsed.empty())
     out += "<details id=\"more events " + TextHtml(report.name) + "\">" +
-           Tag("summary", Quantity(report.events.size() - kEventsShown, "earlier event", "earlier events")) + "<ul>" +
+           Tag("summary", Quantity(report.events.size() - kEventsShown, "earlier event", "earlier events")) + "<ul class=events>" +
            collapsed + "</ul></details>";
   if (report.events.size() >= kEventsAlwaysKept)
     out += "<p>" + Tag("small", "The exporter keeps only recent events. Its log has the older ones.") + "</p>";
@@ -213,8 +222,8 @@ std::string ConnectionHtml(const TargetState& t, const Now& now) {
   const bool failing = t.known && !t.ok;
   const double wait = t.next_try_unix_seconds - now.unix_seconds;
   const double last = t.last_success_unix_seconds;
-  const bool idle = !t.tried && now.unix_seconds - last > kIdleSeconds;
-  ReportCell state{failing ? t.error : !t.known ? "not polled yet" : idle ? "idle" : "ok", failing};
+  const bool idle = !t.tried && (!t.known || now.unix_seconds - last > kIdleSeconds);
+  ReportCell state{failing ? t.error : idle ? "idle" : t.known ? "ok" : "not polled yet", failing};
   if (failing && wait >= 1) state.small = "next attempt in " + RoundedInWords(wait);
   return CellsHtml({{t.name}, {t.what.empty() ? t.kind : t.what}, state, {last > 0 ? ClockText(last, now) : "never"}},
                    {"", "", "", "Last success"});
@@ -223,18 +232,20 @@ std::string ConnectionHtml(const TargetState& t, const Now& now) {
 // The first few failing connections are visible, and all others are collapsed.
 std::string ConnectionsHtml(const std::vector<TargetState>& targets, const Now& now) {
   std::string open, collapsed;
-  std::size_t ok = 0, known = 0, shown = 0;
+  std::size_t ok = 0, known = 0, idle = 0, shown = 0;
   for (bool failing : {true, false})
     for (auto& t : targets) {
       if ((t.known && !t.ok) != failing) continue;
       ok += t.known && t.ok;
       known += t.known;
+      idle += !t.known && !t.tried;
       (failing && shown++ < kFailingShown ? open : collapsed) += ConnectionHtml(t, now);
     }
   std::string summary = ok == known ? absl::StrFormat("All %d connections are ok", known)
                                     : absl::StrFormat("%d of %d connections are ok", ok, known);
   if (known == 1) summary = ok == 1 ? "1 connection is ok" : "1 connection is failing";
-  if (known < targets.size()) summary += absl::StrFormat(", %d not polled yet", targets.size() - known);
+  if (idle > 0) summary += absl::StrFormat(", %d idle", idle);
+  if (known + idle < targets.size()) summary += absl::StrFormat(", %d not polled yet", targets.size() - known - idle);
   const std::string head = TableBegin({"Connection", "To", "State", "Last success"});
   return (open.empty() ? "" : head + open + kTableEnd) + "<details id=connections>" + Tag("summary", summary) + head +
          collapsed + "</tbody></table></details>\n";
@@ -259,7 +270,7 @@ std::string ReportPage(const std::vector<Report>& reports, const ExporterState& 
   const std::vector<std::size_t> worst_first = WorstFirst(shown);
   const Report& worst = shown.at(worst_first.at(0));
   const ReportCard headline = HeadlineOf(shown, worst);
-  std::string page = LivePageHead(headline, paused) + "<header>" + Tag("b", exporter.program) + "<span>UTC " +
+  std::string page = LivePageHead(headline, paused) + "<header>" + Tag("b", exporter.program) + "<span>" +
                      TimeHtml(now.unix_seconds, now) + "</span>" +
                      (exporter.has_peers ? "<a href=\"service\">Service overview</a>" : "") +
                      (exporter.troubles.empty() ? "" : "<a href=\"#exporter\">Exporter problem</a>") +
@@ -271,5 +282,5 @@ std::string ReportPage(const std::vector<Report>& reports, const ExporterState& 
   page += worst.now.grade == Grade::kGood ? unmatched + services : services + unmatched;
   return page + ExporterHtml(exporter, now) + "</main>\n<footer>" +
          Tag("span", exporter.program + " " + exporter.version) + "<a href=\"" + TextHtml(exporter.metrics_path) +
-         "\">Metrics</a><a href=\"runbooks/\">Runbooks</a><span>All times are UTC.</span></footer>\n" + PageEnd();
+         "\">Metrics</a><a href=\"runbooks/\">Runbooks</a></footer>\n" + PageEnd();
 }

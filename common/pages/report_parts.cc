@@ -5,7 +5,6 @@
 #include <set>
 
 #include "absl/strings/str_format.h"
-#include "absl/strings/str_replace.h"
 
 #include "common/forecast/next_failure.h"
 #include "common/pages/html.h"
@@ -62,17 +61,6 @@ std::string WithCodeHtml(std::string_view text) {
   return html;
 }
 
-std::string RowsHtml(const Rows& all) {
-  const Rows rows = JoinEqualHeadings(all.size() > kMaxUnmergedRows ? MergeEqualTexts(all) : all);
-  std::string out = rows.empty() ? "" : "<dl>";
-  for (std::size_t i = 0; i < rows.size(); ++i) {
-    if (i == kItemsShown)
-      out += "</dl>\n<details>" + Tag("summary", absl::StrFormat("%d more", rows.size() - i)) + "<dl>";
-    out += Tag("dt", rows.at(i).first) + "<dd>" + WithCodeHtml(rows.at(i).second) + "</dd>\n";
-  }
-  return out + (rows.empty() ? "" : "</dl>\n") + (rows.size() > kItemsShown ? "</details>\n" : "");
-}
-
 // A service that is meant to have no redundancy has no card on the next failure, but still has forecasts.
 bool HasNoRedundancy(const Report& report) {
   const auto needs_action = [](const Forecast& forecast) {
@@ -80,9 +68,6 @@ bool HasNoRedundancy(const Report& report) {
   };
   return report.next.survival == Survival::kNotJudged && std::ranges::any_of(report.forecasts, needs_action);
 }
-
-// Lets a narrow screen break a long address before its port.
-std::string NameHtml(std::string_view name) { return absl::StrReplaceAll(TextHtml(name), {{":", "<wbr>:"}}); }
 
 // Each grade has its own shape: a disc, a triangle, a square or a bar.
 std::string IconUrl(Grade grade) {
@@ -107,6 +92,17 @@ std::string RunbookUrl(const std::string& name) { return "runbooks/" + TextHtml(
 
 std::string TimeHtml(double unix_seconds, const Now& now) {
   return "<time datetime=" + UtcText(unix_seconds, "%FT%TZ") + ">" + TextHtml(ClockText(unix_seconds, now)) + "</time>";
+}
+
+std::string RowsHtml(const Rows& all) {
+  const Rows rows = JoinEqualHeadings(all.size() > kMaxUnmergedRows ? MergeEqualTexts(all) : all);
+  std::string out = rows.empty() ? "" : "<dl>";
+  for (std::size_t i = 0; i < rows.size(); ++i) {
+    if (i == kItemsShown)
+      out += "</dl>\n<details>" + Tag("summary", absl::StrFormat("%d more", rows.size() - i)) + "<dl>";
+    out += Tag("dt", rows.at(i).first) + "<dd>" + WithCodeHtml(rows.at(i).second) + "</dd>\n";
+  }
+  return out + (rows.empty() ? "" : "</dl>\n") + (rows.size() > kItemsShown ? "</details>\n" : "");
 }
 
 std::string CardHtml(const ReportCard& card, const std::string& heading, const std::string& more_html) {
@@ -163,7 +159,7 @@ std::string CellHtml(const ReportCell& cell, const std::string& column, std::siz
 }
 
 std::string CellsHtml(const std::vector<ReportCell>& row, const std::vector<std::string>& columns) {
-  std::string out = "<tr><th scope=row>" + NameHtml(row.at(0).text) +
+  std::string out = "<tr><th scope=row>" + TextHtml(row.at(0).text) +
                     (row.at(0).small.empty() ? "" : " " + Tag("small", row.at(0).small)) + "</th>";
   for (std::size_t i = 1; i < row.size(); ++i) {
     const std::size_t span = i + 1 == row.size() && row.size() < columns.size() ? columns.size() - i : 1;

@@ -14,9 +14,11 @@ std::string TextHtml(std::string_view text);
 std::string Tag(const std::string& name, std::string_view text);
 // The URL is relative, because a reverse proxy may serve the page below another path.
 std::string RunbookUrl(const std::string& name);
-// Shows a time in UTC. page.js adds the reader's local time.
+// Shows a time as ClockText() does, in an element that has its date.
 std::string TimeHtml(double unix_seconds, const Now& now);
 
+// The rows of a card, each with its heading and its text.
+std::string RowsHtml(const std::vector<std::pair<std::string, std::string>>& rows);
 // `heading` is "h1" or "h2". `more_html` is added at the end of the card.
 std::string CardHtml(const ReportCard& card, const std::string& heading, const std::string& more_html = "");
 

@@ -172,9 +172,9 @@ std::string ServicePage(std::vector<Report> own, const std::vector<PeerState>& p
     (sites.details.contains(&entry.report) ? details : entries).push_back(entry);
   std::vector<Problem> problems = ProblemsOf(entries, sites.cards);
   if (problems.empty()) problems.push_back({NoProblemCard(reporters)});
-  return LivePageHead(problems.at(0).card, paused) + "<header><b>Service overview</b><span>UTC " +
+  return LivePageHead(problems.at(0).card, paused) + "<header><b>Service overview</b><span>" +
          TimeHtml(now.unix_seconds, now) + "</span><a href=\"./\">" + TextHtml(exporter.program) + "</a>" +
          PauseLink(paused) + "</header>\n<main>\n" + ProblemsHtml(problems) + DetailsHtml(details) +
          ServiceMapHtml(mapped, failures, sites.lost_sites) + ServicesHtml(entries) + CombinedForecastsHtml(failures) +
-         "</main>\n<footer><a href=\"runbooks/\">Runbooks</a><span>All times are UTC.</span></footer>\n" + PageEnd();
+         "</main>\n<footer><a href=\"runbooks/\">Runbooks</a></footer>\n" + PageEnd();
 }

@@ -27,6 +27,12 @@ std::string WithoutFigures(const std::string& text) {
 
 double AgeSeconds(double unix_seconds, const Now& now) { return std::max(0.0, now.unix_seconds - unix_seconds); }
 
+std::string DateUnlessToday(double unix_seconds, const Now& now) {
+  const auto shares = [&](const char* part) { return UtcText(unix_seconds, part) == UtcText(now.unix_seconds, part); };
+  if (shares("%F")) return "";
+  return UtcText(unix_seconds, shares("%Y") ? "%-d %b " : "%-d %b %Y ");
+}
+
 }  // namespace
 
 std::string_view GradeName(Grade grade) {
@@ -100,8 +106,12 @@ std::vector<Story> TakeNews(std::vector<Story> stories, std::vector<Story>& logg
 }
 
 std::string ClockText(double unix_seconds, const Now& now) {
-  const bool is_today = UtcText(unix_seconds, "%F") == UtcText(now.unix_seconds, "%F");
-  return UtcText(unix_seconds, is_today ? "%T" : "%-d %b %H:%M");
+  const std::string date = DateUnlessToday(unix_seconds, now);
+  return date + UtcText(unix_seconds, date.empty() ? "%T UTC" : "%H:%M UTC");
+}
+
+std::string ExactClockText(double unix_seconds, const Now& now) {
+  return DateUnlessToday(unix_seconds, now) + UtcText(unix_seconds, "%T UTC");
 }
 
 std::string AgoText(double unix_seconds, const Now& now) {
@@ -110,7 +120,7 @@ std::string AgoText(double unix_seconds, const Now& now) {
 
 std::string ForSince(double unix_seconds, const Now& now) {
   const double age = AgeSeconds(unix_seconds, now);
-  return "for " + (age < 60 ? InWords(age) : RoundedInWords(age)) + " (since " + ClockText(unix_seconds, now) + ")";
+  return "for " + RunningInWords(age) + " (since " + ClockText(unix_seconds, now) + ")";
 }
 
 std::string Joined(const std::vector<std::string>& names) {

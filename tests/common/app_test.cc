@@ -241,7 +241,7 @@ TEST(App, LogsWhatItWatchesAndWhatHappened) {
   Exporting e("targets: [a, b]\n");
   ASSERT_GT(e.port(), 0) << e.Log();
   EXPECT_TRUE(e.Says("config.yml targets=2 state=")) << e.Log();
-  EXPECT_TRUE(e.Says("level=warn msg=\"a <b>story</b>\" at=\"9 Sep 01:46\""));
+  EXPECT_TRUE(e.Says("level=warn msg=\"a <b>story</b>\" at=\"9 Sep 2001 01:46 UTC\""));
 }
 
 }  // namespace app_test

@@ -263,7 +263,7 @@ TEST(Board, PassesFactsReportsAndNews) {
   EXPECT_TRUE(board.Restore("old facts", NowAt(1)).ok());
   EXPECT_EQ(board.With([](const Recorder& r) { return r.restored; }), "old facts");
   ASSERT_EQ(board.Reports({}).size(), 1u);
-  EXPECT_EQ(board.Reports({})[0].now.title, "00:00:00");
+  EXPECT_EQ(board.Reports({})[0].now.title, "00:00:00 UTC");
   EXPECT_EQ(board.News().size(), 1u);
   EXPECT_EQ(board.News().size(), 0u);
 }

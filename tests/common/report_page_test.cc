@@ -86,7 +86,6 @@ TEST(ReportPage, ShowsWhyAConnectionFailsAndWhenItIsTriedAgain) {
   EXPECT_LT(page.find("password authentication failed"), page.find("<details>"));  // It is not collapsed.
   EXPECT_TRUE(Has(page, "<td>idle</td><td data-k=\"Last success\">02:59:05</td>"));
   EXPECT_TRUE(Has(page, "<td>not polled yet</td>"));
-  EXPECT_TRUE(Has(page, "<th scope=row>10.0.0.1<wbr>:5432</th>"));  // A narrow screen breaks before the port.
 }
 
 TEST(ReportPage, ShowsProblemsOfTheExporterItself) {
