@@ -88,8 +88,8 @@ std::string EventsHtml(const Report& report, const Now& now) {
   std::string out = "<ul class=events>" + shown + "</ul>";
   if (!collapsed.empty())
     out += "<details id=\"more events " + TextHtml(report.name) + "\">" +
-           Tag("summary", Quantity(report.events.size() - kEventsShown, "earlier event", "earlier events")) + "<ul class=events>" +
-           collapsed + "</ul></details>";
+           Tag("summary", Quantity(report.events.size() - kEventsShown, "earlier event", "earlier events")) +
+           "<ul class=events>" + collapsed + "</ul></details>";
   if (report.events.size() >= kEventsAlwaysKept)
     out += "<p>" + Tag("small", "The exporter keeps only recent events. Its log has the older ones.") + "</p>";
   return out;
@@ -281,6 +281,6 @@ std::string ReportPage(const std::vector<Report>& reports, const ExporterState& 
   const std::string services = CardHtml(headline, "h1") + ReportsHtml(shown, worst_first, now);
   page += worst.now.grade == Grade::kGood ? unmatched + services : services + unmatched;
   return page + ExporterHtml(exporter, now) + "</main>\n<footer>" +
-         Tag("span", exporter.program + " " + exporter.version) + "<a href=\"" + TextHtml(exporter.metrics_path) +
+         Tag("span", exporter.program + " " + exporter.version) + "<a href=\"." + TextHtml(exporter.metrics_path) +
          "\">Metrics</a><a href=\"runbooks/\">Runbooks</a></footer>\n" + PageEnd();
 }

@@ -167,8 +167,8 @@ std::vector<Story> NewestFirst(std::vector<Story> stories);
 // of the figures alone does not count. Replaces `logged` with `stories`.
 std::vector<Story> TakeNews(std::vector<Story> stories, std::vector<Story>& logged);
 
-// Formats a time, with the date unless it is today: "03:06:02 UTC", "17 Dec 13:10 UTC", "17 Dec 2028 13:10 UTC". page.js
-// adds the reader's local time to each such text, and to "2028-12-17 13:10:05 UTC".
+// Formats a time, with the date unless it is today: "03:06:02 UTC", "17 Dec 13:10 UTC", "17 Dec 2028 13:10 UTC".
+// page.js adds the reader's local time to each such text, and to "2028-12-17 13:10:05 UTC".
 std::string ClockText(double unix_seconds, const Now& now);
 // The same, but always with the seconds: "17 Dec 13:10:05 UTC".
 std::string ExactClockText(double unix_seconds, const Now& now);

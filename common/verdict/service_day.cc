@@ -49,8 +49,8 @@ void OutageTally::Add(const OutageTally& later) {
   is_lower_bound = is_lower_bound || later.is_lower_bound;
 }
 
-// Without a gap, each end of an outage is known to within the patience. Its upper bound says nothing about that, because
-// some outages are known to be over only long after their end.
+// Without a gap, each end of an outage is known to within the patience. Its upper bound says nothing about that,
+// because some outages are known to be over only long after their end.
 bool Service::HasGap(const OutageFact& outage) const {
   constexpr double kNegligibleSeconds = 10;
   return outage.mid_seconds > outage.low_seconds + std::max(kNegligibleSeconds, options_.patience_seconds);

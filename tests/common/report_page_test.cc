@@ -53,11 +53,11 @@ TEST(ReportPage, BeginsWithTheStatus) {
   EXPECT_TRUE(Has(page, "d=\"M0 10H1380\""));  // Monitoring began an hour ago.
   EXPECT_TRUE(Has(page, "<rect x=1380 y=8 width=60"));
   EXPECT_TRUE(Has(page, "<rect class=out x=1426 width=14"));  // Ten minutes are widened to be visible.
-  EXPECT_TRUE(
-      Has(page,
-          "<div><time datetime=2026-01-02T03:03:00Z>03:03:00</time> <small>1 min 5 s ago</small></div><p>Went down. "
-          "<a href=\"runbooks/SiteDown\">Runbook: SiteDown</a></p>"));
-  EXPECT_TRUE(Has(page, "<time datetime=2026-01-01T03:04:05Z>1 Jan 03:04</time>"));
+  EXPECT_TRUE(Has(
+      page,
+      "<div><time datetime=2026-01-02T03:03:00Z>03:03:00 UTC</time> <small>1 min 5 s ago</small></div><p>Went down. "
+      "<a href=\"runbooks/SiteDown\">Runbook: SiteDown</a></p>"));
+  EXPECT_TRUE(Has(page, "<time datetime=2026-01-01T03:04:05Z>1 Jan 03:04 UTC</time>"));
 }
 
 TEST(ReportPage, CollapsesEarlierEventsInsteadOfDroppingThem) {
@@ -84,7 +84,7 @@ TEST(ReportPage, ShowsWhyAConnectionFailsAndWhenItIsTriedAgain) {
                    {"new login", "10.0.0.1:5432", false, false, false, ""}}});
   EXPECT_TRUE(Has(page, "<td class=bad>password authentication failed <small>next attempt in 18 s</small></td>"));
   EXPECT_LT(page.find("password authentication failed"), page.find("<details>"));  // It is not collapsed.
-  EXPECT_TRUE(Has(page, "<td>idle</td><td data-k=\"Last success\">02:59:05</td>"));
+  EXPECT_TRUE(Has(page, "<td>idle</td><td data-k=\"Last success\">02:59:05 UTC</td>"));
   EXPECT_TRUE(Has(page, "<td>not polled yet</td>"));
 }
 
@@ -169,6 +169,8 @@ TEST(ReportPage, CollapsesConnectionsWithTheFailingOnesFirst) {
   EXPECT_TRUE(
       Has(Page({}, {.targets = {{"place", "a", true, true, false, "", 1}, {"report", "a", false, false, false, ""}}}),
           "<summary>1 connection is ok, 1 not polled yet</summary>"));
+  EXPECT_TRUE(Has(Page({}, {.targets = {{.kind = "clock", .name = "host", .error = "", .tried = false}}}),
+                  ", 1 idle</summary>"));
   EXPECT_TRUE(Has(page, "<td class=bad>refused</td><td data-k=\"Last success\">never</td>"));
   EXPECT_LT(page.find("refused"), page.find("03:04:00"));
 }
@@ -177,6 +179,8 @@ TEST(ReportPage, EscapesAndAbbreviatesText) {
   Report report = Down();
   report.now.title = "<script>\"&'";
   report.now.lead = std::string(1999, 'x') + "\xC3\xA9" + std::string(9999, 'y');
+  report.events.at(0).cause_name = "<script>";
+  report.events.at(0).causes = {{"<script>", {"<script>", "\"><script>"}}};
   const std::string page = Page({report});
   EXPECT_EQ(page.find("<script"), page.rfind("<script>"));  // Only the script of the page itself.
   EXPECT_TRUE(Has(page, "&lt;script&gt;&quot;&amp;&#39;"));

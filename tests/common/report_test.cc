@@ -36,11 +36,18 @@ TEST(Report, CostsAreRoundedUp) {
   for (auto& [seconds, text] : costs) EXPECT_EQ(RoundedUpInWords(seconds), text);
 }
 
+TEST(Report, TimesHaveTheirZoneAndTheDateThatDiffers) {
+  const Now now{Instant(), 1767323045};  // 2026-01-02T03:04:05Z
+  EXPECT_EQ(ClockText(now.unix_seconds + 86400, now), "3 Jan 03:04 UTC");
+  EXPECT_EQ(ExactClockText(now.unix_seconds + 86400, now), "3 Jan 03:04:05 UTC");
+  EXPECT_EQ(ClockText(now.unix_seconds + 365 * 86400, now), "2 Jan 2027 03:04 UTC");
+}
+
 TEST(Report, AgesAreRounded) {
   const std::pair<double, const char*> ages[] = {
       {0.4, "0 s"}, {59.9, "59 s"}, {71.3, "1 min 11 s"}, {845, "14 min"}, {11100, "3 h 5 min"}};
   for (auto& [seconds, text] : ages) EXPECT_EQ(RoundedInWords(seconds), text);
-  EXPECT_EQ(ForSince(1767323045 - 262, {Instant(), 1767323045}), "for 4 min 22 s (since 02:59:43)");
+  EXPECT_EQ(ForSince(1767323045 - 262, {Instant(), 1767323045}), "for 4 min 22 s (since 02:59:43 UTC)");
   EXPECT_EQ(Joined({"a"}), "a");
   EXPECT_EQ(Joined({"a", "b", "c"}), "a, b and c");
 }

@@ -8,6 +8,7 @@
 namespace service_day_test {
 
 using testing::ElementsAre;
+using testing::HasSubstr;
 using testing::IsEmpty;
 using testing::Pair;
 
@@ -58,6 +59,32 @@ TEST(ServiceDay, TimeWithoutPollsAtTheEndOfAnOutageIsNotCounted) {
   Poll(service, 100, 130, Result::kFail);
   Poll(service, 400, 500, Result::kOk);
   EXPECT_THAT(service.Day("", NowAt(500)).words, testing::MatchesRegex("at least 1 outage, 20(.0)? s while monitored"));
+  EXPECT_THAT(service.Stories().at(0).text, HasSubstr("for at least 20.0 s, and at most 5 min 10 s"));
+}
+
+// A queue behind a lock counts as gone only after it has not been seen for a while.
+TEST(ServiceDay, OutageWhoseEndIsConfirmedLateHasOneLength) {
+  Service service({.service = "postgres_clients", .scope = "shop", .patience_seconds = 3, .fall = 1, .rise = 1});
+  service.Attempted({Result::kOk, At(0), At(0)}, NowAt(0));
+  for (int at = 9; at <= 59; ++at) service.Attempted({Result::kFail, At(std::min(at, 44)), At(at)}, NowAt(at));
+  EXPECT_THAT(ForSince(service.Summary(NowAt(59)), NowAt(59)), testing::StartsWith("for 39.5 s (since "));
+  EXPECT_EQ(service.Day("", NowAt(59)).words, "down now, 39.5 s");
+
+  service.Failover({.unix_seconds = kOrigin + 20, .from = "a", .to = "b", .kind = "failover", .loss = {}});
+  service.Attempted({.result = Result::kOk, .begin = At(60), .end = At(60), .likely = At(44)}, NowAt(60));
+  EXPECT_THAT(service.Stories().at(0).text, HasSubstr("for 39.5 s (35.0 s to 60.0 s)"));
+  EXPECT_THAT(service.RecentChange(NowAt(60)), HasSubstr("the outage lasted 39.5 s"));
+  EXPECT_EQ(service.Day("", NowAt(60)).words, "1 outage, 39.5 s while monitored");
+}
+
+TEST(ServiceDay, OutageDoesNotGrowWhileSuccessesConfirmItsEnd) {
+  Service service({.service = "redis", .scope = "shop", .patience_seconds = 30, .fall = 1, .rise = 3});
+  Poll(service, 0, 100, Result::kOk);
+  Poll(service, 100, 130, Result::kFail);
+  Poll(service, 130, 150, Result::kOk);
+  EXPECT_EQ(service.Day("", NowAt(149)).words, "down now, 30.0 s");
+  Poll(service, 150, 160, Result::kOk);
+  EXPECT_EQ(service.Day("", NowAt(150)).words, "1 outage, 30.0 s while monitored");
 }
 
 TEST(ServiceDay, SlowPollsAreNoGap) {
