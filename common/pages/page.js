@@ -1,6 +1,6 @@
 // Every page of the exporter includes this script, but is complete without it. The script
 // - updates a status page in place, and turns it grey once it is too old,
-// - keeps sections expanded or collapsed when the page updates or reloads,
+// - keeps the reader's place, and the sections expanded or collapsed, when the page updates or reloads,
 // - adds the reader's local time to each time of day.
 "use strict";
 (() => {
@@ -54,7 +54,58 @@
       if (at instanceof HTMLDetailsElement) at.open = true;
   };
 
-  const localClock = new Intl.DateTimeFormat([], { hour: "2-digit", minute: "2-digit", hourCycle: "h23" });
+  const MONTHS = ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"];
+  // The forms of ClockText(), and those with an ISO date. Texts come as plain data, also from other exporters.
+  const UTC_TIME = new RegExp(
+    `\\b(?:(\\d{4}-\\d\\d-\\d\\d) |(\\d\\d?) (${MONTHS.join("|")}) (?:(\\d{4}) )?)?(\\d\\d:\\d\\d(?::\\d\\d)?) UTC\\b`, "g");
+
+  /** @param {number | string} number */
+  const twoDigits = (number) => String(number).padStart(2, "0");
+
+  /**
+   * What a time omits of its date is that of the page.
+   * @param {RegExpMatchArray} match
+   * @param {Date} now
+   */
+  const dateOf = ([, isoDate, day, month, year, clock], now) => {
+    const namedDate = day && `${year ?? now.getUTCFullYear()}-${twoDigits(MONTHS.indexOf(month) + 1)}-${twoDigits(day)}`;
+    return new Date(`${isoDate ?? namedDate ?? now.toISOString().slice(0, 10)}T${clock}Z`);
+  };
+
+  /**
+   * Has the date unless it is today both in UTC and for the reader.
+   * @param {Date} date
+   * @param {Date} now
+   */
+  const localText = (date, now) => {
+    const isToday = date.toDateString() === now.toDateString() && date.getUTCDate() === now.getUTCDate();
+    const day = isToday ? "" : `${date.getDate()} ${MONTHS[date.getMonth()]} `;
+    return `${day}${twoDigits(date.getHours())}:${twoDigits(date.getMinutes())} local`;
+  };
+
+  /**
+   * Only adds text, so nothing from outside can become markup. Commands stay as they are to be typed.
+   * @param {Document} page
+   */
+  const addLocalTimes = (page) => {
+    const now = new Date(page.querySelector("header time")?.getAttribute("datetime") ?? NaN);
+    if (Number.isNaN(now.getTime())) return;
+    const walker = page.createTreeWalker(page.body, NodeFilter.SHOW_TEXT);
+    const texts = [];
+    for (let text = walker.nextNode(); text instanceof Text; text = walker.nextNode())
+      if (text.data.includes(" UTC") && !text.parentElement?.closest("code,script,svg")) texts.push(text);
+    for (const text of texts)
+      for (const match of [...text.data.matchAll(UTC_TIME)].reverse()) {
+        const date = dateOf(match, now);
+        if (!date.getTimezoneOffset()) continue; // The reader's time is UTC, or the text is no valid time.
+        const local = page.createElement("small");
+        local.className = "local";
+        local.textContent = `(${localText(date, now)})`;
+        const end = (match.index ?? 0) + match[0].length;
+        if (end < text.length) text.splitText(end);
+        (text.parentElement?.closest("time") ?? text).after(" ", local);
+      }
+  };
 
   /**
    * Applies the reader's choices and time zone to a page from the exporter.
@@ -68,13 +119,7 @@
       const isWanted = choices.get(key) ?? (section.open || section.querySelector("details[open]") !== null);
       section.open = expanded.has(key) || isWanted;
     }
-    for (const time of page.querySelectorAll("time")) {
-      const date = new Date(time.dateTime);
-      if (date.getTimezoneOffset() === 0) continue;
-      const local = page.createElement("small");
-      local.textContent = `\u00a0(${localClock.format(date)} local)`;
-      time.after(local);
-    }
+    addLocalTimes(page);
   };
 
   /**
@@ -137,15 +182,52 @@
     }
   };
 
+  /**
+   * Returns the keys of the sections around an element, from the inside out.
+   * @param {Element | null | undefined} element
+   * @returns {string[]}
+   */
+  const keysAround = (element) => {
+    const section = element?.closest("details");
+    return section ? [keyOf(section), ...keysAround(section.parentElement)] : [];
+  };
+
+  /** @param {string | undefined} key */
+  const sectionOf = (key) => [...document.querySelectorAll("details")].find((section) => keyOf(section) === key);
+
+  /** Returns a function that restores the focus, and the position of the section that is being read. */
+  const notePlace = () => {
+    const focused = document.activeElement;
+    const keysOfFocus = keysAround(focused);
+    /** @param {Element} section */
+    const isVisible = (section) => {
+      const { top, bottom } = section.getBoundingClientRect();
+      return bottom > 0 && top < innerHeight;
+    };
+    const opened = [...document.querySelectorAll("details[open]")].filter((section) => choices.get(keyOf(section)));
+    // At the top of the page, a new headline matters more.
+    const read = scrollY > 0 ? [focused?.closest("details"), ...opened].find((one) => one && isVisible(one)) : null;
+    const [key, top] = read ? [keyOf(read), read.getBoundingClientRect().top] : [undefined, 0];
+    return () => {
+      const successor = focused?.isConnected ? focused : keysOfFocus.map(sectionOf).find(Boolean)?.querySelector("summary");
+      if (successor instanceof HTMLElement && successor !== document.activeElement) successor.focus({ preventScroll: true });
+      const section = sectionOf(key);
+      const wanted = section ? scrollY + section.getBoundingClientRect().top - top : 0;
+      // A page that has become shorter could not scroll that far.
+      document.body.style.minHeight = section ? `${Math.floor(wanted + innerHeight)}px` : "";
+      if (section && Math.abs(wanted - scrollY) >= 1) scrollTo(scrollX, wanted);
+    };
+  };
+
   /** @param {Document} next */
   const show = (next) => {
-    const focused = document.activeElement;
+    const restorePlace = notePlace();
     prepare(next, new Set([...document.querySelectorAll("details[open]")].map(keyOf)));
     for (const part of ["header", "main", "footer"]) {
       const [shown, wanted] = [document.querySelector(part), next.querySelector(part)];
       if (shown && wanted) updateNode(shown, wanted);
     }
-    if (focused instanceof HTMLElement && focused !== document.activeElement) focused.focus({ preventScroll: true });
+    restorePlace();
   };
 
   /** @param {number} milliseconds */
