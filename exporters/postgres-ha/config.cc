@@ -88,11 +88,11 @@ std::vector<StaticMember> ReadMembers(Fields& fields) {
   return members;
 }
 
-// The data set of that name, made when it is new.
-DataSetOptions& DataSetOf(std::vector<DataSetOptions>& all, const std::string& name) {
+// The data set of that name, made from `inherited` when it is new.
+DataSetOptions& DataSetOf(std::vector<DataSetOptions>& all, const std::string& name, const DataSetOptions& inherited) {
   for (auto& set : all)
     if (set.name == name) return set;
-  all.push_back({});
+  all.push_back(inherited);
   all.back().name = name;
   return all.back();
 }
@@ -176,15 +176,17 @@ EtcdOptions ReadEtcd(Fields fields, const std::string& name) {
   return o;
 }
 
-// All but rto and rpo.
-Objectives ReadObjectives(Fields& fields) {
+// Replaces only those that are given.
+void ReadObjectives(Fields fields, DataSetOptions& set) {
+  set.rto_objective_seconds = Seconds(fields.Time("rto", FromSeconds(set.rto_objective_seconds), 1ms, 24h));
+  set.rpo_objective_seconds = Seconds(fields.Time("rpo", FromSeconds(set.rpo_objective_seconds), 0s, 24h));
   auto seconds = [&](std::string_view key, double or_else) {
     return Seconds(fields.Time(key, FromSeconds(or_else), 1ms, 24h * 365));
   };
-  Objectives o;
+  Objectives& o = set.objectives;
   o.replication_lag_seconds = seconds("replication_lag", o.replication_lag_seconds);
   o.connections_ratio = fields.Number("connections", o.connections_ratio, 0, 1);
-  if (o.connections_ratio == 0) fields.Error("connections", "must be more than 0");
+  if (fields.Has("connections") && o.connections_ratio == 0) fields.Error("connections", "must be more than 0");
   if (fields.Has("application_connections"))
     o.application_connections = fields.Integer("application_connections", 1, 1, 1'000'000);
   o.slot_retained_bytes = fields.Size("slot_retained", o.slot_retained_bytes, 1, 1e18);
@@ -192,7 +194,6 @@ Objectives ReadObjectives(Fields& fields) {
   o.clock_offset_seconds = seconds("clock_offset", o.clock_offset_seconds);
   o.client_wait_seconds = Seconds(fields.Time("client_wait", FromSeconds(o.client_wait_seconds), 1s, 2min));
   o.lock_queue_sessions = fields.Integer("lock_queue", o.lock_queue_sessions, 1, 1'000'000);
-  return o;
 }
 
 void ReadStoreServers(Fields& fields, SiteOptions& site) {
@@ -302,8 +303,7 @@ ProbeOptions ReadProbe(Fields& cluster, const ProbeOptions& first) {
   return probe;
 }
 
-void ReadCluster(Fields& fields, const SiteOptions& defaults, std::vector<DataSetOptions>& all) {
-  DataSetOptions& set = DataSetOf(all, fields.Has("name") ? fields.Required("name") : "postgres");
+void ReadCluster(Fields& fields, const SiteOptions& defaults, DataSetOptions& set) {
   SiteOptions site = defaults;
   fields.AllowEmpty({"site"});
   site.name = fields.String("site", "local");
@@ -395,9 +395,18 @@ absl::StatusOr<std::vector<DataSetOptions>> ReadConfig(Fields& fields) {
   std::vector<DataSetOptions> all;
   Fields defaults = fields.Map("defaults"), watch = fields.Map("watch"), heartbeat = fields.Map("heartbeat");
   const SiteOptions site_defaults = ReadSiteDefaults(defaults, watch, heartbeat);
-  for (Fields& cluster : fields.Maps("clusters")) ReadCluster(cluster, site_defaults, all);
+  DataSetOptions inherited;
+  ReadObjectives(fields.Map("objectives"), inherited);
+  std::set<std::string> with_objectives;
+  for (Fields& cluster : fields.Maps("clusters")) {
+    DataSetOptions& set = DataSetOf(all, cluster.Has("name") ? cluster.Required("name") : "postgres", inherited);
+    ReadCluster(cluster, site_defaults, set);
+    if (cluster.Has("objectives") && !with_objectives.insert(set.name).second)
+      cluster.Error("objectives", "is given for another site already, and applies to all sites");
+    ReadObjectives(cluster.Map("objectives"), set);
+  }
   if (fields.LeftOut("clusters")) {
-    SiteOptions& local = DataSetOf(all, "postgres").sites.emplace_back(site_defaults);
+    SiteOptions& local = DataSetOf(all, "postgres", inherited).sites.emplace_back(site_defaults);
     local.name = "local";
     local.patroni = {"http://127.0.0.1:8008"};
     if (IsSet("PGHOST"))
@@ -405,10 +414,6 @@ absl::StatusOr<std::vector<DataSetOptions>> ReadConfig(Fields& fields) {
                       "to HOST:PORT/DATABASE");
   }
 
-  Fields objectives = fields.Map("objectives");
-  double rto = Seconds(objectives.Time("rto", 120s, 1ms, 24h));
-  double rpo = Seconds(objectives.Time("rpo", 300s, 0s, 24h));
-  const Objectives further = ReadObjectives(objectives);
   Duration forget_after = fields.Time("forget_after", 1h, 1s, 24h * 365);
   auto anchors = fields.Strings("anchors");
   for (auto& anchor : anchors) ReadHostPort(fields, "anchors", anchor);
@@ -419,9 +424,6 @@ absl::StatusOr<std::vector<DataSetOptions>> ReadConfig(Fields& fields) {
       EnforceProtection(site.connection, libpq);
       for (auto& console : site.poolers) EnforceProtection(console, libpq);
     }
-    set.rto_objective_seconds = rto;
-    set.rpo_objective_seconds = rpo;
-    set.objectives = further;
     set.forget_after = forget_after;
     if (fields.Has("forget_after")) set.forget_standby_after = forget_after;
     if (!watch.Has("interval")) set.lone_interval = 1s;

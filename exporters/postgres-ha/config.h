@@ -163,7 +163,7 @@ struct DataSetOptions {
   Duration forget_standby_after = std::chrono::hours(24);  // See UnlistedStandby.
   // Replaces look_interval for a single server that streams to no standby. Absent if watch.interval is given.
   std::optional<Duration> lone_interval;
-  double rto_objective_seconds = 0, rpo_objective_seconds = 0;
+  double rto_objective_seconds = 120, rpo_objective_seconds = 300;
   Objectives objectives;
   std::vector<std::string> anchors;   // host:port that answer as long as our own network works
   std::optional<ApplicationOptions> application;

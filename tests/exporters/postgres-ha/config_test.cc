@@ -120,6 +120,25 @@ objectives: {replication_lag: 2s, connections: 1, application_connections: 50,
   EXPECT_EQ(sets->at(1).sites[0].expected_members, std::nullopt);
 }
 
+TEST(Config, ObjectivesOfAClusterOverrideTheExportersKeyByKey) {
+  auto sets = Read(R"(
+clusters:
+  - {name: reporting, site: a, patroni: http://a:8008}
+  - {name: reporting, site: b, patroni: http://b:8008, objectives: {replication_lag: 5m, rpo: 0s, lock_queue: 9}}
+  - {name: reporting, site: c, patroni: http://c:8008}
+  - {name: shop, patroni: http://d:8008}
+objectives: {rto: 1m, rpo: 30s, replication_lag: 2s, application_connections: 50}
+)");
+  ASSERT_TRUE(sets.ok()) << sets.status();
+  const auto objectives_of = [](const DataSetOptions& set) {
+    const Objectives& o = set.objectives;
+    return std::tuple(set.rto_objective_seconds, set.rpo_objective_seconds, o.replication_lag_seconds,
+                      o.application_connections.value_or(0), o.lock_queue_sessions);
+  };
+  EXPECT_EQ(objectives_of(sets->at(0)), std::tuple(60.0, 0.0, 300.0, 50, 9));
+  EXPECT_EQ(objectives_of(sets->at(1)), std::tuple(60.0, 30.0, 2.0, 50, 5));
+}
+
 TEST(Config, EveryHttpServerHasTheSameTlsKeys) {
   Fields fields = Fields::FromFile(SOURCE_DIR "/tests/exporters/postgres-ha/config/everything.good.yml");
   auto sets = ReadConfig(fields);

@@ -63,6 +63,7 @@ clusters:
   - members: [{host: 10.0.0.13}]
     accept_data_loss: 2026-03-01T12:00:00Z
     transient: jobs
+    objectives: {replication_lag: 5m}
     pgbouncer: {addresses: "10.0.0.13:6432", user: stats}
     application: {user: shop, statement: select 2}
 objectives: {lock_queue: 5}
@@ -70,6 +71,7 @@ objectives: {lock_queue: 5}
                        {{"user: stats", "user: other", {"pgbouncer"}},
                         {"select 2", "select 3", {"application"}},
                         {"2026-03-01", "2026-03-02", {}},
+                        {"replication_lag: 5m", "replication_lag: 1m", {}},
                         {"lock_queue: 5", "lock_queue: 6", {}}});
 }
 

@@ -11,8 +11,6 @@ DataSetOptions TwoSites() {
   DataSetOptions o;
   o.name = "sentinel";
   o.forget_after = 1h;
-  o.rto_objective_seconds = 120;
-  o.rpo_objective_seconds = 300;
   for (auto* name : {"on-premise", "cloud"}) {
     SiteOptions site;
     site.name = name;
