@@ -79,5 +79,6 @@ absl::Status Patience::NoteResult(absl::Status status, const Deadline& poll) con
   // A server that is silent from the start must not keep every poll waiting. A wait that was cut short shows nothing.
   if (!poll.Over())
     WithRecordOf<ServerDistance>(server_, [](ServerDistance& known) { known.is_near = known.is_near.value_or(true); });
+  if (NetworkFaultOf(status) == NetworkFault::kLookupFailed) return status;  // A longer limit repairs no resolver.
   return Reworded(status, std::string(status.message()) + " (see " + std::string(timeout_->key) + ")");
 }

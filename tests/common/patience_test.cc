@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "common/http/client.h"
+#include "common/system/network_fault.h"
 #include "tests/common/isolated.h"
 #include "tests/support/peer.h"
 
@@ -79,6 +80,7 @@ TEST(Patience, NoWaitOutlastsThePoll) {
 TEST(Patience, OnlyATimeoutNamesTheKey) {
   EXPECT_EQ(Of().NoteResult(kTimeout, kNever), absl::DeadlineExceededError("no response (see query_timeout)"));
   EXPECT_EQ(Of().NoteResult(absl::UnavailableError("refused"), kNever), absl::UnavailableError("refused"));
+  EXPECT_EQ(Of().NoteResult(WithFault(kTimeout, NetworkFault::kLookupFailed), kNever).message(), "no response");
 }
 
 TEST(Patience, LimitsAnHttpRequestWithinItsDeadline) {
