@@ -1,5 +1,6 @@
 // The status page of a data set.
 #include <algorithm>
+#include <set>
 
 #include "common/endpoint/host_port.h"
 #include "common/forecast/next_failure.h"
@@ -8,6 +9,7 @@
 #include "exporters/postgres-ha/forecast/forecast.h"
 #include "exporters/postgres-ha/page/page.h"
 #include "exporters/postgres-ha/verdict/clients.h"
+#include "exporters/postgres-ha/verdict/plain_standbys.h"
 #include "exporters/postgres-ha/verdict/promotion.h"
 #include "exporters/postgres-ha/verdict/takeover.h"
 
@@ -15,17 +17,20 @@ namespace {
 
 // The table
 
+constexpr char kNotChecked[] = "Not checked recently";
+
 ReportCell MemberStateCell(const ClusterSnapshot& cluster, const MemberSnapshot& m) {
   const auto& entry = m.patroni.entry;
   if (!m.Fresh(cluster.now.at))
-    return {entry ? "According to Patroni: " + entry->role + ", " + entry->state : "Unknown"};
+    return {m.listed ? "According to Patroni: " + entry->role + ", " + entry->state : kNotChecked};
   if (m.retired) return {"Shut down, and no longer listed by Patroni"};
   if (const Cause* cause = CauseOfFailedPoll(m)) return {Capitalised(std::string(cause->is)), true};
   if (m.server.foreign) return {"Belongs to another cluster", true};
   if (!m.alias_of.empty()) return {"Alias of " + m.alias_of};
   if (m.sql->in_recovery) {
     if (m.lag.diverged_bytes > 0) return {"Replica, diverged from the leader", true};
-    if (m.HasReceiver(cluster.now.at) || (entry && entry->state == "streaming")) return {"Replica, streaming"};
+    const bool is_said_to_stream = m.listed && entry->state == "streaming" && !IsDisconnected(cluster, m);
+    if (m.HasReceiver(cluster.now.at) || is_said_to_stream) return {"Replica, streaming"};
     return {m.sql->archive_fed ? "Replica, fed from an archive" : "Replica"};
   }
   if (m.refusal) return {"Leader, accepts no writes: " + std::string(m.refusal->is), true};
@@ -35,7 +40,8 @@ ReportCell MemberStateCell(const ClusterSnapshot& cluster, const MemberSnapshot&
 
 ReportCell LagCell(const MemberSnapshot& m) {
   const auto lag = m.lag.replay_seconds;
-  return {lag ? RoundedInWords(*lag) : "", m.lags,
+  const char* without_figure = m.RespondsAsStandby() && m.IsDistinct() ? "unknown" : "";
+  return {lag ? RoundedInWords(*lag) : without_figure, m.lags,
           m.server.replay_delay_seconds > 0 ? "delayed by " + RoundedInWords(m.server.replay_delay_seconds) : ""};
 }
 
@@ -55,7 +61,7 @@ ReportCell CandidateCell(const MemberSnapshot& m) {
 ReportCell RouteCell(const RoutesStatus& routes, const std::string& site, RouteKind kind) {
   auto s = std::find_if(routes.sessions.begin(), routes.sessions.end(),
                         [&](auto& session) { return session.site == site && session.kind == kind && session.fresh; });
-  if (s == routes.sessions.end() || !s->current) return {"Unknown"};
+  if (s == routes.sessions.end() || !s->current) return {kNotChecked};
   if (s->landed_on.kind == Landing::Kind::kForeign) return {"Reaches a server of another cluster", true};
   const std::string& member = s->landed_on.member;
   const std::string leads = "Reaches " + (member.empty() ? "a server of the cluster" : member);
@@ -67,11 +73,15 @@ ReportCell RouteCell(const RoutesStatus& routes, const std::string& site, RouteK
 
 ReportCell EtcdCell(const EtcdHealth& etcd) {
   if (!etcd.ill.empty()) return {"Not healthy: " + Joined(etcd.ill), true};
-  if (etcd.quorum && etcd.all.size() == 1) return {"1 member is healthy"};
-  return {etcd.quorum ? "All " + std::to_string(etcd.all.size()) + " members are healthy" : "Unknown"};
+  if (!etcd.unseen.empty()) return {std::string(kNotChecked) + ": " + Joined(etcd.unseen)};
+  if (etcd.all.size() == 1) return {"1 member is healthy"};
+  return {"All " + std::to_string(etcd.all.size()) + " members are healthy"};
 }
 
-ReportCell PoolerCell(const PoolerLook& pooler) {
+ReportCell PoolerCell(const ClientsStatus& clients, const std::string& address) {
+  const auto found = std::ranges::find(clients.poolers, address, &PoolerLook::address);
+  if (found == clients.poolers.end()) return {kNotChecked};
+  const PoolerLook& pooler = *found;
   if (pooler.error) return {*pooler.error, true};
   int waiting = 0;
   for (auto& pool : pooler.waiting_pools) waiting += pool.waiting;
@@ -79,8 +89,10 @@ ReportCell PoolerCell(const PoolerLook& pooler) {
   return {waiting == 0 ? "No client waits" : "Waiting clients: " + bound + std::to_string(waiting)};
 }
 
-ReportCell ApplicationCell(const std::optional<ApplicationLook>& check) {
-  if (!check) return {"Unknown"};
+ReportCell ApplicationCell(const ClusterSnapshot& cluster) {
+  const std::optional<ApplicationLook>& check = cluster.clients.application;
+  if (!cluster.checks_application) return {"Not checked while the leader or its write port is unavailable"};
+  if (!check) return {kNotChecked};
   if (check->result == ApplicationLook::Result::kWaitsItsTurn) return {"Logs in, and meets a lock queue that moves"};
   return CauseOf(*check) == nullptr ? ReportCell{"Logs in, and its statement succeeds"}
                                     : ReportCell{check->error, true};
@@ -106,13 +118,15 @@ ReportTable ComponentTable(const ClusterSnapshot& cluster) {
                             RouteCell(cluster.routes, site.name, route.kind)});
   for (auto& site : cluster.sites)
     if (!site.own_etcd.all.empty()) table.rows.push_back({{"etcd", false, site.name}, EtcdCell(site.own_etcd)});
-  for (auto& pooler : cluster.clients.poolers)
-    table.rows.push_back({{"PgBouncer", false, pooler.address}, PoolerCell(pooler)});
+  std::set<std::string> poolers;  // Several sites may name the same one.
+  for (auto& site : cluster.sites)
+    for (auto& console : site.poolers) poolers.insert(ToText({console.host, console.port}));
+  for (auto& address : poolers)
+    table.rows.push_back({{"PgBouncer", false, address}, PoolerCell(cluster.clients, address)});
   if (auto& application = cluster.options.application)
-    table.rows.push_back(
-        {{"Application", false, application->connection.user}, ApplicationCell(cluster.clients.application)});
+    table.rows.push_back({{"Application", false, application->connection.user}, ApplicationCell(cluster)});
   const bool has_pooler = std::ranges::any_of(cluster.routes.sessions, &RoutePolls::pooled);
-  if (has_pooler && cluster.clients.poolers.empty())
+  if (has_pooler && poolers.empty())
     table.note = "A port leads through PgBouncer, whose pools are not monitored. Set the key pgbouncer.";
   if (std::ranges::any_of(cluster.members, [](auto& member) { return member.canary.disk_untested; }))
     table.note += std::string(table.note.empty() ? "" : " ") +

@@ -133,6 +133,8 @@ ClusterSnapshot DataSet::Snapshot(const Now& now) const {
   cluster.failover_phases = PhasesOfLastFailover(cluster.postgres, routes_.service(RouteKind::kReadWrite),
                                                  history_.LockOf(leading_site), cluster.last_leader.name, now);
   cluster.clients = clients_.Status(now.at);
+  cluster.checks_application = AddressForClients(now.at).has_value();
+  if (!cluster.checks_application) cluster.clients.application.reset();
   if (auto blockage = client_outages_.RestoredBlockage(now); blockage && cluster.state.up == true)
     cluster.clients.blockages.push_back(*std::move(blockage));
   cluster.data = data_.Status(now);

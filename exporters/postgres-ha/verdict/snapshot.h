@@ -130,6 +130,7 @@ struct ClusterSnapshot {
   RoutesStatus routes = {};
   bool write_port_has_worked = false;  // See VerifiedCheck.
   ClientsStatus clients = {};
+  bool checks_application = false;  // See DataSet::AddressForClients().
   std::optional<Service> client_outages = {};  // Absent if the leader is not monitored.
   std::vector<HaproxyStatus> haproxies = {};
   std::vector<Backend> backends = {};
