@@ -33,6 +33,7 @@ struct CommitWaiters {
   double sender_timeout_seconds = 60;  // wal_sender_timeout; 0 means never.
   bool wait_for_replay = false;        // synchronous_commit is remote_apply.
   double retry_interval_seconds = 5;   // wal_retrieve_retry_interval
+  bool ignore_standbys = false;        // synchronous_commit is off or local.
 };
 
 // One look at a member by SQL.

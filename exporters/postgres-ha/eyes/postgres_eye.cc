@@ -54,7 +54,7 @@ constexpr Statement kWaits = {
     " (select string_agg(s.application_name, chr(10)) from pg_catalog.pg_stat_get_wal_senders() w,"
     "   pg_catalog.pg_stat_get_activity(w.pid) s where w.state = 'streaming'),"
     " extract(epoch from current_setting('wal_sender_timeout')::interval), level = 'remote_apply',"
-    " extract(epoch from current_setting('wal_retrieve_retry_interval')::interval)"
+    " extract(epoch from current_setting('wal_retrieve_retry_interval')::interval), level in ('off', 'local')"
     " from (select current_setting('synchronous_commit') as level offset 0) as own"
     " left join (select lower(wait_event) as waits from pg_catalog.pg_stat_get_activity(null)) as sessions on true"
     " group by level"};
@@ -74,13 +74,14 @@ std::optional<CommitWaiters> ToWaiters(const absl::StatusOr<Rows>& answer) {
   const Row& row = answer->rows[0];
   // Sessions always wait for the disk of a busy server. Only the flushed position shows whether they progress.
   CommitWaiters waiters{row[0] == "t", row[1] == "t" && row[2], ToInteger(row[2]), std::nullopt, {}};
-  if (row.size() != 8) return waiters;
+  if (row.size() != 9) return waiters;
   waiters.confirmed = ToInteger(row[3]);
   std::istringstream names(row[4].value_or(""));
   for (std::string name; std::getline(names, name);) waiters.standbys.push_back(name);
   waiters.sender_timeout_seconds = ToNumber(row[5]).value_or(0);
   waiters.wait_for_replay = row[6] == "t";
   waiters.retry_interval_seconds = ToNumber(row[7]).value_or(waiters.retry_interval_seconds);
+  waiters.ignore_standbys = row[8] == "t";
   return waiters;
 }
 

@@ -159,12 +159,17 @@ void CheckWithLeader(const Scenario& s, Checklist& list) {
   list.ExpectNoFailover(std::move(summary), std::max({commit_stall, route_stall, demotion}));
 }
 
+void ExpectLossOfWrites(std::optional<double> seconds, Checklist& list) {
+  list.ExpectLoss(seconds);
+  if (seconds == 0) list.AssumeInGeneral("No role or session sets synchronous_commit to off or local.");
+}
+
 // Names the standby that an operator could promote, and expects its loss.
 StoreLoss ManualFailover(const Scenario& s, bool only_other_sites, Checklist& list) {
   const MemberSnapshot* best = BestForManualPromotion(
       s.cluster, [&](auto& m) { return s.Survives(m) && !(only_other_sites && m.id.site == s.site.name); });
   if (best == nullptr) return {only_other_sites ? " No standby is left on another site." : " No standby is left."};
-  list.ExpectLoss(MostLossSeconds(s.cluster, *best));
+  ExpectLossOfWrites(MostLossSeconds(s.cluster, *best), list);
   return {" An operator must promote " + best->label + ".", After::kByHand};
 }
 
@@ -348,7 +353,7 @@ void CheckWithoutLeader(const Scenario& s, Checklist& list) {
   const MemberList candidates = EligibleMembers(s);
   if (!CheckCandidate(s, candidates, list)) return;
   const MemberSnapshot* successor = candidates.at(0);
-  list.ExpectLoss(MostLossSeconds(s.cluster, *successor));
+  ExpectLossOfWrites(MostLossSeconds(s.cluster, *successor, candidates), list);
   StoreLoss on_store_loss;
   if (StoreKeepsMajority(s).IsNo()) on_store_loss = ManualFailover(s, true, list);
   on_store_loss.consequence.insert(0, ", so there is no automatic failover.");

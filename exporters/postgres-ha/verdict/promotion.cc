@@ -111,14 +111,21 @@ CommitOutlook OutlookWithoutManager(const ClusterSnapshot& cluster, const Member
   return {satisfied, awaits_timeout ? SenderTimeoutSeconds(cluster) : 0};
 }
 
-// Whether the standby is sure to have each commit that the leader has confirmed. A manager promotes only such a one.
-bool HasEveryCommit(const ClusterSnapshot& cluster, const MemberSnapshot& standby) {
+// Whether one of `choices` is sure to have each commit that the leader has confirmed. That is so if too few other
+// standbys can confirm one. These include the leader's streams to what is no member, such as pg_receivewal.
+bool HaveEveryCommit(const ClusterSnapshot& cluster, const std::vector<const MemberSnapshot*>& choices) {
   const MemberSnapshot* leader = cluster.leader();
-  const auto setting = leader ? ParseSynchronousStandbys(leader->server.synchronous_standby_names) : std::nullopt;
-  if (!setting || !setting->Matches(standby.id.name)) return false;
+  const CommitWaiters* commits = leader ? leader->writes.commits.Last() : nullptr;
+  if (commits == nullptr || commits->ignore_standbys) return false;
+  const auto setting = ParseSynchronousStandbys(leader->server.synchronous_standby_names);
+  if (!setting) return false;
   const auto may_confirm = [&](auto& m) { return &m != leader && m.IsDistinct() && setting->Matches(m.id.name); };
-  const bool is_chosen = ManagesSynchronousStandbys(cluster.leading_site()) && WouldBePromoted(standby).IsYes();
-  return is_chosen || std::ranges::count_if(cluster.members, may_confirm) <= setting->required;
+  const auto members = std::ranges::count_if(cluster.members, may_confirm);
+  const auto streams = std::ranges::count_if(commits->standbys, [&](auto& name) { return setting->Matches(name); });
+  const auto chosen = std::ranges::count_if(choices, [&](const MemberSnapshot* m) {
+    return may_confirm(*m) && (IsStreamedTo(*m, cluster.now.at) || m->HasReceiver(cluster.now.at));
+  });
+  return chosen > 0 && std::max(members, streams) - chosen < setting->required;
 }
 
 }  // namespace
@@ -169,11 +176,17 @@ const MemberSnapshot* BestOnOtherSite(const ClusterSnapshot& cluster) {
 }
 
 // Polls cannot show a lag that is shorter than their interval.
-std::optional<double> MostLossSeconds(const ClusterSnapshot& cluster, const MemberSnapshot& standby) {
+std::optional<double> MostLossSeconds(const ClusterSnapshot& cluster, const MemberSnapshot& standby,
+                                      std::vector<const MemberSnapshot*> candidates) {
   const auto seconds = standby.lag.loss_seconds;
   if (!seconds || standby.lag.may_have_unknown_fork) return std::nullopt;
-  return HasEveryCommit(cluster, standby) ? *seconds
-                                          : std::max(*seconds, Seconds(cluster.leading_site().look_interval));
+  if (candidates.empty()) candidates = {&standby};
+  // Only a manager of synchronous standbys is known to promote a candidate that has every commit.
+  const bool has_every_commit =
+      ManagesSynchronousStandbys(cluster.leading_site())
+          ? HaveEveryCommit(cluster, candidates)
+          : std::ranges::all_of(candidates, [&](const MemberSnapshot* m) { return HaveEveryCommit(cluster, {m}); });
+  return has_every_commit ? *seconds : std::max(*seconds, Seconds(cluster.leading_site().look_interval));
 }
 
 bool HasStoppedReceiving(const MemberSnapshot& standby) {

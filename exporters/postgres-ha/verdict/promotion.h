@@ -1,5 +1,6 @@
 #pragma once
 #include <functional>
+#include <vector>
 
 #include "common/forecast/without.h"
 #include "exporters/postgres-ha/verdict/snapshot.h"
@@ -23,8 +24,10 @@ const MemberSnapshot* BestForManualPromotion(const ClusterSnapshot& cluster,
 // The best standby outside the leader's Patroni cluster, or null.
 const MemberSnapshot* BestOnOtherSite(const ClusterSnapshot& cluster);
 
-// The most writes that a failover to the standby would lose, in seconds. Absent if that is unknown.
-std::optional<double> MostLossSeconds(const ClusterSnapshot& cluster, const MemberSnapshot& standby);
+// The most writes that a failover to the standby would lose, in seconds. Absent if that is unknown. In an automatic
+// failover, `candidates` are all among which the manager chooses.
+std::optional<double> MostLossSeconds(const ClusterSnapshot& cluster, const MemberSnapshot& standby,
+                                      std::vector<const MemberSnapshot*> candidates = {});
 
 // Whether the standby lacks WAL and has received none for some seconds.
 bool HasStoppedReceiving(const MemberSnapshot& standby);

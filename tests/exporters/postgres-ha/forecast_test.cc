@@ -148,6 +148,51 @@ TEST(PostgresForecast, HealthyClusterSurvivesEachMachine) {
             "There is no automatic failover to another site. An operator must promote pgc1.");
 }
 
+TEST(PostgresForecast, LosesNothingOnlyIfCommitsWaitForTheSuccessor) {
+  struct Case {
+    std::string setting;
+    bool loses_nothing;
+    std::function<void(Cluster&)> change = [](Cluster&) {};
+  };
+  const auto quorum = [](Cluster& c) {
+    c.patroni.config->synchronous_mode = true;
+    c.entry(2).role = c.entry(3).role = "quorum_standby";
+  };
+  const auto paused_quorum = [&](Cluster& c) {
+    quorum(c);
+    c.patroni.paused = true;
+  };
+  const auto without_store = [&](Cluster& c) {
+    quorum(c);
+    c.StopEtcd(3);
+  };
+  const std::vector<Case> cases = {
+      {"", false},
+      {"2 (pg2, pg3)", true},
+      {"2 (pg2, pg3)", false, [](Cluster& c) { c.commits.ignore_standbys = true; }},
+      {"ANY 2 (pg2, pg3, barman)", false, [](Cluster& c) { c.senders.emplace_back("barman"); }},
+      {"ANY 1 (pg2, pg3)", true, quorum},
+      {"ANY 1 (pg2, pg3)", false, paused_quorum},
+      {"ANY 1 (pg2, pg3)", false, without_store}};
+  for (auto& [setting, loses_nothing, change] : cases) {
+    Cluster c;
+    c.SetSynchronousStandbys(setting);
+    c.sql["pg2"].synchronous_standby_names = c.sql["pg3"].synchronous_standby_names = "";
+    change(c);
+    const Forecast forecast = c.Without("10.0.0.1");
+    EXPECT_EQ(forecast.lost_seconds, loses_nothing ? 0 : 0.25) << setting << ": " << forecast.why;
+  }
+}
+
+// Patroni may promote pg3, although commits wait only for pg2.
+TEST(PostgresForecast, LosesWritesIfAnyCandidateIsAsynchronous) {
+  Cluster c;
+  c.sql["pg1"].synchronous_standby_names = "pg2";
+  EXPECT_EQ(c.Without("pg1").lost_seconds, 0.25);
+  c.entry(3).nofailover = true;
+  EXPECT_EQ(c.Without("pg1").lost_seconds, 0);
+}
+
 TEST(PostgresForecast, RefusalNamesTheObstacleOfEachStandby) {
   Cluster c;
   c.entry(2).nofailover = true;
