@@ -242,9 +242,7 @@ Candidates CandidatesOf(const ClusterSnapshot& cluster) {
   return candidates;
 }
 
-std::string LossSentence(const ClusterSnapshot& cluster, const MemberSnapshot& promoted) {
-  return Capitalised(InWords(LossIfPromoted(cluster, promoted), cluster.now)) + ".";
-}
+std::string LossSentence(const ExpectedLoss& loss, const Now& now) { return Capitalised(InWords(loss, now)) + "."; }
 
 // The runbook explains how to restore a standby, so it does not apply to a single server.
 std::string NoCandidateRunbook(const ClusterSnapshot& cluster) {
@@ -253,40 +251,40 @@ std::string NoCandidateRunbook(const ClusterSnapshot& cluster) {
 
 SurvivalCard NextCardWhileUp(const ClusterSnapshot& cluster, const std::vector<Forecast>& forecasts) {
   const std::string& leader = cluster.leader()->label;
-  SurvivalCard card = NextFailure(forecasts, leader, "PostgreSQL on " + leader, [&](const Forecast& forecast) {
-    return Capitalised(InWords(ExpectedLoss{forecast.lost_seconds}, cluster.now)) + ".";
-  });
-  const Candidates candidates = CandidatesOf(cluster);
-  if (candidates.first != nullptr) return card;
-  card.rows.insert(card.rows.end(), candidates.rows.begin(), candidates.rows.end());
-  if (!candidates.unknown) card.runbook = NoCandidateRunbook(cluster);
+  const auto loss_of = [&](const Forecast& forecast) { return LossSentence({forecast.lost_seconds}, cluster.now); };
+  SurvivalCard card = NextFailure(forecasts, leader, "PostgreSQL on " + leader, loss_of);
+  if (const Candidates candidates = CandidatesOf(cluster); candidates.first == nullptr) {
+    card.rows.insert(card.rows.end(), candidates.rows.begin(), candidates.rows.end());
+    if (!candidates.unknown) card.runbook = NoCandidateRunbook(cluster);
+  }
+  for (const Forecast& forecast : forecasts)
+    if (forecast.by == "site" && forecast.gone == cluster.leading_site_name && forecast.after == After::kByHand)
+      card.rows.emplace_back("If site " + forecast.gone + " fails", forecast.why + " " + loss_of(forecast));
   return card;
 }
 
-// While no leader is known to work, the card says which member could be promoted now.
-SurvivalCard NextCardWithoutLeader(const ClusterSnapshot& cluster) {
-  if (cluster.state.up != false) return CardFor(Survival::kUnknown);  // So is every forecast.
+// During an outage, the card says which member could be promoted now. That is no promise for a further failure.
+SurvivalCard NextCardWhileDown(const ClusterSnapshot& cluster, const std::vector<Forecast>& forecasts) {
+  const Survival survival = forecasts.empty() ? Survival::kUnknown : SurvivalAfter(forecasts.at(0).after);
   if (auto* promoted = MemberBeingPromoted(cluster))
-    return CardTitled(Survival::kUnknown, promoted->label + " is being promoted");
+    return CardTitled(survival, promoted->label + " is being promoted");
   const Candidates candidates = CandidatesOf(cluster);
   const MemberSnapshot* best = candidates.first;
-  if (best == nullptr && !cluster.needs_operator) return CardFor(Survival::kUnknown);
-  if (best == nullptr)
-    return CardTitled(Survival::kNo, "No member can be promoted", candidates.rows, NoCandidateRunbook(cluster));
-  if (IsPromotionOverdue(cluster))
-    return {{Grade::kUnknown, "It is unknown which member can be promoted", "No member has been promoted yet.",
-             candidates.rows, ""},
-            Survival::kUnknown};
+  if (best == nullptr && cluster.needs_operator)
+    return CardTitled(survival, "No member can be promoted", candidates.rows, NoCandidateRunbook(cluster));
+  if (best == nullptr || IsPromotionOverdue(cluster))
+    return CardTitled(survival, "It is unknown which member can be promoted", candidates.rows);
 
   const Tri commits = OutlookForCommits(cluster, *best).continues;
   const EtcdHealth& store = cluster.leading_site().store;
-  const bool lacks_evidence = !IsKnownToFollow(*best) || best->canary.failure || (!store.all.empty() && !store.quorum);
-  const Tri works = Both(commits, lacks_evidence ? Tri() : Tri(true));
-  const Survival survival = works.IsUnknown() ? Survival::kUnknown : works.IsYes() ? Survival::kYes : Survival::kNo;
   std::string title = best->label + " can be promoted";
-  if (commits.IsNo()) title += ", but commits would then hang";
-  if (commits.IsUnknown()) title += ", but it is unknown whether commits would succeed";
-  return CardTitled(survival, title, {{"Data", LossSentence(cluster, *best)}});
+  if (commits.IsNo())
+    title += ", but commits would then hang";
+  else if (commits.IsUnknown())
+    title += ", but it is unknown whether commits would succeed";
+  else if (!IsKnownToFollow(*best) || best->canary.failure || (!store.all.empty() && !store.quorum))
+    title += ", but it is unknown whether that would end the outage";
+  return CardTitled(survival, title, {{"Data", LossSentence(LossIfPromoted(cluster, *best), cluster.now)}});
 }
 
 // Servers that are not set up to survive the loss of the leader's machine are complete as they are, so that is no
@@ -305,14 +303,9 @@ bool IsNextFailureJudged(const ClusterSnapshot& cluster) {
 SurvivalCard NextCard(const ClusterSnapshot& cluster, const std::vector<Forecast>& forecasts) {
   if (cluster.state.split_brain) return {};  // A forecast would only distract from the split brain.
   if (!IsNextFailureJudged(cluster)) return {};
+  if (cluster.state.up == false) return NextCardWhileDown(cluster, forecasts);
   const bool leader_works = cluster.state.up == true && cluster.leader() != nullptr;
-  SurvivalCard card = leader_works ? NextCardWhileUp(cluster, forecasts) : NextCardWithoutLeader(cluster);
-  // Without a leader this would read as an instruction, which only the diagnosis may give.
-  if (auto* remote = leader_works ? BestOnOtherSite(cluster) : nullptr)
-    card.rows.emplace_back("If site " + cluster.leading_site_name + " fails",
-                           "An operator must promote " + remote->label + " on site " + remote->id.site + ". " +
-                               LossSentence(cluster, *remote));
-  return card;
+  return leader_works ? NextCardWhileUp(cluster, forecasts) : CardFor(Survival::kUnknown);
 }
 
 }  // namespace

@@ -49,7 +49,8 @@ TEST(PostgresReport, NamesTheStandbyOnTheOtherSite) {
   const PatroniLook list = PatroniList({{"pg1", "leader", "running", "10.0.0.1", "", 5432, 1}});
   const Report well = After(Primary(1000), Standby(1000), {EvidenceOf("patroni", kOnPremise, 19.9, 0, list)});
   EXPECT_EQ(RowOf(well.next, "If site on-premise fails"),
-            "An operator must promote pgc1 on site cloud. Up to 1 s of writes would be lost.");
+            "There is no automatic failover to another site. An operator must promote pgc1. "
+            "Up to 1 s of writes would be lost.");
 }
 
 TEST(PostgresReport, CandidatesAreUnknownBeforeTheFirstResponse) {
