@@ -461,6 +461,8 @@ const Cause kEtcdUnreachable = Ticket("etcd_unreachable", "etcd does not respond
                                       "Check etcd, and the exporter's access to it.", "PostgresDcsWithoutQuorum");
 const Cause kDetailsHidden{"details_hidden", "hides its sessions and its replication from the exporter",
                            "Grant pg_monitor to the exporter's role.", "PostgresDetailsHidden", FaultLevel::kDefect};
+const Cause kDetailsUnreadable{"details_hidden", "the query for its sessions fails or takes too long", "",
+                               "PostgresDetailsHidden", FaultLevel::kDefect};
 const Cause kDetailsNotShown{"details_hidden",
                              "without pg_monitor, its connections, locks, open transactions and replication details "
                              "are not monitored",

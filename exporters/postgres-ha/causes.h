@@ -101,6 +101,7 @@ extern const Cause kNewSessionsUnknown, kPoolerUnreadable, kApplicationUnverifie
 // The variant of kDetailsHidden for servers without Patroni.
 extern const Cause kDetailsNotShown;
 // See OptionalFunctions.
+extern const Cause kDetailsUnreadable;
 extern const Cause kWalHidden;
 // A name for several servers cannot be looked up.
 extern const Cause kLookupFails;

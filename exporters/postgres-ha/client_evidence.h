@@ -71,6 +71,7 @@ struct ServerHealth {
   bool replay_paused = false;
   bool has_recovery_target = false;
   bool lacks_pg_monitor = false;
+  bool lacks_sessions = false;  // The query for them, or that for their limit, has failed.
   std::vector<Slot> slots = {};
   std::vector<LoginBarrier> barriers = {};
   double connections_ratio = 0;  // Of those that are not reserved.

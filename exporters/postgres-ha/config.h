@@ -154,6 +154,11 @@ struct Objectives {
   double clock_offset_seconds = 0.5;      // of a server against the exporter
   double client_wait_seconds = 15;        // for a lock or a pooled connection
   int lock_queue_sessions = 5;            // so many behind one transaction are an outage for them
+
+  // How many sessions of one application are still well.
+  std::optional<double> PoolSessions() const {
+    return application_connections ? std::optional(*application_connections * connections_ratio) : std::nullopt;
+  }
 };
 
 struct DataSetOptions {

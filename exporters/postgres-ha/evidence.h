@@ -79,6 +79,7 @@ struct SqlLook {
   std::string client_address = {};          // from which the server sees the session come
   std::optional<Activity> activity = {};    // asked every two seconds
   std::optional<ServerHealth> health = {};  // asked at a scrape, and at least every 30 s
+  bool lacks_details = false;               // The last request for `health` got no response.
   std::optional<DataSize> size = {};        // a primary's, see SizeSurvey
   // For a member that was found behind a name: the address that was dialled, and what the server calls itself.
   std::string address = {}, own_name = {};

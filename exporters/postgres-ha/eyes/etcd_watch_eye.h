@@ -20,4 +20,5 @@ class EtcdWatchEye : public Collector {
   const std::string site_;
   LockWatch watch_;
   Instant woke_ = Instant();
+  bool has_posted_ = false;
 };

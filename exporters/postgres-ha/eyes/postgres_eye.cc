@@ -170,6 +170,7 @@ Next PostgresEye::Look(const Deadline& due) {
   }
   look.address = address_;
   look.own_name = own_name_;
+  look.lacks_details = lacks_details_;
   look.heartbeats = HeartbeatsTold(session_.connection());
   // Only the errors count, because the sizes may be those of another server by now.
   if (const auto size = status.ok() ? std::exchange(unreported_size_, std::nullopt) : std::nullopt)
@@ -265,6 +266,7 @@ absl::StatusOr<Responses> PostgresEye::PollBetween(const StatementGroups& more, 
   }
   look.address = address_;
   look.own_name = own_name_;
+  look.lacks_details = lacks_details_ && !look.health;
   look.heartbeats = HeartbeatsTold(session_.connection());
   if (!IsTimeout(look.answer))
     board_->Post({{eye_, begin, Clock::now()}, member_, std::move(look)});
@@ -276,7 +278,7 @@ absl::StatusOr<Responses> PostgresEye::ReadDetails(bool standby, const Deadline&
   auto statements = DetailStatements(standby);
   if (!standby) statements.push_back({LoginBarriersStatement()});
   statements.push_back({kChecksums});
-  return PollBetween(statements, deadline, [&](const Responses& answers, SqlLook& look) {
+  auto responses = PollBetween(statements, deadline, [&](const Responses& answers, SqlLook& look) {
     look.health = ReadHealth(answers, standby);
     const auto details = std::span(answers).first(answers.size() - (standby ? 1 : 2));
     if (look.version >= kFirstVersionWithAllDetails) look.errors[kOfDetails] = ErrorOf(FirstErrorOf(details));
@@ -289,6 +291,8 @@ absl::StatusOr<Responses> PostgresEye::ReadDetails(bool standby, const Deadline&
     if (auto& checksums = answers.back(); checksums.ok() && checksums->rows.size() == 1)
       look.health->checksum_failure_unix_seconds = ToNumber(checksums->rows[0].at(0));
   });
+  lacks_details_ = !responses.ok();
+  return responses;
 }
 
 // The status page must find the same faults whether or not anything scrapes the exporter.

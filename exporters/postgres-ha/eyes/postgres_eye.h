@@ -44,6 +44,7 @@ class PostgresEye : public Collector {
   Session session_;
   SizeSurvey survey_, own_survey_;
   std::optional<DataSize> unreported_size_;
+  bool lacks_details_ = false;  // See SqlLook.
   bool standby_ = true;  // as the last look saw it
   int listening_ = 0;    // the session that listens for heartbeats
   bool replicates_ = true;  // It may have a standby, or wait for one.

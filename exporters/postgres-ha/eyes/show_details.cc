@@ -258,6 +258,7 @@ ServerHealth ReadHealth(const Responses& answers, bool standby) {
     return usable ? answer->rows : std::vector<Row>();
   };
   ServerHealth health;
+  health.lacks_sessions = rows(0, 14).empty() || rows(1, 4).empty();
   bool archives = false;
   double sessions = 0;
   auto add_transaction = [&oldest = health.oldest_transaction_unix_seconds](const Field& start) {

@@ -6,6 +6,7 @@
 #include "exporters/postgres-ha/page/page.h"
 #include "exporters/postgres-ha/page/show_parts.h"
 #include "exporters/postgres-ha/verdict/diagnosis.h"
+#include "exporters/postgres-ha/verdict/tickets.h"
 
 namespace {
 
@@ -41,6 +42,10 @@ const Metric kPosition("postgres_ha_member_wal_position_bytes", Type::kGauge,
                        "pg_cluster", "target_site", "member", "stage");
 const Metric kWritableMembers("postgres_ha_writable_members", Type::kGauge,
                               "How many members accept writes now, on all sites.", "pg_cluster");
+const Metric kCondition("postgres_ha_condition", Type::kGauge,
+                        "The value of a ticket whose condition holds, or -1 if the exporter finds the subject healthy.",
+                        "condition", "pg_cluster", "target_site", "member", "application", "haproxy", "proxy", "server",
+                        "collector", "target");
 
 const MetricTable<SqlLook, 3> kPolledServer({"pg_cluster", "target_site", "member"}, {
     {"postgres_ha_member_start_timestamp_seconds", Type::kGauge,
@@ -95,6 +100,13 @@ void ShowMember(const std::string& cluster, const MemberSnapshot& m, const Now& 
   if (look.in_recovery) position("receive", look.received);
 }
 
+void ShowTickets(const Tickets& tickets, Samples& out) {
+  std::vector<Found> found;
+  for (const Diagnosis& each : tickets.causes) found.push_back(each.ToFound());
+  for (const Diagnosis& each : tickets.tentative) found.push_back(each.ToFound());
+  ShowConditions(kCondition, {}, found, tickets.checked, out);
+}
+
 }  // namespace
 
 void ShowMetrics(const ClusterSnapshot& cluster, Samples& out) {
@@ -110,6 +122,7 @@ void ShowMetrics(const ClusterSnapshot& cluster, Samples& out) {
   }
   cluster.postgres.Show(now, holders, out);
   for (auto& found : CausesOf(cluster)) ShowCauses("postgres", options.name, {Quoting(found)}, out);
+  ShowTickets(TicketsOf(cluster), out);
   if (cluster.postgres.Known(now)) out.Add(kWritableMembers, {options.name}, writable);
   kDataSet.Add(out, {options.name}, cluster);
   ShowLag(cluster, out);

@@ -1,11 +1,11 @@
 // Lists what is wrong while the leader accepts writes, beginning with what affects clients.
 #include <algorithm>
-#include <cmath>
 
 #include "absl/strings/str_join.h"
 #include "exporters/postgres-ha/verdict/diagnosis.h"
 #include "exporters/postgres-ha/verdict/haproxy_members.h"
 #include "exporters/postgres-ha/verdict/takeover.h"
+#include "exporters/postgres-ha/verdict/tickets.h"
 
 namespace {
 
@@ -136,10 +136,6 @@ Causes OfBlockedClients(const ClusterSnapshot& cluster) {
   return causes;
 }
 
-std::string ApplicationsDatabase(const ClusterSnapshot& cluster) {
-  return "database " + cluster.leading_site().connection.database;
-}
-
 // Only a database that has become read-only raises the ticket, but a read-only server always does.
 Causes OfReadOnlyDefault(const ClusterSnapshot& cluster, const MemberSnapshot& m) {
   if (!m.responds || !m.TakesWrites()) return {};
@@ -150,15 +146,9 @@ Causes OfReadOnlyDefault(const ClusterSnapshot& cluster, const MemberSnapshot& m
   return {};
 }
 
-const Cause& CauseOfBarrier(LoginBarrier::Reason reason) {
-  if (reason == LoginBarrier::Reason::kDisabled) return cause::kLoginsDisabled;
-  return reason == LoginBarrier::Reason::kPasswordExpired ? cause::kPasswordExpired : cause::kLoginLimit;
-}
-
 Causes OfExceededLimits(const ClusterSnapshot& cluster, const MemberSnapshot& m, const ServerHealth& health) {
   const Objectives& objectives = cluster.options.objectives;
-  const double clock_offset = m.sql->clock_offset_seconds.value_or(0);
-  const double server_now = cluster.now.unix_seconds + clock_offset;
+  const double server_now = cluster.now.unix_seconds + m.sql->clock_offset_seconds.value_or(0);
   Causes causes;
   if (m.id == cluster.last_leader &&
       (health.archiving_fails || health.archive_wait_seconds > kArchivePatienceSeconds)) {
@@ -166,15 +156,9 @@ Causes OfExceededLimits(const ClusterSnapshot& cluster, const MemberSnapshot& m,
         !health.archiving_fails && health.archived_unix_seconds > server_now - kArchivePatienceSeconds;
     causes.push_back({progresses ? &cause::kArchivingSlow : &cause::kArchivingFails, m.label});
   }
-  if (health.connections_ratio > objectives.connections_ratio) causes.push_back({&cause::kManyConnections, m.label});
-  if (const auto pool_size = objectives.application_connections)
-    for (auto& [application, sessions] : health.application_sessions)
-      if (sessions > *pool_size * objectives.connections_ratio)
-        causes.push_back({&cause::kPoolNearLimit, application + " on " + m.label});
   if (server_now - health.oldest_transaction_unix_seconds.value_or(server_now) > objectives.transaction_seconds)
     causes.push_back({&cause::kOldTransaction, m.label});
   if (health.wraparound_ratio > kWraparoundWarningRatio) causes.push_back({&cause::kWraparoundNear, m.label});
-  if (std::abs(clock_offset) > objectives.clock_offset_seconds) causes.push_back({&cause::kClockWrong, m.label});
   return causes;
 }
 
@@ -189,13 +173,6 @@ Causes OfServerHealth(const ClusterSnapshot& cluster, const MemberSnapshot& m) {
   const ServerHealth* health = m.health.At(cluster.now.at);
   if (health == nullptr) return causes;
   Append(causes, OfDamagedPages(cluster, m, *health));
-  // A provider may grant only one role, while the operator of a Patroni cluster can grant pg_monitor.
-  if (health->lacks_pg_monitor)
-    causes.push_back({cluster.has_patroni ? &cause::kDetailsHidden : &cause::kDetailsNotShown, m.label});
-  if (m.id == cluster.last_leader)
-    for (auto& barrier : health->barriers)
-      if (!cluster.admits_only_superusers || barrier.subject != ApplicationsDatabase(cluster))
-        causes.push_back({&CauseOfBarrier(barrier.reason), barrier.subject});
   Append(causes, OfExceededLimits(cluster, m, *health));
   for (auto& slot : health->slots) {
     const bool is_near_limit =
@@ -205,11 +182,6 @@ Causes OfServerHealth(const ClusterSnapshot& cluster, const MemberSnapshot& m) {
           {slot.lost ? &cause::kSlotUnusable : &cause::kSlotRetains, "slot " + slot.name + " on " + m.label});
   }
   return causes;
-}
-
-bool IsSilent(const PatroniRecord& patroni, Instant now) {
-  if (!patroni.has_responded) return patroni.alive.At(now) != nullptr;
-  return patroni.silent_since && now - *patroni.silent_since > kPatroniFresh;
 }
 
 Causes OfFailedQueries(const std::string& who, const std::map<std::string, std::string>& errors) {
@@ -233,21 +205,21 @@ Causes OfImpossibleChecks(const ClusterSnapshot& cluster) {
     if (m.responds) Append(causes, OfFailedQueries(m.label, errors));
   }
   Append(causes, OfFailedQueries("the application's check", cluster.clients.failed_queries));
-  for (auto& m : cluster.members)
-    if (m.responds && IsSilent(m.patroni, cluster.now.at))
-      causes.push_back({&cause::kTargetSilent, "Patroni of " + m.label});
-  for (auto& site : cluster.sites)
-    if (site.watch_is_lost && site.own_etcd.quorum == true && site.own_etcd.ill.empty())
-      causes.push_back({&cause::kTargetSilent, "etcd's watch on site " + site.name});
-  for (auto& haproxy : cluster.haproxies)
-    if (!haproxy.responded) causes.push_back({&cause::kTargetSilent, "HAProxy " + haproxy.name});
-  for (auto& pooler : cluster.clients.poolers)
-    if (pooler.error) causes.push_back({&cause::kPoolerUnreadable, pooler.address, *pooler.error});
   if (auto& application = cluster.clients.application; application) {
     if (CauseOf(*application) == &cause::kApplicationUnverified)
       causes.push_back({&cause::kApplicationUnverified, "", application->error});
   }
   return causes;
+}
+
+void AppendTickets(const ClusterSnapshot& cluster, Causes& causes) {
+  const auto port = cluster.routes.services.find(RouteKind::kReadWrite);
+  const bool port_is_down = port != cluster.routes.services.end() && port->second.open_outage();
+  for (const Diagnosis& found : TicketsOf(cluster).causes) {
+    if (found.cause == &cause::kProxyMismatch && port_is_down) continue;  // That outage has its own causes.
+    const auto is_same = [&](const Diagnosis& other) { return other.cause == found.cause && other.who == found.who; };
+    if (std::ranges::none_of(causes, is_same)) causes.push_back(found);
+  }
 }
 
 }  // namespace
@@ -269,6 +241,7 @@ Causes OfServers(const ClusterSnapshot& cluster) {
   for (auto& m : cluster.members) Append(causes, OfReadOnlyDefault(cluster, m));
   if (cluster.admits_only_superusers) causes.push_back({&cause::kOnlySuperusers, ApplicationsDatabase(cluster)});
   Append(causes, OfRedundancy(cluster));
+  AppendTickets(cluster, causes);
   for (auto& m : cluster.members)
     if (m.responds && m.IsDistinct()) Append(causes, OfServerHealth(cluster, m));
   return causes;

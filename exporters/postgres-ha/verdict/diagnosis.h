@@ -22,6 +22,11 @@ Causes OfFailedPolls(const ClusterSnapshot& cluster, PollFailure kind);
 // Why the member's last poll failed, or null if it succeeded.
 const Cause* CauseOfFailedPoll(const MemberSnapshot& member);
 
+// Names it as a cause does: "database shop".
+inline std::string ApplicationsDatabase(const ClusterSnapshot& cluster) {
+  return "database " + cluster.leading_site().connection.database;
+}
+
 Causes OfUnmonitoredSites(const ClusterSnapshot& cluster);
 Causes OfBlindSpots(const ClusterSnapshot& cluster);
 

@@ -143,6 +143,15 @@ void RecordPoll(Member& m, const SqlLook& look, PollTime time) {
   m.server.replay_delay_seconds = look.replay_delay_seconds;
 }
 
+void RecordConnections(Member& m, const ServerHealth& health, const Objectives& objectives, Instant at) {
+  m.connections.Observe(health.connections_ratio, objectives.connections_ratio, at);
+  const std::optional<double> limit = objectives.PoolSessions();
+  std::erase_if(m.pools, [&](auto& pool) { return !limit || !health.application_sessions.contains(pool.first); });
+  if (!limit) return;
+  for (auto& [application, sessions] : health.application_sessions)
+    m.pools.try_emplace(application, Excess::OfLimit(kNearLimitWait)).first->second.Observe(sessions, *limit, at);
+}
+
 Roles RolesAt(const Members& members, Instant now) {
   Roles roles;
   for (auto& [id, m] : members)

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "common/verdict/excess.h"
 #include "common/verdict/restarts.h"
 #include "common/verdict/seen.h"
 #include "exporters/postgres-ha/config.h"
@@ -106,6 +107,9 @@ struct PatroniRecord {
   bool watchdog_failed = false;  // Its Patroni requires a watchdog and has none.
 };
 
+// The waiting time of PostgresConnectionsNearLimit and PostgresPoolNearLimit.
+constexpr Duration kNearLimitWait = std::chrono::minutes(5);
+
 // Everything known about one member of a data set.
 struct Member {
   MemberAddress address;
@@ -121,6 +125,8 @@ struct Member {
   PatroniRecord patroni;
   Seen<Activity> activity;
   Seen<ServerHealth> health;
+  Excess connections = Excess::OfLimit(kNearLimitWait);
+  std::map<std::string, Excess> pools;  // By application, for those that have sessions.
   FailedMeasurements failed_queries;  // See SqlLook::errors.
 
   bool Fresh(Instant now) const { return sql && now - poll.last.end < poll.fresh_for; }
@@ -142,6 +148,7 @@ inline bool IsStandbyLeader(const Member& m) { return m.patroni.entry && m.patro
 
 // Updates a member with the result of an SQL poll.
 void RecordPoll(Member& member, const SqlLook& look, PollTime time);
+void RecordConnections(Member& member, const ServerHealth& health, const Objectives& objectives, Instant at);
 
 using Members = std::map<MemberId, Member>;
 

@@ -100,6 +100,7 @@ ClusterIdentity::Change Membership::ObserveSql(const MemberId& id, const SqlLook
   RecordPoll(member, look, time);
   if (look.activity || look.answer != Answer::kAnswered) RecordFeeds(members_, time.end);
   if (look.answer != Answer::kAnswered) return ClusterIdentity::Change::kNone;
+  if (look.health) RecordConnections(member, *look.health, options_.objectives, time.end);
 
   const auto change = identity_.Observe(id, LabelOf(members_, id) == last_leader, members_, options_, lists_, time.end);
   for (auto& [other_id, other] : members_) {

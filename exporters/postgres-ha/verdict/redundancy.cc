@@ -153,7 +153,6 @@ Causes OfSite(const ClusterSnapshot& cluster, const SiteSnapshot& site) {
     causes.push_back({&cause::kFewMembers, who});
   if (LeastLossOn(cluster, site.name) > cluster.options.rpo_objective_seconds)
     causes.push_back({&cause::kRpoAtRisk, who});
-  if (site.paused()) causes.push_back({&cause::kPaused, who});
   return causes;
 }
 
@@ -176,24 +175,12 @@ Causes OfStore(const ClusterSnapshot& cluster, const SiteSnapshot& site) {
   return MayLeadOnceStarted(cluster, site) ? WithoutAdviceToStart(std::move(causes)) : causes;
 }
 
-// An outage of the write port has its own causes.
-bool IsMisrouted(const ClusterSnapshot& cluster, const MemberSnapshot& m) {
-  const auto write_port = cluster.routes.services.find(RouteKind::kReadWrite);
-  if (write_port != cluster.routes.services.end() && write_port->second.open_outage()) return false;
-  return std::ranges::any_of(cluster.haproxies, [&](auto& haproxy) {
-    return std::ranges::any_of(haproxy.servers,
-                               [&](auto& server) { return server.member == m.label && server.mismatch == true; });
-  });
-}
-
 }  // namespace
 
 Causes OfRedundancy(const ClusterSnapshot& cluster) {
   Causes causes;
-  for (auto& m : cluster.members) {
+  for (auto& m : cluster.members)
     if (!m.retired) Append(causes, OfStandby(cluster, m));
-    if (IsMisrouted(cluster, m)) causes.push_back({&cause::kProxyMismatch, m.label});
-  }
   if (cluster.state.up == true) {
     Append(causes, OfMissingCandidates(cluster));
     Append(causes, OfSuccessors(cluster));

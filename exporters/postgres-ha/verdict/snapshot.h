@@ -98,9 +98,11 @@ struct Diagnosis {
   // A string is an error message. It may quote a server, so only Quoting() puts it into a label.
   std::variant<std::string, ExpectedLoss, Since, Lag, StandingQueue, PoolerLook::Pool, MissingData, LostDatabase>
       detail = {};
-  const Cause* judged_as = nullptr;  // As in Found.
+  const Cause* judged_as = nullptr;               // As in Found.
+  std::optional<TicketCondition> condition = {};  // As in Found.
 
-  Found ToFound() const { return {cause, who, judged_as}; }  // Only the page can put the detail into words.
+  // Only the page can put the detail into words.
+  Found ToFound() const { return {.cause = cause, .who = who, .judged_as = judged_as, .condition = condition}; }
 };
 
 struct FailoverPhase {
@@ -130,7 +132,7 @@ struct ClusterSnapshot {
   RoutesStatus routes = {};
   bool write_port_has_worked = false;  // See VerifiedCheck.
   ClientsStatus clients = {};
-  bool checks_application = false;  // See DataSet::AddressForClients().
+  bool checks_application = false;             // See DataSet::AddressForClients().
   std::optional<Service> client_outages = {};  // Absent if the leader is not monitored.
   std::vector<HaproxyStatus> haproxies = {};
   std::vector<Backend> backends = {};

@@ -31,10 +31,17 @@ TEST(Details, AFailedStatementOrAStrangeShapeTakesOnlyItsOwnSeries) {
   answers[3] = Recorded("only|two");
   Samples samples;
   EXPECT_FALSE(ShowDetails(answers, false, samples).ok());
+  EXPECT_TRUE(ReadHealth(answers, false).lacks_sessions);
+  EXPECT_FALSE(ReadHealth(PrimaryAnswers(), false).lacks_sessions);
   std::string page = RenderPage({&samples}, Format::kText);
   EXPECT_THAT(page, testing::HasSubstr("postgres_ha_archiver_archived_total 8"));
   EXPECT_THAT(page, testing::HasSubstr("postgres_ha_slot_active"));
   EXPECT_THAT(page, testing::Not(testing::HasSubstr("postgres_ha_connections{")));
+}
+
+TEST(Details, SessionsWithoutANameOrBeyondTheLargestAreNoPool) {
+  EXPECT_THAT(ReadHealth(PrimaryAnswers(), false).application_sessions,
+              testing::ElementsAre(testing::Pair("billing", 1), testing::Pair("shop", 9)));
 }
 
 // Logical readers of a standby hold back its WAL. Whether a slot there is in use says nothing: Patroni keeps copies.
