@@ -469,6 +469,8 @@ const Cause kDetailsNotShown{"details_hidden",
                              "", "PostgresDetailsHidden", FaultLevel::kNote};
 const Cause kWalHidden{"wal_hidden", "rejects functions that show its WAL, so lag and data loss may be unknown", "",
                        "PostgresLagUnknown", FaultLevel::kNote};
+const Cause kLagHidden{"lag_hidden", "its lag cannot be measured, because it or the leader rejects those functions", "",
+                       "PostgresLagUnknown", FaultLevel::kNote};
 const Cause kTargetSilent{"target_silent", "does not respond to the exporter", "", "PostgresTargetSilent",
                           FaultLevel::kDefect};
 const Cause kPoolerUnreadable{"pooler_unreadable", "the exporter cannot read this PgBouncer's pools",

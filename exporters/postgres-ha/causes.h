@@ -103,6 +103,7 @@ extern const Cause kDetailsNotShown;
 // See OptionalFunctions.
 extern const Cause kDetailsUnreadable;
 extern const Cause kWalHidden;
+extern const Cause kLagHidden;
 // A name for several servers cannot be looked up.
 extern const Cause kLookupFails;
 // The resolver fails before the exporter has any address of a port, or of a target other than a member.

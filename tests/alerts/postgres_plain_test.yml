@@ -59,19 +59,23 @@ tests:
         expr: 'count by (member) (ALERTS{alertname="PostgresLagUnknown"})'
         exp_samples: [{labels: '{member="b"}', value: 1}]
 
-  - name: "PostgresLagUnknown: quiet while a server of the cluster hides its WAL, and for a diverged standby (c)"
+  - name: "PostgresLagUnknown: quiet while the lag of b is hidden, and for a diverged standby (c), but not for d"
     interval: 15s
     input_series:
       - {series: 'ha_service_up{service="postgres",scope="p"}', values: 1x20}
       - {series: 'postgres_ha_member_up{pg_cluster="p",target_site="s",member="b"}', values: 1x20}
       - {series: 'postgres_ha_member_state{pg_cluster="p",target_site="s",member="b",state="standby"}', values: 1x20}
-      - {series: 'ha_cause_info{service="postgres",scope="p",cause="wal_hidden",who="a"}', values: 1x4 stale}
+      - {series: 'ha_cause_level_info{service="postgres",scope="p",cause="lag_hidden",who="b"}', values: 1x4 stale}
+      - {series: 'postgres_ha_member_up{pg_cluster="p",target_site="s",member="d"}', values: 1x20}
+      - {series: 'postgres_ha_member_state{pg_cluster="p",target_site="s",member="d",state="standby"}', values: 1x20}
       - {series: 'postgres_ha_member_up{pg_cluster="p",target_site="s",member="c"}', values: 1x20}
       - {series: 'postgres_ha_member_state{pg_cluster="p",target_site="s",member="c",state="standby"}', values: 1x20}
       - {series: 'postgres_ha_member_diverged{pg_cluster="p",target_site="s",member="c"}', values: 1x20}
     promql_expr_test:
-      - {eval_time: 2m, expr: 'count(ALERTS{alertname="PostgresLagUnknown"})', exp_samples: []}
-      - {eval_time: 5m, expr: 'count(ALERTS{alertname="PostgresLagUnknown"})', exp_samples: [{labels: '{}', value: 1}]}
+      - {eval_time: 2m, expr: 'count by (member) (ALERTS{alertname="PostgresLagUnknown"})', exp_samples: [{labels: '{member="d"}', value: 1}]}
+      - eval_time: 5m
+        expr: 'count by (member) (ALERTS{alertname="PostgresLagUnknown"})'
+        exp_samples: [{labels: '{member="b"}', value: 1}, {labels: '{member="d"}', value: 1}]
 
   - name: "PostgresStandbyMissing: standbys that are not configured count as members; a has enough, b lacks one"
     interval: 15s

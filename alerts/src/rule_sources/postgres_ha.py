@@ -1260,13 +1260,13 @@ RULES: list[Rule] = [
     alert(
         "PostgresLagUnknown", P2, for_="5m", site=TARGET_SITE,
         why="An exporter that monitors only standbys is not meant to know their lag, and Amazon Aurora hides it.",
-        expr="""
-            max by (pg_cluster, target_site, member) (postgres_ha_member_state{state="standby"}) == 1
+        expr=f"""
+            max by (pg_cluster, target_site, member) (postgres_ha_member_state{{state="standby"}}) == 1
             and on (pg_cluster, target_site, member) postgres:member_up:fresh == 1
             and on (pg_cluster) postgres:leader_up:fresh == 1
             unless on (pg_cluster, target_site, member) postgres:replication_lag_seconds:fresh
             unless on (pg_cluster, target_site, member) postgres_ha_member_diverged == 1
-            unless on (pg_cluster) label_join(last_over_time(ha_cause_info{cause="wal_hidden"}[2m]), "pg_cluster", "", "scope")
+            unless on (pg_cluster, member) {members_with('cause="lag_hidden"', within="2m")}
             unless on (pg_cluster, target_site, member) (
               postgres_ha_member_up and on (job, instance, pg_cluster) postgres_ha_leader_elsewhere == 1)""",
         summary="{{ $labels.pg_cluster }}/{{ $labels.member }}: the lag of this standby is unknown",

@@ -2,6 +2,16 @@
 #include "exporters/postgres-ha/verdict/diagnosis.h"
 #include "exporters/postgres-ha/verdict/tickets.h"
 
+namespace {
+
+// Most of the functions that a server may reject have nothing to do with the lag.
+bool HidesItsProgress(const MemberSnapshot* m) {
+  if (m == nullptr || !m->responds || m->sql->rejected_functions.empty()) return false;
+  return !m->sql->position || !m->sql->timeline || (m->sql->in_recovery && m->sql->hides_receiver);
+}
+
+}  // namespace
+
 Causes OfBlindSpots(const ClusterSnapshot& cluster) {
   Causes causes;
   for (const BlindLook& look : cluster.blind_looks)
@@ -12,5 +22,10 @@ Causes OfBlindSpots(const ClusterSnapshot& cluster) {
   for (auto& m : cluster.members)
     if (m.responds && !m.sql->rejected_functions.empty())
       causes.push_back({&cause::kWalHidden, m.label, m.sql->rejected_functions});
+  for (auto& m : cluster.members) {
+    const bool lacks_lag = m.RespondsAsStandby() && m.IsDistinct() && !m.lag.replay_seconds;
+    if (lacks_lag && (HidesItsProgress(&m) || HidesItsProgress(cluster.leader())))
+      causes.push_back({&cause::kLagHidden, m.label});
+  }
   return causes;
 }

@@ -68,6 +68,23 @@ TEST(HiddenWal, LeavesOnlyTheLagUnknown) {
   }
 }
 
+TEST(HiddenWal, ExcusesOnlyTheLagThatCannotBeMeasured) {
+  const auto excused = [](const std::string& rejecting, const std::function<void(SqlLook&)>& reject) {
+    PlainServers servers({"pg1", "pg2", "pgc1"}, {"pg1", "pg2", "pgc1"});
+    servers.Run(5);
+    reject(servers.servers[rejecting]);
+    servers.RestartExporter();
+    servers.Run(30);
+    std::vector<std::string> members;
+    for (const Diagnosis& found : CausesOf(servers.Snapshot()))
+      if (found.cause == &cause::kLagHidden) members.push_back(found.who);
+    return members;
+  };
+  EXPECT_THAT(excused("pg1", HideWal), ElementsAre("pgc1", "pg2"));
+  EXPECT_THAT(excused("pg2", HideWal), ElementsAre("pg2"));
+  EXPECT_THAT(excused("pg1", [](SqlLook& look) { look.rejected_functions = "pg_ls_waldir"; }), IsEmpty());
+}
+
 TEST(HiddenWal, IsNoOlderCopyAndHidesNoDroppedDatabase) {
   WatchedCluster cluster;
   cluster.Run(5);
