@@ -4566,13 +4566,17 @@ groups:
               and on (namespace, env, environment, team, job, instance, pg_cluster) postgres_ha_leader_elsewhere == 1
             )
           )
+          unless on (namespace, env, environment, team, pg_cluster, member) label_replace(
+            label_replace(
+              last_over_time(ha_cause_level_info{service="postgres",cause="lag_hidden",exported_service=""}[2m]),
+              "pg_cluster", "$1", "scope", "(.+)"
+            ),
+            "member", "$1", "who", "(.+)"
+          )
           unless on (namespace, env, environment, team, pg_cluster) (
-            label_join(last_over_time(ha_cause_info{cause="wal_hidden",exported_service=""}[2m]), "pg_cluster", "", "scope")
-            or (
-              ALERTS{alertname="PostgresSiteNotMonitored",alertstate="firing"}
-              unless on (namespace, env, environment, team, pg_cluster)
-                ALERTS{alertname="PostgresLagUnknown",alertstate="firing"}
-            )
+            ALERTS{alertname="PostgresSiteNotMonitored",alertstate="firing"}
+            unless on (namespace, env, environment, team, pg_cluster)
+              ALERTS{alertname="PostgresLagUnknown",alertstate="firing"}
           )
         for: 5m
         keep_firing_for: 1m

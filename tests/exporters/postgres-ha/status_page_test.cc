@@ -5,7 +5,7 @@
 #include <cmath>
 
 #include "exporters/postgres-ha/causes.h"
-#include "tests/exporters/postgres-ha/replay.h"
+#include "tests/exporters/postgres-ha/plain_servers.h"
 #include "tests/support/report.h"
 
 namespace status_page_test {
@@ -203,6 +203,91 @@ TEST(PostgresReport, ALeaderThatKeepsItsLockIsTheCauseOfAnOverduePromotion) {
   EXPECT_FALSE(says(held, "Check that store"));
   EXPECT_TRUE(says(released, "Check that store"));
   EXPECT_FALSE(says(released, "leader lock"));
+}
+
+TEST(PostgresReport, CardPromisesNoSurvivalDuringAnOutage) {
+  PlainServers pair = PlainServers::Pair();
+  pair.options.sites[0].failover_time = std::chrono::seconds(60);
+  pair.Run(10);
+  pair.servers["pg1"] = Failed(Answer::kRefused);
+  pair.Run(10);
+  const Report report = pair.Page();
+  EXPECT_EQ(report.next.title, "pg2 can be promoted");
+  EXPECT_EQ(report.next.survival, Survival::kNo);
+  for (const Forecast& forecast : report.forecasts) EXPECT_EQ(forecast.after, ::After::kDown) << forecast.gone;
+}
+
+TEST(PostgresReport, CardAndForecastsAreInDoubtWhileClientsAreBlocked) {
+  PlainServers pair = PlainServers::Pair();
+  SiteOptions& site = pair.options.sites[0];
+  site.failover_time = std::chrono::seconds(60);
+  site.demotes_old_leader = true;
+  site.store_servers.emplace();
+  pair.Run(10);
+  EXPECT_EQ(RowOf(pair.Page().next, "If PostgreSQL on pg1 fails"),
+            "pg2 is promoted automatically. Up to 1 s of writes would be lost.");
+  pair.servers["pg1"].activity->lock_queue = LockQueue{.waiting = 30, .pid = 4711};
+  pair.Run(70);
+  const Report blocked = pair.Page();
+  EXPECT_EQ(blocked.next.survival, Survival::kUnknown);
+  EXPECT_THAT(RowOf(blocked.next, "If PostgreSQL on pg1 fails"), testing::Not(HasSubstr("is promoted")));
+  for (const Forecast& forecast : blocked.forecasts) EXPECT_GT(forecast.after, ::After::kTakesOver) << forecast.gone;
+}
+
+// The state in the table's row with this name.
+std::string StateIn(const Report& report, const std::string& name) {
+  for (auto& row : report.tables.at(0).rows)
+    if (row.at(0).text == name) return row.at(1).text;
+  return "no row";
+}
+
+// A pair with each kind of row. Only the servers and the port are polled after the first five seconds.
+PlainServers WithEveryRow() {
+  PlainServers pair = PlainServers::Pair();
+  SiteOptions& site = pair.options.sites[0];
+  site.patroni = {"http://10.0.0.1:8008"};
+  site.routes = {{RouteKind::kReadWrite, "lb", 5000}};
+  site.route_interval = std::chrono::seconds(5);
+  site.etcd.endpoints = {"http://a:2379", "http://b:2379"};
+  site.poolers.emplace_back().host = "pooler";
+  site.poolers.back().port = 6432;
+  pair.options.application.emplace().connection.user = "shop";
+  pair.Run(5);
+  const auto post = [&](auto look) { Deliver(*pair.set, EvidenceOf("other", kOnPremise, pair.at, 0, look)); };
+  post(PatroniList({{"pg1", "leader", "running", "10.0.0.1", "", 5432, 1},
+                    {"pg2", "replica", "streaming", "10.0.0.2", "", 5432, 1}}));
+  post(PoolerLook{"pooler:6432"});
+  post(ApplicationLook());
+  EtcdLook etcd;
+  etcd.endpoint = "a:2379";
+  etcd.answered = true;
+  etcd.healthy = true;
+  post(etcd);
+  return pair;
+}
+
+TEST(PostgresReport, NoRowOutlivesItsCheck) {
+  PlainServers pair = WithEveryRow();
+  EXPECT_EQ(StateIn(pair.Page(), "PgBouncer"), "No client waits");
+  EXPECT_EQ(StateIn(pair.Page(), "etcd"), "Not checked recently: b:2379");
+  pair.Disconnect("pg2");
+  pair.Run(40);
+  EXPECT_EQ(StateIn(pair.Page(), "pg2"), "Replica");
+  for (const char* name : {"PgBouncer", "Application"}) EXPECT_EQ(StateIn(pair.Page(), name), "Not checked recently");
+  pair.at += 60;
+  const Report unpolled = pair.Page();
+  for (auto& row : unpolled.tables.at(0).rows) EXPECT_THAT(row.at(1).text, testing::StartsWith("Not checked"));
+}
+
+TEST(PostgresReport, ApplicationIsNotCheckedWithoutAWayToTheLeader) {
+  for (const Answer answer : {Answer::kRefused, Answer::kDenied}) {
+    PlainServers pair = WithEveryRow();
+    EXPECT_EQ(StateIn(pair.Page(), "Application"), "Logs in, and its statement succeeds");
+    pair.servers["pg1"] = Failed(answer);
+    pair.Run(1);
+    EXPECT_EQ(StateIn(pair.Page(), "Application"), "Not checked while the leader or its write port is unavailable");
+    EXPECT_THAT(PageOf(*pair.set, pair.at), testing::Not(HasSubstr("postgres_ha_application_up{")));
+  }
 }
 
 // The leader's site fails after ten seconds, and the other site is a standby cluster. The leader writes `written` bytes
