@@ -6,7 +6,7 @@
 
 namespace {
 
-ForecastBasis BasisOf(const Service& service) {
+ForecastBasis BasisOf(const Service& service, const std::function<bool(const FailoverFact&)>& is_measurement) {
   const ServiceOptions& options = service.options();
   ForecastBasis basis{options.rto_objective_seconds};
   if (options.rpo_objective_seconds >= 0) basis.rpo_seconds = options.rpo_objective_seconds;
@@ -14,6 +14,7 @@ ForecastBasis BasisOf(const Service& service) {
     basis.took_over_unix_seconds[change.to] = change.unix_seconds;
     // Switchovers do not count, because they need no timeout to expire.
     if (change.kind != "failover" || !change.outage_seconds) continue;
+    if (is_measurement && !is_measurement(change)) continue;
     // An outage of which only a part was observed cannot show that failovers have become faster.
     const bool is_shorter = basis.last_failover && *change.outage_seconds < basis.last_failover->outage_seconds;
     if (!is_shorter || !service.IsOutageLowerBound(change))
@@ -74,8 +75,9 @@ std::vector<FailureScenario> ScenariosOf(const Service& service, const std::vect
 }  // namespace
 
 std::vector<Forecast> ForecastEach(const Service& service, const std::vector<ServicePart>& parts, Instant now,
-                                   const std::function<void(const FailedSet& gone, Checklist& list)>& check) {
-  const ForecastBasis basis = BasisOf(service);
+                                   const std::function<void(const FailedSet& gone, Checklist& list)>& check,
+                                   const std::function<bool(const FailoverFact&)>& is_measurement) {
+  const ForecastBasis basis = BasisOf(service, is_measurement);
   std::vector<Forecast> forecasts;
   for (auto& [forecast, gone] : ScenariosOf(service, parts)) {
     Checklist list(now);

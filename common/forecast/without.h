@@ -36,8 +36,10 @@ struct FailedSet {
 };
 
 // Returns one forecast for each part, machine and site of `service`. `check` fills in the checklist of a scenario.
+// Changes that `is_measurement` rejects say nothing about the duration of the next failover.
 std::vector<Forecast> ForecastEach(const Service& service, const std::vector<ServicePart>& parts, Instant now,
-                                   const std::function<void(const FailedSet& gone, Checklist& list)>& check);
+                                   const std::function<void(const FailedSet& gone, Checklist& list)>& check,
+                                   const std::function<bool(const FailoverFact&)>& is_measurement = nullptr);
 
 // Adds ha_without, ha_without_seconds and ha_without_lost_seconds.
 void ShowForecasts(const std::vector<Forecast>& forecasts, Samples& out);
