@@ -328,12 +328,12 @@ ExporterState Running::OwnState(const std::vector<Report>& reports, const Now& n
 HttpResponse Running::StatusPage(const HttpRequest& request) {
   const Now now = Now::Read();
   const std::vector<Report> reports = WithFirstSteps(scraper_.Reports(now));
-  if (request.path == "/" && request.query == "explain")
-    return HtmlResponse(ChecklistPage(reports, OwnState(reports, now), now));
+  const ExporterState state = OwnState(reports, now);
   const bool paused = request.query == "pause";
-  if (request.path == "/service")
-    return HtmlResponse(ServicePage(reports, peers_.Known(), OwnState(reports, now), paused, now));
-  return HtmlResponse(ReportPage(reports, OwnState(reports, now), paused, now));
+  if (request.path == "/service") return HtmlResponse(ServicePage(reports, peers_.Known(), state, paused, now));
+  const std::vector<Report> shown = WithOutcomesOfMap(reports, peers_.Known(), state, now);
+  if (request.query == "explain") return HtmlResponse(ChecklistPage(shown, state, now));
+  return HtmlResponse(ReportPage(shown, state, paused, now));
 }
 
 HttpResponse Running::Route(const HttpRequest& request) {

@@ -25,6 +25,21 @@ void AddRowOfException(const Forecast& forecast, SurvivalCard& card) {
     card.rows.emplace_back(heading, WhyAndRemedy(forecast));
 }
 
+// Removes the rows of the card that quote an outcome which `revise` changes. Returns whether it has changed any.
+bool ReviseOutcomes(Report& report, const std::function<void(Forecast&)>& revise) {
+  bool has_changed = false;
+  for (Forecast& forecast : report.forecasts) {
+    const After after = forecast.after;
+    const std::string why = forecast.why;
+    revise(forecast);
+    if (forecast.after == after) continue;
+    has_changed = true;
+    std::erase_if(report.next.rows,
+                  [&](auto& row) { return row.first.starts_with("If ") && row.second.starts_with(why); });
+  }
+  return has_changed;
+}
+
 }  // namespace
 
 SurvivalCard CardTitled(Survival survival, std::string title, CardRows rows, std::string runbook) {
@@ -79,12 +94,23 @@ SurvivalCard NextFailure(const std::vector<Forecast>& forecasts, const std::stri
   return CardTitled(Survival::kNo, "It would not survive the loss of one machine", rows);
 }
 
+void DoubtDuringOutage(Forecast& forecast) {
+  if (forecast.after > After::kTakesOver || TraitsOf(forecast.service).shares_report) return;
+  forecast.after = After::kUnknown;
+  forecast.why = "Its exporter reports an outage, and a further failure may delay the recovery.";
+  forecast.remedy = "Restore the service first.";
+  forecast.seconds = forecast.measured_unix_seconds = forecast.lost_seconds = std::nullopt;
+  if (forecast.within_objectives == true) forecast.within_objectives.reset();
+}
+
 void NameExceptions(Report& report) {
   SurvivalCard& next = report.next;
   const auto is_exception = [](const Forecast& forecast) { return forecast.after > After::kTakesOver; };
-  if (report.forecasts.empty() || !next.has_general_title) return;
+  if (report.forecasts.empty()) return;
   const bool is_down = report.now.grade == Grade::kDown;
   if (is_down && std::ranges::all_of(report.forecasts, is_exception)) return;  // It has nothing more to lose.
+  if (is_down) ReviseOutcomes(report, DoubtDuringOutage);
+  if (!next.has_general_title) return;
   const bool may_be_down = is_down || report.now.grade == Grade::kUnknown;
   if (may_be_down && next.survival == Survival::kYes && !TraitsOf(report.forecasts.at(0).service).shares_report) {
     next = CardFor(Survival::kUnknown, {{"Why", "The service has an outage or an unknown state now."}});
@@ -105,4 +131,11 @@ void NameExceptions(Report& report) {
     for (const Forecast& forecast : report.forecasts)
       if (is_exception(forecast)) AddRowOfException(forecast, next);
   }
+}
+
+void ReviseForecasts(Report& report, const std::function<void(Forecast&)>& revise) {
+  if (!ReviseOutcomes(report, revise)) return;
+  SurvivalCard& next = report.next;
+  if (next.has_general_title && HasExceptions(report)) next = CardFor(Survival::kYes, next.rows, next.runbook);
+  NameExceptions(report);
 }

@@ -25,9 +25,15 @@ inline std::string WhyAndRemedy(const Forecast& forecast) {
 SurvivalCard NextFailure(const std::vector<Forecast>& forecasts, const std::string& holder, const std::string& called,
                          const std::function<std::string(const Forecast&)>& loss);
 
-// Makes the card `next` agree with the status and all forecasts of the report. A service that runs on one machine or
-// site was designed that way, so the card names the exception but keeps its grade.
+// No failure is harmless to a service that has an outage, although its servers may pass all their checks: it may hit
+// the server that is about to take over. This makes such a forecast unknown.
+void DoubtDuringOutage(Forecast& forecast);
+
+// Makes the forecasts agree with the status of the report, and the card `next` with both. A service that runs on one
+// machine or site was designed that way, so the card names the exception but keeps its grade.
 void NameExceptions(Report& report);
+// Lets `revise` change outcomes after NameExceptions(), and makes the card agree again.
+void ReviseForecasts(Report& report, const std::function<void(Forecast&)>& revise);
 
 // Whether the service would survive the next failure. Also true if the report does not judge that.
 inline bool WouldSurvive(const Report& report) {

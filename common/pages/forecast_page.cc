@@ -18,7 +18,10 @@ std::vector<const Forecast*> WorstForecastsFirst(const Report& report) {
   return sorted;
 }
 
-std::string ForecastsSummary(const std::vector<Forecast>& forecasts) {
+std::string ForecastsSummary(const Report& report) {
+  const std::vector<Forecast>& forecasts = report.forecasts;
+  if (report.now.grade == Grade::kDown && !TraitsOf(forecasts.at(0)).shares_report)
+    return "The service has an outage now.";
   const auto count = [&](After after) {
     return std::count_if(forecasts.begin(), forecasts.end(), [&](auto& forecast) { return forecast.after == after; });
   };
@@ -61,13 +64,12 @@ std::string ChecklistHtml(const Forecast& forecast) {
 }  // namespace
 
 std::string ForecastsHtml(const Report& report, const Now& now) {
-  // A service that is down has nothing more to lose.
-  if (report.forecasts.empty() || report.now.grade == Grade::kDown) return "";
+  if (report.forecasts.empty()) return "";
   const std::string question = report.forecasts.size() == 1
                                    ? "What if it fails? "
                                    : absl::StrFormat("What if one of these %d fails? ", report.forecasts.size());
   std::string html = "<details id=\"forecasts " + TextHtml(report.name) + "\">" +
-                     Tag("summary", question + ForecastsSummary(report.forecasts)) +
+                     Tag("summary", question + ForecastsSummary(report)) +
                      TableBegin({"If this fails", "Impact", "Downtime", "Data loss"});
   for (const Forecast* forecast : WorstForecastsFirst(report)) {
     const char* extent = forecast->by == "machine" ? "the whole machine"

@@ -158,12 +158,23 @@ std::string ServicesHtml(const std::vector<ServiceEntry>& entries) {
 
 }  // namespace
 
+std::vector<Report> WithOutcomesOfMap(std::vector<Report> own, const std::vector<PeerState>& peers,
+                                      const ExporterState& exporter, const Now& now) {
+  // Only the users depend on other services, and only a service with a problem may be behind a broken link.
+  const bool may_differ = TraitsOfProgram(exporter.program).is_entry_point || std::ranges::any_of(own, HasProblem);
+  if (peers.empty() || !may_differ) return own;
+  const Topology topology = TopologyOfMap(ReportersOf(own, peers, exporter, now));
+  AdoptOutcomes(FailuresOf(topology, MappedForecastsOf(topology)), HostName(), own);
+  return own;
+}
+
 std::string ServicePage(std::vector<Report> own, const std::vector<PeerState>& peers, const ExporterState& exporter,
                         bool paused, const Now& now) {
   Topology topology = TopologyOfMap(ReportersOf(std::move(own), peers, exporter, now));
   std::vector<Reporter>& reporters = topology.reporters;
   const std::vector<MappedForecast> mapped = MappedForecastsOf(topology);
   const std::vector<MappedFailure> failures = FailuresOf(topology, mapped);
+  for (Reporter& reporter : reporters) AdoptOutcomes(failures, reporter.host, reporter.reports);
   // The map shows the edits of this call, because `mapped` has pointers.
   const SiteSummary sites = SummarizeSites(reporters, topology.site_failures);
   std::vector<ServiceEntry> entries;

@@ -5,6 +5,7 @@
 
 #include "common/endpoint/address_claims.h"
 #include "common/endpoint/url.h"
+#include "common/forecast/next_failure.h"
 
 namespace {
 
@@ -53,7 +54,7 @@ void AddResponse(const std::string& url, PeerReports reports, Snapshot& snapshot
       if (forecast.by == "machine") reported.addresses = reports.machines[forecast.gone];
       reported.service_is_healthy = report.now.grade == Grade::kGood;
       reported.is_first_hand = true;
-      if (report.now.grade == Grade::kDown) DoubtDuringOutage(reported);
+      if (report.now.grade == Grade::kDown) DoubtDuringOutage(reported);  // An older exporter has not.
       snapshot.forecasts.push_back(std::move(reported));
     }
     snapshot.services.push_back(std::move(report));
@@ -64,15 +65,6 @@ void AddResponse(const std::string& url, PeerReports reports, Snapshot& snapshot
 
 std::string ServiceText(const ReportedForecast& forecast) {
   return ServiceLabel(forecast) + (forecast.environment.empty() ? "" : " (" + forecast.environment + ")");
-}
-
-void DoubtDuringOutage(Forecast& forecast) {
-  if (forecast.after > After::kTakesOver || TraitsOf(forecast).shares_report) return;
-  forecast.after = After::kUnknown;
-  forecast.why = "Its exporter reports an outage, and a further failure may delay the recovery.";
-  forecast.remedy = "Restore the service first.";
-  forecast.seconds = forecast.measured_unix_seconds = forecast.lost_seconds = std::nullopt;
-  if (forecast.within_objectives == true) forecast.within_objectives.reset();
 }
 
 void AddReports(const std::string& url, PeerReports reports, Snapshot& snapshot) {

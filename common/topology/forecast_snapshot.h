@@ -16,6 +16,7 @@ struct ReportedForecast : Forecast {
   bool service_is_healthy = false;          // Its status is good now. Only an exporter reports that.
   bool is_first_hand = false;               // It comes from its exporter, and not from Prometheus or a peer.
   bool is_from_peer = false;                // Only a peer of the queried exporters monitors the service.
+  bool is_revised = false;                  // The outcome follows from what another exporter reports.
   bool harms_no_user = false;  // The service stops, but it is a standby site's own. See standby_services.h.
 };
 
@@ -33,10 +34,6 @@ struct Snapshot {
 
 // "postgres orders", "DNS" or "the public name".
 std::string ServiceText(const ReportedForecast& forecast);
-
-// No failure is harmless to a service that has an outage, although its servers may pass all their checks: it may hit
-// the server that is about to take over. This makes such a forecast unknown.
-void DoubtDuringOutage(Forecast& forecast);
 
 // Adds the /report of the exporter at `url`.
 void AddReports(const std::string& url, PeerReports reports, Snapshot& snapshot);

@@ -2,6 +2,9 @@
 
 #include <algorithm>
 #include <map>
+#include <tuple>
+
+#include "common/forecast/next_failure.h"
 
 namespace {
 
@@ -66,4 +69,25 @@ std::vector<MappedFailure> FailuresOf(const Topology& topology, const std::vecto
   }
   if (!is_too_large) AddFailuresOfParts(topology, failures);
   return failures;
+}
+
+void AdoptOutcomes(const std::vector<MappedFailure>& failures, const std::string& host, std::vector<Report>& reports) {
+  const auto key_of = [](const Forecast& forecast) {
+    return std::tuple(forecast.service, forecast.scope, forecast.by, forecast.gone);
+  };
+  std::map<decltype(key_of(Forecast())), const Forecast*> revised;
+  for (const MappedFailure& failure : failures)
+    for (const ReportedForecast& forecast : failure.selection.forecasts)
+      if (forecast.is_revised && forecast.exporter_host == host) revised.emplace(key_of(forecast), &forecast);
+  const auto adopt = [&](Forecast& own) {
+    const auto found = revised.find(key_of(own));
+    if (found == revised.end()) return;
+    // The map gets no checklists, so the revised forecast has only the entries that the revision added.
+    Forecast combined = *found->second;
+    combined.preconditions.insert(combined.preconditions.begin(), own.preconditions.begin(), own.preconditions.end());
+    combined.assumptions = std::move(own.assumptions);
+    combined.site = std::move(own.site);
+    own = std::move(combined);
+  };
+  for (Report& report : reports) ReviseForecasts(report, adopt);
 }

@@ -28,3 +28,7 @@ struct MappedFailure {
 
 // Answers for each machine, site and part as sentinelctl whatif would, if it queried all these exporters.
 std::vector<MappedFailure> FailuresOf(const Topology& topology, const std::vector<MappedForecast>& mapped);
+
+// An exporter judges its service alone. This gives the `reports` of the exporter on `host` the outcomes that follow
+// from the others, such as a database that would need manual action.
+void AdoptOutcomes(const std::vector<MappedFailure>& failures, const std::string& host, std::vector<Report>& reports);

@@ -141,6 +141,7 @@ void ApplyDependencies(ForecastList& forecasts) {
     const ReportedForecast* database = BlockingDatabase(users, forecasts);
     if (database == nullptr) continue;
     const bool is_known = database->after != After::kUnknown;
+    users.is_revised = true;
     users.after = database->after;
     users.why = "Users who need " + database->service + " " + database->scope +
                 (is_known ? " are not served until it is restored." : " may not be served.");

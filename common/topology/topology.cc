@@ -38,6 +38,7 @@ void DoubtForecastsBehindLinks(Topology& topology) {
     forecast.seconds = forecast.measured_unix_seconds = forecast.lost_seconds = std::nullopt;
     forecast.within_objectives.reset();
     forecast.preconditions.clear();
+    forecast.is_revised = true;
   }
 }
 

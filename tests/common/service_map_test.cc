@@ -170,4 +170,24 @@ TEST(ServiceMap, ShowsAFailedServerAmongAHundredAndCollapsesTheRest) {
   EXPECT_THAT(box, HasSubstr("<summary>96 more servers</summary>"));
 }
 
+// DNS follows the loss of site north within a minute, but PostgreSQL needs an operator.
+Report PublicName() {
+  Report report = ServiceOn("site", "all", {"db1", "db2", "db3"}, "active site", "standby site");
+  report.forecasts.at(6) = {"site", "all", "site", "north", After::kTakesOver, "DNS follows.", 50, {}, 0, true};
+  report.next = CardFor(Survival::kYes, {{"If site north fails", "DNS follows."}});
+  return report;
+}
+
+TEST(ServiceMap, TheStatusPageOfThePublicNameHasTheSameForecast) {
+  const std::vector<PeerState> peers = {{"http://a", std::make_shared<PeerReports>(World().postgres), 1000}};
+  const ExporterState probe{"site-probe-exporter"};
+  const Now now{Instant(), 1000};
+  const std::string status = ReportPage(WithOutcomesOfMap({PublicName()}, peers, probe, now), probe, false, now);
+  for (const std::string& page : {status, ServicePage({PublicName()}, peers, probe, false, now)}) {
+    EXPECT_THAT(page, HasSubstr("Users who need postgres orders are not served until it is restored."));
+    EXPECT_THAT(page, HasSubstr("but not the loss of site north"));
+    EXPECT_THAT(page, Not(HasSubstr("DNS follows.")));
+  }
+}
+
 }  // namespace service_map_test

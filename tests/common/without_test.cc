@@ -6,6 +6,7 @@
 #include <random>
 
 #include "common/forecast/next_failure.h"
+#include "common/pages/report_page.h"
 #include "tests/common/scraping.h"
 #include "tests/common/seconds.h"
 
@@ -210,6 +211,22 @@ TEST(Without, PromisesNoSurvivalUnlessTheServiceIsKnownToBeUp) {
                         {service, "main", "site", "home", After::kByHand, "."}};
     NameExceptions(report);
     EXPECT_EQ(report.next.survival, survival) << service << " " << GradeName(grade);
+  }
+}
+
+TEST(Without, AnOutageLeavesNoFavourableForecastOnThePage) {
+  for (const After etcd : {After::kWorks, After::kDown}) {
+    Report report;
+    report.now.grade = Grade::kDown;
+    report.forecasts = {{"postgres", "main", "part", "pg1", After::kTakesOver, "pg2 is promoted.", 27},
+                        {"postgres", "main", "part", "etcd", etcd, "Then."}};
+    report.next = NextFailure(report.forecasts, "pg1", "the leader", [](auto&) { return "Lost."; });
+    NameExceptions(report);
+    EXPECT_EQ(report.forecasts.at(0).after, After::kUnknown);
+    EXPECT_FALSE(WouldSurvive(report));
+    const std::string page = ReportPage({report}, {}, false, {});
+    EXPECT_THAT(page, testing::HasSubstr("<details id=\"forecasts")) << "an open section keeps the reader's place";
+    EXPECT_THAT(page + ChecklistPage({report}, {}, {}), testing::Not(testing::ContainsRegex("is promoted|27 s")));
   }
 }
 

@@ -7,6 +7,7 @@
 #include "absl/strings/str_format.h"
 
 #include "common/endpoint/host_port.h"
+#include "common/forecast/next_failure.h"
 #include "common/verdict/words.h"
 #include "exporters/sentinelctl/environment.h"
 #include "exporters/sentinelctl/live/snapshot.h"
