@@ -81,6 +81,11 @@ void Checklist::ExpectFailover(std::string summary, std::optional<double> timeou
   timeouts_seconds_ = timeouts_seconds;
 }
 
+void Checklist::IncludeLoss(const Forecast& inner) {
+  if (inner.after != After::kTakesOver && inner.after != After::kByHand) return;
+  lost_seconds_ = lost_seconds_ && inner.lost_seconds ? std::max(lost_seconds_, inner.lost_seconds) : std::nullopt;
+}
+
 // An omission in an exporter must not turn into a permission.
 void Checklist::AddMissingEntries() {
   if (!std::all_of(entries_.begin(), entries_.end(), [](auto& entry) { return entry.met.IsYes(); })) return;

@@ -59,8 +59,11 @@ class Checklist {
   void ExpectFailover(std::string summary, std::optional<double> timeouts_seconds);
   // Names a server that could take over, as Service::Failover() would name it. The forecast says when it last did.
   void ExpectSuccessor(std::string name);
-  // The writes that an automatic or manual failover would lose. Without this call the loss is unknown.
+  // The most writes that an automatic or manual failover would lose: 0 only if commits wait for the successor. Without
+  // this call the loss is unknown.
   void ExpectLoss(std::optional<double> seconds) { lost_seconds_ = seconds; }
+  // Raises that bound to the one of a smaller failure with which this one may begin.
+  void IncludeLoss(const Forecast& inner);
 
   // Completes a forecast that names the service and the failure. The worst entry decides, in the order down, manual
   // action, unknown; among equals the first one does. The entries `rto` and `rpo` are added here. They decide only

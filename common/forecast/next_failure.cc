@@ -12,12 +12,6 @@ const char* GeneralTitle(Survival survival) {
   return "It is unknown whether it would survive the next failure";
 }
 
-// Returns "pg1", "machine 10.0.0.1" or "site north".
-std::string NameOfFailure(const Forecast& forecast) {
-  if (forecast.gone == "localhost") return "its machine";
-  return forecast.by == "part" ? forecast.gone : std::string(forecast.by) + " " + forecast.gone;
-}
-
 // Adds the row for an exception, unless the exporter has written one.
 void AddRowOfException(const Forecast& forecast, SurvivalCard& card) {
   const std::string heading = "If " + NameOfFailure(forecast) + " fails";
@@ -41,6 +35,11 @@ bool ReviseOutcomes(Report& report, const std::function<void(Forecast&)>& revise
 }
 
 }  // namespace
+
+std::string NameOfFailure(const Forecast& forecast) {
+  if (forecast.gone == "localhost") return "its machine";
+  return forecast.by == "part" ? forecast.gone : std::string(forecast.by) + " " + forecast.gone;
+}
 
 SurvivalCard CardTitled(Survival survival, std::string title, CardRows rows, std::string runbook) {
   const bool survives = survival == Survival::kYes || survival == Survival::kWithExceptions;

@@ -14,6 +14,9 @@ SurvivalCard CardTitled(Survival survival, std::string title, CardRows rows = {}
 // A service survives a failure if it needs no manual action afterwards.
 Survival SurvivalAfter(After after);
 
+// Returns "pg1", "machine 10.0.0.1" or "site north".
+std::string NameOfFailure(const Forecast& forecast);
+
 // The reason for a forecast, followed by what would settle it if it is unknown.
 inline std::string WhyAndRemedy(const Forecast& forecast) {
   return forecast.remedy.empty() ? forecast.why : forecast.why + " " + forecast.remedy;

@@ -1,5 +1,6 @@
 #include "common/forecast/without.h"
 
+#include <algorithm>
 #include <map>
 
 #include "common/system/internal_error.h"
@@ -79,13 +80,17 @@ std::vector<Forecast> ForecastEach(const Service& service, const std::vector<Ser
                                    const std::function<bool(const FailoverFact&)>& is_measurement) {
   const ForecastBasis basis = BasisOf(service, is_measurement);
   std::vector<Forecast> forecasts;
-  for (auto& [forecast, gone] : ScenariosOf(service, parts)) {
+  std::vector<FailureScenario> scenarios = ScenariosOf(service, parts);
+  for (auto& [forecast, gone] : scenarios) {
     Checklist list(now);
     if (forecast.by == "machine" && !FindMachine(forecast.gone))
       list.Assume("No server runs on this machine under another address: the key machines does not list it.");
     const FailedSet& failed = gone;
     if (const absl::Status bug = Contain("forecasting", [&] { check(failed, list); }); !bug.ok())
       list.Unknown("model", "The forecast failed with an " + std::string(bug.message()) + ".", "Report this bug.");
+    // The servers of a site or machine need not fail at the same moment. The smaller failures come first.
+    for (std::size_t i = 0; gone.whole_machine && i < forecasts.size(); ++i)
+      if (std::ranges::includes(gone.parts, scenarios.at(i).gone.parts)) list.IncludeLoss(forecasts.at(i));
     forecasts.push_back(std::move(list).Conclude(std::move(forecast), basis));
   }
   return forecasts;

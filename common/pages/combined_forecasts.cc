@@ -53,6 +53,7 @@ std::string ReasonsHtml(const Selection& selection) {
     const std::string sentence = ServiceText(*forecast) + ": " + WhyAndRemedy(*forecast);
     if (listed.insert(sentence).second) lines.push_back(TextHtml(sentence));
   }
+  for (const std::string& text : WhyMilderTexts(selection.forecasts)) lines.push_back(TextHtml(text));
   if (!selection.gap.empty()) lines.push_back(TextHtml("Unknown: " + selection.gap + "."));
   return LinesHtml(std::move(lines), "reason");
 }
@@ -90,6 +91,12 @@ std::string ImpactHtml(const Selection& selection) {
   const std::string unknown = OutcomeHtml("unknown", false);
   if (selection.gap.empty() || services.contains(unknown)) return known.empty() ? Tag("b", "no impact") : known;
   return known.empty() ? unknown : known + "<br>" + unknown + " " + Tag("small", "other services");
+}
+
+std::string WhyMilderHtml(const Selection& selection) {
+  std::vector<std::string> lines;
+  for (const std::string& text : WhyMilderTexts(selection.forecasts)) lines.push_back(Tag("small", text));
+  return lines.empty() ? "" : "<div>" + LinesHtml(std::move(lines), "reason") + "</div>";
 }
 
 std::string CombinedForecastsHtml(const std::vector<MappedFailure>& failures) {

@@ -4,6 +4,7 @@
 
 #include "absl/strings/str_format.h"
 
+#include "common/forecast/inner_failures.h"
 #include "common/pages/html.h"
 #include "common/pages/report_parts.h"
 #include "common/topology/peer_reports.h"
@@ -71,12 +72,14 @@ std::string ForecastsHtml(const Report& report, const Now& now) {
   std::string html = "<details id=\"forecasts " + TextHtml(report.name) + "\">" +
                      Tag("summary", question + ForecastsSummary(report)) +
                      TableBegin({"If this fails", "Impact", "Downtime", "Data loss"});
-  for (const Forecast* forecast : WorstForecastsFirst(report)) {
+  const std::vector<const Forecast*> sorted = WorstForecastsFirst(report);
+  for (const Forecast* forecast : sorted) {
+    const std::string why_milder = WhyMilder(*forecast, sorted);
     const char* extent = forecast->by == "machine" ? "the whole machine"
                          : forecast->by == "site"  ? "the whole site"
                                                    : "";
     html += CellsHtml({{PartInWords(forecast->gone), false, extent},
-                       {forecast->why, false, forecast->remedy},
+                       {forecast->why + (why_milder.empty() ? "" : " " + why_milder), false, forecast->remedy},
                        DowntimeCell(*forecast, now),
                        DataLossCell(*forecast)},
                       {"", "", "Downtime", "Data loss"});

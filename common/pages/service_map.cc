@@ -107,7 +107,9 @@ std::vector<HtmlItem> ServerLines(MappedList servers) {
 }
 
 std::string LossHtml(const Selection* loss) {
-  return loss == nullptr ? "" : "<div class=loss>If it fails: <div>" + ImpactHtml(*loss) + "</div></div>\n";
+  return loss == nullptr
+             ? ""
+             : "<div class=loss>If it fails: <div>" + ImpactHtml(*loss) + "</div></div>" + WhyMilderHtml(*loss) + "\n";
 }
 
 std::string SiteHeadingHtml(const std::string& name, bool is_down) {

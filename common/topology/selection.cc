@@ -142,6 +142,7 @@ void ApplyDependencies(ForecastList& forecasts) {
     if (database == nullptr) continue;
     const bool is_known = database->after != After::kUnknown;
     users.is_revised = true;
+    users.why_milder.clear();
     users.after = database->after;
     users.why = "Users who need " + database->service + " " + database->scope +
                 (is_known ? " are not served until it is restored." : " may not be served.");
@@ -167,6 +168,13 @@ Tri IsSafe(const Selection& selection) {
 
 bool HasNoImpact(const ReportedForecast& forecast) {
   return forecast.after == After::kWorks && forecast.seconds.value_or(0) == 0 && IsSafe(forecast).IsYes();
+}
+
+std::vector<std::string> WhyMilderTexts(const ForecastList& forecasts) {
+  std::set<std::string> texts;  // Two exporters may watch one service.
+  for (const ReportedForecast& forecast : forecasts)
+    if (!forecast.why_milder.empty()) texts.insert(ServiceText(forecast) + ": " + forecast.why_milder);
+  return {texts.begin(), texts.end()};
 }
 
 std::string FailureName(const ReportedForecast& forecast) {

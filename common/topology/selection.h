@@ -38,6 +38,8 @@ Tri IsSafe(const ReportedForecast& forecast);
 Tri IsSafe(const Selection& selection);
 bool HasNoImpact(const ReportedForecast& forecast);
 
+// The services for which a smaller failure may be worse, each with the reason.
+std::vector<std::string> WhyMilderTexts(const std::vector<ReportedForecast>& forecasts);
 // "machine db1", "site north" or "pg1 on db1".
 std::string FailureName(const ReportedForecast& forecast);
 // Sorts what prevents a yes first, and then by the impact.

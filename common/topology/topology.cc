@@ -1,8 +1,10 @@
 #include "common/topology/topology.h"
 
+#include <map>
 #include <set>
 #include <tuple>
 
+#include "common/forecast/inner_failures.h"
 #include "common/topology/site_summary.h"
 #include "common/topology/standby_services.h"
 
@@ -42,6 +44,14 @@ void DoubtForecastsBehindLinks(Topology& topology) {
   }
 }
 
+void ExplainMilderFailures(std::vector<ReportedForecast>& forecasts) {
+  std::map<std::pair<std::string, std::string>, std::vector<const Forecast*>> by_service;
+  for (const ReportedForecast& forecast : forecasts)
+    by_service[{forecast.exporter_host, ServiceText(forecast)}].push_back(&forecast);
+  for (ReportedForecast& forecast : forecasts)
+    forecast.why_milder = WhyMilder(forecast, by_service.at({forecast.exporter_host, ServiceText(forecast)}));
+}
+
 }  // namespace
 
 Topology::Topology(Snapshot snapshot, std::size_t max_forecasts)
@@ -52,6 +62,7 @@ Topology::Topology(Snapshot snapshot, std::size_t max_forecasts)
   for (ReportedForecast& forecast : forecasts) machines.Place(forecast);
   DoubtForecastsBehindLinks(*this);
   MarkStandbyServices(forecasts);
+  ExplainMilderFailures(forecasts);
 }
 
 std::vector<std::string> Topology::Gaps(bool for_part) const {

@@ -230,4 +230,17 @@ TEST(Without, AnOutageLeavesNoFavourableForecastOnThePage) {
   }
 }
 
+// An operator would promote a replica that is up to date, but the master alone may return with an old file.
+TEST(Without, ASiteLosesNoLessThanOneOfItsMachines) {
+  for (const std::optional<double> of_machine : {std::optional(11.0), std::optional<double>()}) {
+    const std::vector<ServicePart> parts = {{"a", "db1", "home"}, {"b", "db2", "home"}};
+    const auto forecasts = ForecastEach(Service(Options()), parts, Instant(), [&](auto& gone, Checklist& list) {
+      list.Failed("quorum", "An operator has to promote c.", kFromConfiguration, After::kByHand);
+      list.ExpectLoss(gone.Has("a") && !gone.Has("b") ? of_machine : 0.5);
+    });
+    EXPECT_EQ(forecasts.at(3).lost_seconds, 0.5) << forecasts.at(3).gone;
+    EXPECT_EQ(forecasts.at(4).lost_seconds, of_machine) << forecasts.at(4).gone;
+  }
+}
+
 }  // namespace without_test

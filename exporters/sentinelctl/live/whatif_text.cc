@@ -71,6 +71,17 @@ std::vector<std::string> ServiceLines(const ForecastPointers& forecasts, const R
   return lines;
 }
 
+std::string WhyMilderLines(const std::vector<ReportedForecast>& forecasts, std::size_t columns) {
+  std::vector<std::string> texts = WhyMilderTexts(forecasts);
+  if (const std::size_t count = texts.size(); count > kServicesShown + 1) {
+    texts.resize(kServicesShown);
+    texts.push_back("A smaller failure may be worse in " + std::to_string(count - kServicesShown) + " more cases.");
+  }
+  std::string lines;
+  for (const std::string& text : texts) lines += Wrapped("", text, columns);
+  return lines;
+}
+
 std::string OverviewSentence(const std::vector<ReportedForecast>& forecasts) {
   std::set<std::string> failures;
   std::set<std::string> unsafe;
@@ -144,7 +155,7 @@ std::string ImpactList(const std::vector<ReportedForecast>& forecasts, const Rep
   for (const ReportedForecast& forecast : forecasts) AppendOnce(unaffected, ServiceText(forecast));
   for (auto* forecast : affected) std::erase(unaffected, ServiceText(*forecast));
   if (!unaffected.empty()) lines.push_back(Wrapped("", "There is no impact on " + Joined(unaffected) + ".", columns));
-  return Join(lines, "");
+  return Join(lines, "") + WhyMilderLines(forecasts, columns);
 }
 
 std::string AssumptionsText(const std::vector<ReportedForecast>& forecasts, std::size_t columns) {
@@ -186,7 +197,8 @@ std::string FailureList(const std::vector<ReportedForecast>& forecasts, std::siz
               Join(ServiceLines(affected.at(failure), nullptr, "  ", columns), "");
   }
   if (!unknown.empty()) text += Wrapped("", "Failures with an unknown impact: " + Joined(unknown) + ".", columns);
-  return text + (harmless.empty() ? "" : Wrapped("", "Failures with no impact: " + Joined(harmless) + ".", columns));
+  if (!harmless.empty()) text += Wrapped("", "Failures with no impact: " + Joined(harmless) + ".", columns);
+  return text + WhyMilderLines(forecasts, columns);
 }
 
 std::string Checklists(const std::vector<ReportedForecast>& forecasts, std::size_t columns) {

@@ -214,4 +214,31 @@ TEST(MapAndWhatIf, AgreeAndAreNeverReassuredBySilence) {
   for (const Result result : {Result::kYes, Result::kNo, Result::kUnknown}) EXPECT_GT(results[result], 100);
 }
 
+TEST(MapAndWhatIf, SayWhyASiteLooksSaferThanItsMachine) {
+  struct Case {
+    After after;
+    double seconds;
+    double lost_seconds;
+    bool is_worse;
+  };
+  for (const Case& one :
+       {Case{After::kTakesOver, 20, 1, false}, Case{After::kWorks, 0, 0, false}, Case{After::kTakesOver, 40, 1, true},
+        Case{After::kTakesOver, 20, 11, true}, Case{After::kUnknown, 0, 0, true}, Case{After::kDown, 0, 0, true}}) {
+    World world(0);
+    world.peers.resize(1);
+    Report& report = world.peers.at(0).reports.at(0);
+    report.now.grade = Grade::kGood;
+    report.forecasts = {
+        {"postgres", "main", "site", "north", After::kTakesOver, "Why.", 20, {}, 1, true},
+        {"postgres", "main", "machine", "192.0.2.1", one.after, "Because.", one.seconds, {}, one.lost_seconds}};
+    report.forecasts.at(1).site = "north";
+    const Topology topology = world.Queried({State::kResponds});
+    const std::string reason = "only machine 192.0.2.1 fails, and the rest of site north keeps running. Because.";
+    for (const std::string& text :
+         {ReportPage({report}, {}, false, kNow), Between(world.Page({State::kResponds}), "<h3>Site north", "", "<h4>"),
+          ImpactList(WhatIf(topology, {"north"}).forecasts, nullptr, 200), FailureList(topology.forecasts, 200)})
+      EXPECT_EQ(text.find(reason) != text.npos, one.is_worse) << text;
+  }
+}
+
 }  // namespace sentinelctl::map_test
