@@ -12,7 +12,7 @@ Precondition ObjectiveEntry(std::string name, const std::string& what, std::opti
   if (!seconds) return {std::move(name), Tri(), what + " is unknown.", std::nullopt, std::move(remedy)};
   const std::string objective = objective_seconds ? "; the objective is " + InWords(*objective_seconds) : "";
   const bool met = !objective_seconds || *seconds <= *objective_seconds;
-  return {std::move(name), met, what + " is " + InWords(*seconds) + objective + "."};
+  return {std::move(name), met, what + " is up to " + InWords(*seconds) + objective + "."};
 }
 
 void CompareWithObjectives(const ForecastBasis& basis, Forecast& forecast) {

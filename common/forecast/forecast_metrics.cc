@@ -13,8 +13,8 @@ const Metric kWithoutSeconds(
     "Absent if unknown or if the service would not recover automatically.",
     "service", "scope", "by", "gone");
 const Metric kWithoutLost("ha_without_lost_seconds", Type::kGauge,
-                          "The expected loss of writes after that failure, in seconds. Absent if unknown.", "service",
-                          "scope", "by", "gone");
+                          "Upper bound of the writes that this failure would lose, in seconds. Absent if unknown.",
+                          "service", "scope", "by", "gone");
 
 }  // namespace
 

@@ -36,13 +36,15 @@ ReportCell DowntimeCell(const Forecast& forecast, const Now& now) {
   if (!forecast.seconds) return {forecast.after == After::kTakesOver ? "never measured" : ""};
   if (forecast.after == After::kWorks && *forecast.seconds == 0) return {""};
   const auto& measured = forecast.measured_unix_seconds;
-  return {RoundedUpInWords(*forecast.seconds), false,
+  return {"up to " + RoundedUpInWords(*forecast.seconds), false,
           measured ? "as measured " + AgoText(*measured, now) : "by the current timeouts"};
 }
 
 ReportCell DataLossCell(const Forecast& forecast) {
   if (forecast.after != After::kTakesOver && forecast.after != After::kByHand) return {""};
-  return {forecast.lost_seconds ? RoundedUpInWords(*forecast.lost_seconds) : "unknown"};
+  if (!forecast.lost_seconds) return {"unknown"};
+  if (*forecast.lost_seconds > 0) return {"up to " + RoundedUpInWords(*forecast.lost_seconds)};
+  return {TraitsOf(forecast).is_database ? "none" : ""};  // The others have no writes to lose, or forecast no loss.
 }
 
 std::string ChecklistHtml(const Forecast& forecast) {

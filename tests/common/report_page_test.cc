@@ -231,7 +231,7 @@ TEST(ReportPage, ShowsTheImpactOfEachFailure) {
                       {"postgres", "orders", "machine", "10.0.0.9", After::kDown, "etcd loses its majority."}};
   const std::string page = ReportPage({report}, {}, false, {Instant(), 1e9});
   const std::size_t sum = page.find("What if one of these 3 fails? 1 would take the service down."),
-                    down = page.find("10.0.0.9"), slow = page.find(">27 s "), well = page.find("pg1 goes on.");
+                    down = page.find("10.0.0.9"), slow = page.find(">up to 27 s "), well = page.find("pg1 goes on.");
   EXPECT_TRUE(sum < down && down < slow && slow < well && well != page.npos) << page;
   report.forecasts[2].after = After::kUnknown;
   EXPECT_TRUE(

@@ -243,4 +243,15 @@ TEST(Without, ASiteLosesNoLessThanOneOfItsMachines) {
   }
 }
 
+TEST(Without, ThePageShowsALossAsABound) {
+  for (const auto& [service, lost_seconds, cell] : {std::tuple("redis", std::optional(0.2), ">up to 1 s<"),
+                                                    {"postgres", 0, ">none<"},
+                                                    {"postgres", std::nullopt, ">unknown<"},
+                                                    {"backup", 0, "<td></td></tr>"}}) {
+    Report report;
+    report.forecasts = {{service, "main", "part", "a", After::kByHand, "Then.", {}, {}, lost_seconds}};
+    EXPECT_THAT(ForecastsHtml(report, {}), testing::HasSubstr(cell));
+  }
+}
+
 }  // namespace without_test
