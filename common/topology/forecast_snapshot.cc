@@ -73,6 +73,7 @@ void AddReports(const std::string& url, PeerReports reports, Snapshot& snapshot)
 }
 
 void AddSilentExporter(const std::string& url, Snapshot& snapshot) {
+  snapshot.failed_exporters.push_back(url);
   Reporter& reporter = snapshot.reporters.emplace_back(ReporterAt(url, {}));
   reporter.responds = false;
   reporter.responded_unix_seconds = 0;
@@ -80,7 +81,6 @@ void AddSilentExporter(const std::string& url, Snapshot& snapshot) {
 
 Snapshot SnapshotOf(std::vector<Reporter> reporters) {
   Snapshot snapshot;
-  std::vector<Forecast> whereabouts;
   for (const Reporter& reporter : reporters) {
     if (reporter.responds) {
       AddResponse(reporter.program, *reporter.response, snapshot);
@@ -88,15 +88,11 @@ Snapshot SnapshotOf(std::vector<Reporter> reporters) {
     }
     // It may have moved its servers since its last response.
     snapshot.gaps.push_back(reporter.reports.at(0).now.title + ", so its services may run anywhere");
-    if (!reporter.response) continue;
-    for (Forecast& forecast : WhereaboutsOf(*reporter.response)) {
-      forecast.why = "Its exporter does not respond.";
-      whereabouts.push_back(std::move(forecast));
-    }
+    snapshot.failed_exporters.push_back(reporter.url);
+    if (reporter.response)
+      std::ranges::move(WhereaboutsOf(*reporter.response), std::back_inserter(snapshot.peer_forecasts));
   }
   for (Forecast& forecast : snapshot.peer_forecasts) forecast.remedy = "List that exporter under this one's peers.";
-  // The first entry for a service counts, and a silent peer is listed already.
-  snapshot.peer_forecasts.insert(snapshot.peer_forecasts.begin(), whereabouts.begin(), whereabouts.end());
   snapshot.reporters = std::move(reporters);
   return snapshot;
 }

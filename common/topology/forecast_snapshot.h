@@ -30,7 +30,8 @@ struct Snapshot {
   std::vector<Unmatched> unmatched = {};
   std::vector<Forecast> peer_forecasts = {};  // As in PeerReports.
   std::set<std::string> silent_peers = {};
-  std::vector<Reporter> reporters = {};  // The queried exporters. One that does not respond has no reports.
+  std::vector<std::string> failed_exporters = {};  // The URLs of the queried ones that gave no report.
+  std::vector<Reporter> reporters = {};            // The queried exporters. One that does not respond has no reports.
 };
 
 // "postgres orders", "DNS" or "the public name".

@@ -115,10 +115,11 @@ Forecast ForecastIn(JsonView value) {
 }
 
 // The outcome is unknown, because a peer's last report may be old, and has no preconditions.
-Forecast PeerForecastIn(JsonView value) {
+Forecast PeerForecastIn(JsonView value, const std::set<std::string>& silent_peers) {
   Forecast forecast{NameIn(value["service"]), NameIn(value["scope"]), ByNamed(value["by"].String().value_or("")),
                     NameIn(value["gone"]),    After::kUnknown,        "Another exporter monitors it."};
-  forecast.remedy = "Add --exporter " + NameIn(value["url"]);
+  const std::string url = NameIn(value["url"]);
+  forecast.remedy = silent_peers.contains(url) ? "First restore the exporter at " + url + "." : "Add --exporter " + url;
   forecast.site = NameIn(value["site"]);
   return forecast;
 }
@@ -155,8 +156,9 @@ absl::StatusOr<PeerReports> ReadReportJson(std::string_view text) {
   }
   for (JsonView value : all["unmatched"].Items())
     peer.unmatched.push_back({NameIn(value["kind"]), NameIn(value["name"]), SentenceIn(value["text"])});
-  for (JsonView value : all["peer_forecasts"].Items()) peer.peer_forecasts.push_back(PeerForecastIn(value));
   for (JsonView url : all["silent_peers"].Items()) peer.silent_peers.push_back(NameIn(url));
+  const std::set<std::string> silent(peer.silent_peers.begin(), peer.silent_peers.end());
+  for (JsonView value : all["peer_forecasts"].Items()) peer.peer_forecasts.push_back(PeerForecastIn(value, silent));
   for (JsonView url : all["peers"].Items()) peer.peers.push_back(NameIn(url));
   return peer;
 }

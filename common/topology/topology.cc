@@ -18,7 +18,12 @@ void AddServicesOfPeers(Snapshot& snapshot) {
   for (const Forecast& forecast : snapshot.peer_forecasts) {
     const bool is_new = added.emplace(forecast.service, forecast.scope, forecast.by, forecast.gone).second;
     if (!is_new || queried.contains({forecast.service, forecast.scope})) continue;
-    snapshot.forecasts.emplace_back(ReportedForecast{forecast, ""}).is_from_peer = true;
+    ReportedForecast& unknown = snapshot.forecasts.emplace_back(ReportedForecast{forecast, ""});
+    unknown.is_from_peer = true;
+    if (snapshot.failed_exporters.empty()) continue;
+    // A peer may know the failed exporter under another address, so the advice to add one could name the same.
+    unknown.why = "None of the exporters that gave a report monitors it.";
+    unknown.remedy = "First restore the exporter at " + Joined(snapshot.failed_exporters) + ".";
   }
 }
 

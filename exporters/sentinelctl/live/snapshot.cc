@@ -43,6 +43,7 @@ Snapshot SnapshotOf(std::vector<ExporterResponse> responses) {
       AddReports(exporter.url, *std::move(reports), snapshot);
     } else {
       snapshot.gaps.emplace_back(Named(exporter.url, reports.status()).message());
+      snapshot.failed_exporters.push_back(exporter.url);
     }
   }
   if (!responses.empty() && snapshot.services.empty() && snapshot.gaps.empty())

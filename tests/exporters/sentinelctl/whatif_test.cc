@@ -296,4 +296,19 @@ TEST(WhatIf, KnowsThisMachineByAllItsAddresses) {
     for (auto& one : own) EXPECT_TRUE(NamesOf(other, deadline).count(one)) << one << " is missing for " << other;
 }
 
+TEST(WhatIf, AdvisesToAddNoExporterThatHasJustFailed) {
+  const auto advice = [](const std::string& silent_peers, const std::string& timed_out) {
+    const std::string json = R"({"reports":[],"silent_peers":[)" + silent_peers + R"(],"peer_forecasts":[
+      {"url":"http://10.0.0.9:10062","service":"redis","scope":"main","by":"machine","gone":"db1"}]})";
+    Snapshot snapshot;
+    AddReports("http://10.0.0.9:10061", ReadReportJson(json).value(), snapshot);
+    if (!timed_out.empty()) AddSilentExporter(timed_out, snapshot);
+    return WhatIf(Topology(snapshot), {"db1"}).forecasts.at(0).remedy;
+  };
+  EXPECT_EQ(advice("", ""), "Add --exporter http://10.0.0.9:10062");
+  EXPECT_EQ(advice(R"("http://10.0.0.9:10062")", ""), "First restore the exporter at http://10.0.0.9:10062.");
+  for (const std::string url : {"http://10.0.0.9:10062", "http://localhost:10062"})
+    EXPECT_EQ(advice("", url), "First restore the exporter at " + url + ".");
+}
+
 }  // namespace sentinelctl::whatif_test
