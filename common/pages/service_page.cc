@@ -1,6 +1,7 @@
 #include "common/pages/service_page.h"
 
 #include <algorithm>
+#include <set>
 
 #include "absl/strings/str_format.h"
 
@@ -142,6 +143,22 @@ std::string DetailsHtml(const std::vector<ServiceEntry>& details) {
          ItemsHtml(std::move(rows), "more details", TableBegin({"Exporter", "Status"}), kTableEnd) + "</section>\n";
 }
 
+// Two exporters may watch one service.
+std::string LastChangesHtml(const std::vector<Reporter>& reporters) {
+  std::vector<HtmlItem> rows;
+  std::set<std::string> listed;
+  for (const Reporter& reporter : reporters)
+    for (const Report& report : reporter.reports) {
+      const std::string change = LastChangeIn(report.now);
+      const std::string service = NameOfService(report, reporter);
+      if (!change.empty() && listed.insert(service).second)
+        rows.push_back({CellsHtml({{service}, {change}}, {}), HasProblem(report)});
+    }
+  if (rows.empty()) return "";
+  return "<section>" + Tag("h2", kLastChangeHeading) +
+         ItemsHtml(std::move(rows), "more changes", "<table><tbody>\n", kTableEnd) + "</section>\n";
+}
+
 std::string ServicesHtml(const std::vector<ServiceEntry>& entries) {
   if (entries.empty()) return "";
   std::vector<HtmlItem> rows;
@@ -186,6 +203,6 @@ std::string ServicePage(std::vector<Report> own, const std::vector<PeerState>& p
   return LivePageHead(problems.at(0).card, paused) + "<header><b>Service overview</b><span>" +
          TimeHtml(now.unix_seconds, now) + "</span><a href=\"./\">" + TextHtml(exporter.program) + "</a>" +
          PauseLink(paused) + "</header>\n<main>\n" + ProblemsHtml(problems) + DetailsHtml(details) +
-         ServiceMapHtml(mapped, failures, sites.lost_sites) + ServicesHtml(entries) + CombinedForecastsHtml(failures) +
-         "</main>\n<footer><a href=\"runbooks/\">Runbooks</a></footer>\n" + PageEnd();
+         LastChangesHtml(reporters) + ServiceMapHtml(mapped, failures, sites.lost_sites) + ServicesHtml(entries) +
+         CombinedForecastsHtml(failures) + "</main>\n<footer><a href=\"runbooks/\">Runbooks</a></footer>\n" + PageEnd();
 }

@@ -217,3 +217,8 @@ std::string ServiceLabel(const Forecast& forecast) {
   const bool is_whole = forecast.scope == "all" && !kind.is_storage && !kind.name_of_all.empty();
   return is_whole ? std::string(kind.name_of_all) : forecast.service + " " + forecast.scope;
 }
+
+std::string LastChangeIn(const ReportCard& card) {
+  const auto row = std::ranges::find_if(card.rows, [](auto& one) { return one.first == kLastChangeHeading; });
+  return row == card.rows.end() ? "" : row->second;
+}

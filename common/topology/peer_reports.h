@@ -45,6 +45,10 @@ std::string SiteOfForecast(const Forecast& forecast);
 // "postgres orders", "DNS" or "the public name".
 std::string ServiceLabel(const Forecast& forecast);
 
+// The row of a card on the recent change of the active server. It stays relevant when all is healthy again.
+inline constexpr char kLastChangeHeading[] = "Last change";
+std::string LastChangeIn(const ReportCard& card);  // Empty if there is none.
+
 // "pg1 on db1", because two sites may each have a pg1. The machine is left out if the name of the part has it.
 std::string PartOnMachine(const std::string& part, const std::string& machine);
 

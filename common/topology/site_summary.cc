@@ -134,7 +134,9 @@ void AddConsequences(const Report& report, Bearing bearing, const std::string& s
 // The exporter's advice may concern the failed site. Its reasons stay wherever they may name another fault.
 void WithdrawAdvice(Report& report, Bearing bearing) {
   const bool keeps_reasons = bearing == Bearing::kOwnFault || bearing == Bearing::kDegraded;
-  std::erase_if(report.now.rows, [&](auto& row) { return !keeps_reasons || row.first.starts_with(kAdviceHeading); });
+  std::erase_if(report.now.rows, [&](auto& row) {
+    return row.first != kLastChangeHeading && (!keeps_reasons || row.first.starts_with(kAdviceHeading));
+  });
   if (!keeps_reasons) report.now.faults.clear();
   report.now.runbook.clear();
   report.next = {};

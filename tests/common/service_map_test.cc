@@ -190,4 +190,11 @@ TEST(ServiceMap, TheStatusPageOfThePublicNameHasTheSameForecast) {
   }
 }
 
+TEST(ServiceMap, ShowsTheLastChangeOfAHealthyService) {
+  World world;
+  EXPECT_THAT(world.Page("healthy"), Not(HasSubstr("Last change")));
+  world.postgres.reports.front().now.rows = {{"Last change", "Failover from orders-2 to orders-1 5 min ago."}};
+  EXPECT_THAT(world.Page("changed"), HasSubstr("postgres orders</th><td>Failover from orders-2 to orders-1"));
+}
+
 }  // namespace service_map_test

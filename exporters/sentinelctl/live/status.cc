@@ -57,7 +57,9 @@ std::string CardRowsText(const ReportCard& card) {
 
 std::string CardText(const ReportCard& card) {
   const std::string line = MarkOf(card.grade).second + card.title + (card.lead.empty() ? "" : ". " + card.lead) + "\n";
-  return card.grade == Grade::kGood ? line : line + CardRowsText(card);
+  if (card.grade != Grade::kGood) return line + CardRowsText(card);
+  const std::string change = LastChangeIn(card);
+  return change.empty() ? line : line + kIndent + kLastChangeHeading + ": " + change + "\n";
 }
 
 std::string SurvivalText(const Report& service) {

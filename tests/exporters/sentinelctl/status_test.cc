@@ -93,4 +93,10 @@ TEST(Status, ListsWhatIsMissingBesideTheServices) {
   EXPECT_EQ(GapsText({"db1:10061: refused"}), "UNKNOWN  db1:10061: refused\n");
 }
 
+TEST(Status, KeepsTheLastChangeOnceAllIsHealthy) {
+  Report healthy = Service(Grade::kGood, Survival::kYes);
+  healthy.now.rows = {{"Replicas", "r1"}, {"Last change", "Failover from r1 to r2."}};
+  EXPECT_EQ(StatusText({healthy}), "ok       Redis a works\n           Last change: Failover from r1 to r2.\n");
+}
+
 }  // namespace sentinelctl::status_test
