@@ -19,12 +19,12 @@ using MappedList = std::vector<const MappedForecast*>;
 struct MachineBox {
   std::string site;
   MappedList servers;  // The forecasts for its parts.
-  const Selection* loss = nullptr;
+  const MappedFailure* loss = nullptr;
 };
 
 struct SiteColumn {
   std::vector<HtmlItem> boxes;
-  const Selection* loss = nullptr;
+  const MappedFailure* loss = nullptr;
 };
 
 // Shows the first `shown` items, and collapses the rest.
@@ -106,10 +106,35 @@ std::vector<HtmlItem> ServerLines(MappedList servers) {
   return lines;
 }
 
-std::string LossHtml(const Selection* loss) {
-  return loss == nullptr
-             ? ""
-             : "<div class=loss>If it fails: <div>" + ImpactHtml(*loss) + "</div></div>" + WhyMilderHtml(*loss) + "\n";
+// A switchover is advised only if nothing else prevents a yes, and a successor is ready.
+std::string PlannedWorkText(const MappedFailure& failure) {
+  const Tri is_safe = IsSafe(failure.planned);
+  if (is_safe.IsYes()) return "may be switched off";
+  if (is_safe.IsUnknown()) return "do not switch off: the impact is unknown";
+  if (!IsSafe(failure.selection).IsYes()) return "do not switch off";
+  std::set<std::string> active;
+  for (const ReportedForecast& forecast : failure.planned.forecasts)
+    if (IsSafe(forecast).IsNo()) active.insert(ServiceText(forecast));
+  return "do not switch off before a switchover of " + Joined({active.begin(), active.end()});
+}
+
+std::string LossHtml(const MappedFailure* loss) {
+  if (loss == nullptr) return "";
+  return "<div class=loss>If it fails: <div>" + ImpactHtml(loss->selection) +
+         "</div>Planned work: " + Tag("span", PlannedWorkText(*loss)) + "</div>" + WhyMilderHtml(loss->selection) +
+         "\n";
+}
+
+// The peers are polled only every few seconds, while whatif waits for a fresh poll of the servers.
+std::string SwitchOffHtml(const std::vector<MappedFailure>& failures) {
+  std::vector<std::string> names;
+  for (const MappedFailure& failure : failures)
+    if (failure.by == "machine" && IsSafe(failure.planned).IsYes()) names.push_back(failure.name);
+  if (names.empty()) return Tag("p", "No machine may be switched off now.");
+  return "<p>" +
+         TextHtml((names.size() == 1 ? "May be switched off now: " : "May be switched off now, one at a time: ") +
+                  Joined(names)) +
+         ". Confirm it with <code>sentinelctl whatif --planned NAME</code>.</p>";
 }
 
 std::string SiteHeadingHtml(const std::string& name, bool is_down) {
@@ -154,8 +179,8 @@ std::string ServiceMapHtml(const std::vector<MappedForecast>& forecasts, const s
   }
   if (machines.empty()) return "";
   for (const MappedFailure& failure : failures) {
-    if (failure.by == "machine") machines.at(failure.name).loss = &failure.selection;
-    if (failure.by == "site") sites[failure.name].loss = &failure.selection;
+    if (failure.by == "machine") machines.at(failure.name).loss = &failure;
+    if (failure.by == "site") sites[failure.name].loss = &failure;
   }
   for (auto& [name, box] : machines) sites[box.site].boxes.push_back(BoxHtml(name, box));
   std::erase_if(sites, [](auto& site) { return site.second.boxes.empty(); });
@@ -171,6 +196,6 @@ std::string ServiceMapHtml(const std::vector<MappedForecast>& forecasts, const s
         "<div>" + head + "<div class=boxes>" +
         CollapsedAfter(column.boxes, kMachinesShown, "machines " + name, "machine") + "</div></div>\n";
   }
-  return "<section><h2>Machines</h2><div class=map>\n" + columns + without_site + "</div>" + GapsHtml(failures) +
-         "</section>\n";
+  return "<section><h2>Machines</h2>" + SwitchOffHtml(failures) + "<div class=map>\n" + columns + without_site +
+         "</div>" + GapsHtml(failures) + "</section>\n";
 }

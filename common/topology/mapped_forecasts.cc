@@ -10,7 +10,7 @@ namespace {
 
 // Each answer reads all forecasts, and a peer decides how many there are.
 constexpr std::size_t kMaxForecasts = 10'000;
-constexpr std::size_t kMaxForecastsRead = 4'000'000;
+constexpr std::size_t kMaxForecastsRead = 8'000'000;
 
 // Two sites may each have a pg1, so parts are told apart by their machines.
 void AddFailuresOfParts(const Topology& topology, std::vector<MappedFailure>& failures) {
@@ -58,14 +58,17 @@ std::vector<MappedFailure> FailuresOf(const Topology& topology, const std::vecto
     }
   const std::size_t count = std::max(mapped.size(), topology.forecasts.size());  // The peers of peers add some.
   const bool is_too_large =
-      topology.has_dropped_forecasts || count > kMaxForecasts || count * questions.size() > kMaxForecastsRead;
+      topology.has_dropped_forecasts || count > kMaxForecasts || 2 * count * questions.size() > kMaxForecastsRead;
   const Selection unanswered{{}, "this page cannot combine so many forecasts; use sentinelctl whatif"};
   std::vector<MappedFailure> failures;
   for (auto& [failure, host] : questions) {
     const auto& [by, label] = failure;
     const DeclaredMachine* machine = by == "machine" ? topology.machines.Declared(host) : nullptr;
     const std::string& name = machine != nullptr ? machine->written_name : host;
-    failures.push_back({by, label, is_too_large ? unanswered : WhatIf(topology, {name})});
+    const auto answer = [&](bool is_planned) {
+      return is_too_large ? unanswered : WhatIf(topology, {.name = name, .is_planned = is_planned});
+    };
+    failures.push_back({by, label, answer(false), answer(true)});
   }
   if (!is_too_large) AddFailuresOfParts(topology, failures);
   return failures;

@@ -24,6 +24,7 @@ struct MappedFailure {
   std::string_view by;
   std::string name;  // As on the map.
   Selection selection;
+  Selection planned = {};  // For a machine or site: the answer of whatif --planned.
 };
 
 // Answers for each machine, site and part as sentinelctl whatif would, if it queried all these exporters.

@@ -197,4 +197,13 @@ TEST(ServiceMap, ShowsTheLastChangeOfAHealthyService) {
   EXPECT_THAT(world.Page("changed"), HasSubstr("postgres orders</th><td>Failover from orders-2 to orders-1"));
 }
 
+TEST(ServiceMap, SaysWhichMachinesMayBeSwitchedOff) {
+  World world;
+  const std::string page = world.Page("healthy");
+  EXPECT_THAT(page, HasSubstr("May be switched off now: db3"));
+  EXPECT_THAT(BoxOf(page, "db1"), HasSubstr("do not switch off before a switchover of postgres orders<"));
+  world.redis_error = "refused";
+  EXPECT_THAT(world.Page("silent"), HasSubstr("No machine may be switched off now."));
+}
+
 }  // namespace service_map_test

@@ -57,6 +57,7 @@ struct World {
       if (Any(4) == 0) continue;
       Forecast part = AnyForecast(service, "part", "on-" + machine);
       Forecast whole = AnyForecast(service, "machine", machine);
+      if (Any(6) == 0) whole.active_part = part.gone;
       part.machine = machine;
       part.site = whole.site = site;
       report.forecasts.insert(report.forecasts.end(), {part, whole});
@@ -140,8 +141,10 @@ std::string Between(const std::string& page, const std::string& anchor, const st
   return page.substr(from, page.find(end, from) - from);
 }
 
+std::string AnchorOf(const std::string& name) { return (kSites.contains(name) ? "<h4>" : "<h3>Site ") + name; }
+
 std::string ImpactOnMap(const std::string& page, const std::string& name) {
-  return Between(page, kSites.contains(name) ? "<h4>" + name : "<h3>Site " + name, "If it fails: <div>", "</div>");
+  return Between(page, AnchorOf(name), "If it fails: <div>", "</div>");
 }
 
 std::string ImpactInTable(const std::string& page, const std::string& name) {
@@ -177,6 +180,7 @@ void ExpectAgreement(const std::string& impact, const Selection& selection) {
 
 TEST(MapAndWhatIf, AgreeAndAreNeverReassuredBySilence) {
   std::map<Result, int> results;
+  int planned_yes = 0;
   for (unsigned seed = 0; seed < 300 && !HasFailure(); ++seed) {
     World world(seed);
     if (seed >= 200) world.AddPeersOfPeers();
@@ -197,6 +201,11 @@ TEST(MapAndWhatIf, AgreeAndAreNeverReassuredBySilence) {
         // The map has no box for a machine that only the peer of a peer knows.
         EXPECT_EQ(impact.empty(), std::ranges::all_of(selection.forecasts, [](auto& f) { return f.scope == "far"; }));
         if (!impact.empty()) ExpectAgreement(impact, selection);
+        const bool may_switch_off = ResultOf(WhatIf(topology, {.name = name, .is_planned = true})) == Result::kYes;
+        planned_yes += may_switch_off;
+        EXPECT_EQ(Between(page, AnchorOf(name), "Planned work: <span>", "<") == "may be switched off", may_switch_off);
+        const bool is_listed = Between(page, "May be switched off now", ":", "Confirm").find(name) != page.npos;
+        EXPECT_EQ(is_listed, may_switch_off && kSites.contains(name));
         if (silent == 0) continue;
         EXPECT_NE(ResultOf(selection), Result::kYes);
         if (!remembers_all) continue;
@@ -212,6 +221,7 @@ TEST(MapAndWhatIf, AgreeAndAreNeverReassuredBySilence) {
     }
   }
   for (const Result result : {Result::kYes, Result::kNo, Result::kUnknown}) EXPECT_GT(results[result], 100);
+  EXPECT_GT(planned_yes, 20);
 }
 
 TEST(MapAndWhatIf, SayWhyASiteLooksSaferThanItsMachine) {
