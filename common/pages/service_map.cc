@@ -80,7 +80,7 @@ HtmlItem ServerLine(const MappedForecast& mapped) {
   if (has_remark) role += !mapped.is_current ? "unknown" : server.healthy.IsNo() ? "not healthy" : "service down";
   if (!affected) name = WithoutPort(name);
   const char* begin = !mapped.is_current ? "<p class=silent>" : affected ? "<p class=affected>" : "<p>";
-  return {std::string(begin) + "<span aria-hidden=true>" + mark + "</span>" + Tag("span", ServiceLabel(server)) + " " +
+  return {std::string(begin) + "<span aria-hidden=true>" + mark + "</span>" + Tag("span", mapped.service) + " " +
               Tag("span", name) + " " + Tag(server.active_part.empty() ? "span" : "b", role) + "</p>\n",
           affected};
 }
@@ -88,7 +88,7 @@ HtmlItem ServerLine(const MappedForecast& mapped) {
 // Affected servers come first, then active ones. Two exporters may report the same one, and a silent one then yields.
 std::vector<HtmlItem> ServerLines(MappedList servers) {
   using Name = std::pair<std::string, std::string>;
-  const auto name_of = [](auto* server) { return Name(ServiceLabel(*server->forecast), server->forecast->gone); };
+  const auto name_of = [](auto* server) { return Name(server->service, server->forecast->gone); };
   std::set<Name> current;
   for (const MappedForecast* server : servers)
     if (server->is_current) current.insert(name_of(server));

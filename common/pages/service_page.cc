@@ -53,18 +53,19 @@ std::vector<ServiceEntry> EntriesBySeverity(const std::vector<Reporter>& reporte
   return entries;
 }
 
-std::string NameOfService(const Report& report, const Reporter& reporter) {
+std::string NameOfService(const Report& report, const Reporter& reporter, const Topology& topology) {
   if (report.forecasts.empty()) return report.name.empty() ? "the service of " + reporter.program : report.name;
   // One report covers all backups.
   const Forecast& any = report.forecasts.at(0);
-  return TraitsOf(any).is_storage ? std::string(TraitsOf(any).name_of_all) : ServiceLabel(any);
+  return TraitsOf(any).is_storage ? std::string(TraitsOf(any).name_of_all) : topology.LabelOf(any);
 }
 
 // The page cannot know whether it has all exporters of a service, so its title says how many it covers.
-ReportCard NoProblemCard(const std::vector<Reporter>& reporters) {
+ReportCard NoProblemCard(const Topology& topology) {
+  const std::vector<Reporter>& reporters = topology.reporters;
   std::vector<std::pair<std::string, const Report*>> services;
   for (auto& reporter : reporters)
-    for (auto& report : reporter.reports) services.emplace_back(NameOfService(report, reporter), &report);
+    for (auto& report : reporter.reports) services.emplace_back(NameOfService(report, reporter, topology), &report);
   ReportCard card =
       HealthyCard(reporters.size() == 1 ? "No outage reported by " + reporters.at(0).program
                                         : absl::StrFormat("No outage reported by %d exporters", reporters.size()),
@@ -144,13 +145,13 @@ std::string DetailsHtml(const std::vector<ServiceEntry>& details) {
 }
 
 // Two exporters may watch one service.
-std::string LastChangesHtml(const std::vector<Reporter>& reporters) {
+std::string LastChangesHtml(const Topology& topology) {
   std::vector<HtmlItem> rows;
   std::set<std::string> listed;
-  for (const Reporter& reporter : reporters)
+  for (const Reporter& reporter : topology.reporters)
     for (const Report& report : reporter.reports) {
       const std::string change = LastChangeIn(report.now);
-      const std::string service = NameOfService(report, reporter);
+      const std::string service = NameOfService(report, reporter, topology);
       if (!change.empty() && listed.insert(service).second)
         rows.push_back({CellsHtml({{service}, {change}}, {}), HasProblem(report)});
     }
@@ -199,10 +200,10 @@ std::string ServicePage(std::vector<Report> own, const std::vector<PeerState>& p
   for (const ServiceEntry& entry : EntriesBySeverity(reporters))
     (sites.details.contains(&entry.report) ? details : entries).push_back(entry);
   std::vector<Problem> problems = ProblemsOf(entries, sites.cards);
-  if (problems.empty()) problems.push_back({NoProblemCard(reporters)});
+  if (problems.empty()) problems.push_back({NoProblemCard(topology)});
   return LivePageHead(problems.at(0).card, paused) + "<header><b>Service overview</b><span>" +
          TimeHtml(now.unix_seconds, now) + "</span><a href=\"./\">" + TextHtml(exporter.program) + "</a>" +
          PauseLink(paused) + "</header>\n<main>\n" + ProblemsHtml(problems) + DetailsHtml(details) +
-         LastChangesHtml(reporters) + ServiceMapHtml(mapped, failures, sites.lost_sites) + ServicesHtml(entries) +
+         LastChangesHtml(topology) + ServiceMapHtml(mapped, failures, sites.lost_sites) + ServicesHtml(entries) +
          CombinedForecastsHtml(failures) + "</main>\n<footer><a href=\"runbooks/\">Runbooks</a></footer>\n" + PageEnd();
 }

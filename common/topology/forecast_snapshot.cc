@@ -64,7 +64,8 @@ void AddResponse(const std::string& url, PeerReports reports, Snapshot& snapshot
 }  // namespace
 
 std::string ServiceText(const ReportedForecast& forecast) {
-  return ServiceLabel(forecast) + (forecast.environment.empty() ? "" : " (" + forecast.environment + ")");
+  const std::string label = forecast.label.empty() ? ServiceLabel(forecast) : forecast.label;
+  return label + (forecast.environment.empty() ? "" : " (" + forecast.environment + ")");
 }
 
 void AddReports(const std::string& url, PeerReports reports, Snapshot& snapshot) {

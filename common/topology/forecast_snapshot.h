@@ -16,6 +16,7 @@ struct ReportedForecast : Forecast {
   bool service_is_healthy = false;          // Its status is good now. Only an exporter reports that.
   bool is_first_hand = false;               // It comes from its exporter, and not from Prometheus or a peer.
   bool is_from_peer = false;                // Only a peer of the queried exporters monitors the service.
+  std::string label = {};                   // Of its service, by Topology::LabelOf().
   std::string why_milder = {};              // See inner_failures.h.
   bool is_revised = false;                  // The outcome follows from what another exporter reports.
   bool harms_no_user = false;  // The service stops, but it is a standby site's own. See standby_services.h.

@@ -40,6 +40,7 @@ std::vector<MappedForecast> MappedForecastsOf(const Topology& topology) {
     for (auto& report : reporter.LastReports())
       for (auto& forecast : report.forecasts)
         mapped.push_back({.forecast = &forecast,
+                          .service = topology.LabelOf(forecast),
                           .machine = topology.machines.LabelOf(forecast, reporter.host),
                           .host = WrittenHostOf(forecast, reporter.host),
                           .report = &report,

@@ -11,6 +11,7 @@ Topology TopologyOfMap(std::vector<Reporter> reporters);
 // outcome.
 struct MappedForecast {
   const Forecast* forecast;
+  std::string service;  // For people.
   std::string machine;  // One name for it in all services. Empty for a site, and if the machine is unknown.
   std::string host;     // What its own exporter calls that machine.
   const Report* report;

@@ -110,6 +110,15 @@ std::optional<FailureExtent> ExtentOf(const SiteEvidence& site, bool another_is_
 
 }  // namespace
 
+std::string PublicNameOf(const std::vector<Reporter>& reporters) {
+  std::set<std::string> names;
+  for (const Reporter& reporter : reporters)
+    for (const Report& report : reporter.LastReports())
+      if (!report.forecasts.empty() && TraitsOf(report.forecasts.at(0)).is_entry_point) names.insert(report.name);
+  names.erase("");  // An older exporter gives none.
+  return names.size() == 1 ? *names.begin() : "the public name";
+}
+
 std::vector<SiteFailure> SiteFailuresOf(const std::vector<Reporter>& reporters, const MachineDirectory& machines) {
   EvidenceBySite sites;
   for (auto& reporter : reporters)
@@ -128,6 +137,7 @@ std::vector<SiteFailure> SiteFailuresOf(const std::vector<Reporter>& reporters, 
     if (!extent) continue;
     if (failures.size() == kMaxFailedSites) return {};
     failures.push_back({.site = name,
+                        .public_name = PublicNameOf(reporters),
                         .extent = *extent,
                         .up = site.up(),
                         .leaders = site.leaders,

@@ -22,6 +22,7 @@ enum class FailureExtent {
 
 struct SiteFailure {
   std::string site;
+  std::string public_name = {};  // See PublicNameOf().
   FailureExtent extent = FailureExtent::kPart;
   Tri up = {};                                // Whether it serves the public name, according to site-probe.
   std::set<std::string> leaders = {};         // The PostgreSQL members there that were the last to lead.
@@ -29,6 +30,9 @@ struct SiteFailure {
   std::set<std::string> serving_sites = {};   // The sites that serve the users now, as far as that is known.
   std::set<std::string> exporter_urls = {};   // Of the exporters that run there.
 };
+
+// "www.example.org", as the cards of its exporters call it. It is "the public name" unless they give exactly one.
+std::string PublicNameOf(const std::vector<Reporter>& reporters);
 
 // Returns nothing if all is well, or if only parts have failed.
 std::vector<SiteFailure> SiteFailuresOf(const std::vector<Reporter>& reporters, const MachineDirectory& machines);

@@ -163,10 +163,10 @@ void AddRows(const std::string& heading, const std::set<std::string>& texts, Rep
 }
 
 ReportCard LinkCard(const SiteFailure& failure) {
-  const char* serves = failure.serving_sites.contains(failure.site) ? "serves its users" : "serves the public name";
+  const std::string serves = failure.serving_sites.contains(failure.site) ? "its users" : failure.public_name;
   return {.grade = Grade::kWarn,
           .title = "The link to site " + failure.site + " is down",
-          .lead = std::string("That site still ") + serves + ", so do not promote a standby.",
+          .lead = "That site still serves " + serves + ", so do not promote a standby.",
           .rows = {{"Why", "None of its database servers responds from here, but its public address does."},
                    {"Do now",
                     "Check the tunnel or network between the sites. If it works, check the database servers there."}},
@@ -184,7 +184,7 @@ ReportCard SiteOrLinkCard(const SiteFailure& failure, const Consequences& conseq
 ReportCard LostSiteCard(const SiteFailure& failure, const Consequences& consequences) {
   ReportCard card{.grade = consequences.is_outage ? Grade::kDown : Grade::kWarn,
                   .title = "Site " + failure.site + " is down",
-                  .lead = "It does not serve the public name, and none of its database servers responds.",
+                  .lead = "It does not serve " + failure.public_name + ", and none of its database servers responds.",
                   .rows = {},
                   .runbook = consequences.postgres_spans_sites ? kSiteLostProcedure : "SiteDown"};
   if (!consequences.is_outage && !failure.serving_sites.empty())

@@ -60,14 +60,24 @@ void ExplainMilderFailures(std::vector<ReportedForecast>& forecasts) {
 }  // namespace
 
 Topology::Topology(Snapshot snapshot, std::size_t max_forecasts)
-    : Snapshot(std::move(snapshot)), machines(*this), site_failures(SiteFailuresOf(reporters, machines)) {
+    : Snapshot(std::move(snapshot)),
+      public_name(PublicNameOf(reporters)),
+      machines(*this),
+      site_failures(SiteFailuresOf(reporters, machines)) {
   AddServicesOfPeers(*this);
   has_dropped_forecasts = forecasts.size() > max_forecasts;
   if (has_dropped_forecasts) forecasts.clear();
-  for (ReportedForecast& forecast : forecasts) machines.Place(forecast);
+  for (ReportedForecast& forecast : forecasts) {
+    machines.Place(forecast);
+    forecast.label = LabelOf(forecast);
+  }
   DoubtForecastsBehindLinks(*this);
   MarkStandbyServices(forecasts);
   ExplainMilderFailures(forecasts);
+}
+
+std::string Topology::LabelOf(const Forecast& forecast) const {
+  return TraitsOf(forecast).is_entry_point && forecast.scope == "all" ? public_name : ServiceLabel(forecast);
 }
 
 std::vector<std::string> Topology::Gaps(bool for_part) const {

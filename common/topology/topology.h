@@ -16,6 +16,10 @@ struct Topology : Snapshot {
   // Why no answer can be yes. The services of a silent peer may run on any machine, but are no part of another service.
   std::vector<std::string> Gaps(bool for_part) const;
 
+  // Like ServiceLabel(), but with the public name itself.
+  std::string LabelOf(const Forecast& forecast) const;
+
+  std::string public_name;
   MachineDirectory machines;
   std::vector<SiteFailure> site_failures;
   bool has_dropped_forecasts = false;

@@ -206,4 +206,16 @@ TEST(ServiceMap, SaysWhichMachinesMayBeSwitchedOff) {
   EXPECT_THAT(world.Page("silent"), HasSubstr("No machine may be switched off now."));
 }
 
+TEST(ServiceMap, HasOneNameForThePublicName) {
+  World world;
+  world.redis.reports = {PublicName()};
+  EXPECT_THAT(BoxOf(world.Page("unnamed"), "db1"), HasSubstr("the public name"));  // As in the last release.
+  world.redis.reports.front().name = "www.site.test";
+  for (const char* error : {"", "refused"}) {
+    world.redis_error = error;
+    EXPECT_THAT(BoxOf(world.Page("named"), "db1"), HasSubstr("www.site.test"));
+    EXPECT_THAT(world.Page("named"), Not(HasSubstr("the public name")));
+  }
+}
+
 }  // namespace service_map_test

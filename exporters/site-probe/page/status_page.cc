@@ -210,6 +210,7 @@ Report SitesReport(const SitesSnapshot& snapshot) {
     if (!checks.rows.empty()) report.tables.push_back(std::move(checks));
     report.strips.push_back(site.service.Day(site.name, snapshot.now));
   }
+  report.name = snapshot.record;
   report.forecasts = Forecasts(snapshot);
   report.next = NextFailureCard(report.forecasts, snapshot);
   return report;
