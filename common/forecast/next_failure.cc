@@ -41,6 +41,20 @@ std::string NameOfFailure(const Forecast& forecast) {
   return forecast.by == "part" ? forecast.gone : std::string(forecast.by) + " " + forecast.gone;
 }
 
+std::string JoinedHeadings(const std::vector<std::string>& headings) {
+  constexpr std::string_view kIf = "If ";
+  constexpr std::string_view kFails = " fails";
+  constexpr std::string_view kAnd = " and ";
+  std::vector<std::string> failures;
+  for (const std::string& heading : headings)
+    if (heading.starts_with(kIf) && heading.ends_with(kFails))
+      failures.push_back(heading.substr(kIf.size(), heading.size() - kIf.size() - kFails.size()));
+  if (failures.size() < 2 || failures.size() < headings.size()) return Joined(headings);
+  std::string names = Joined(failures);
+  names.replace(names.rfind(kAnd), kAnd.size(), names.ends_with(" others") ? " or one of " : " or ");
+  return std::string(kIf) + names + std::string(kFails);
+}
+
 SurvivalCard CardTitled(Survival survival, std::string title, CardRows rows, std::string runbook) {
   const bool survives = survival == Survival::kYes || survival == Survival::kWithExceptions;
   return {{survives ? Grade::kGood : Grade::kWarn, std::move(title), "", std::move(rows), std::move(runbook)},

@@ -17,6 +17,9 @@ Survival SurvivalAfter(After after);
 // Returns "pg1", "machine 10.0.0.1" or "site north".
 std::string NameOfFailure(const Forecast& forecast);
 
+// The heading of rows that have the same text: "If a, b or c fails" for failures, and otherwise "a, b and c".
+std::string JoinedHeadings(const std::vector<std::string>& headings);
+
 // The reason for a forecast, followed by what would settle it if it is unknown.
 inline std::string WhyAndRemedy(const Forecast& forecast) {
   return forecast.remedy.empty() ? forecast.why : forecast.why + " " + forecast.remedy;

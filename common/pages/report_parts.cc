@@ -32,7 +32,7 @@ Rows MergeEqualTexts(const Rows& rows) {
     by_text.at(position->second).second.push_back(heading);
   }
   Rows merged;
-  for (auto& [text, names] : by_text) merged.emplace_back(Joined(names), text);
+  for (auto& [text, names] : by_text) merged.emplace_back(JoinedHeadings(names), text);
   return merged;
 }
 

@@ -7,6 +7,7 @@
 
 #include "common/forecast/next_failure.h"
 #include "common/pages/report_page.h"
+#include "common/pages/report_parts.h"
 #include "tests/common/scraping.h"
 #include "tests/common/seconds.h"
 
@@ -252,6 +253,16 @@ TEST(Without, ThePageShowsALossAsABound) {
     report.forecasts = {{service, "main", "part", "a", After::kByHand, "Then.", {}, {}, lost_seconds}};
     EXPECT_THAT(ForecastsHtml(report, {}), testing::HasSubstr(cell));
   }
+}
+
+// Just after a failover, all forecasts are unknown for the same reason.
+TEST(Without, FailuresWithOneReasonShareOneHeading) {
+  EXPECT_EQ(JoinedHeadings({"If the master fails", "If a fails", "If b fails"}), "If the master, a or b fails");
+  std::vector<Forecast> replicas;
+  for (const char* name : {"a", "b", "c", "d", "e", "f"})
+    replicas.push_back({"redis", "main", "part", name, After::kUnknown, "Then."});
+  EXPECT_THAT(CardHtml(Next(After::kUnknown, replicas), "h2"),
+              testing::HasSubstr("<dt>If the leader, a, b, c or one of 3 others fails</dt>"));
 }
 
 }  // namespace without_test
