@@ -12,6 +12,8 @@ constexpr char kKeptStopped[] =
     "failback. A reboot must not start them.";
 constexpr char kSiteLostProcedure[] = "procedures/site-lost";
 
+std::string CheckSiteAdvice() { return std::string("Check whether that site is running, ") + kByAnotherPath + "."; }
+
 // How a report with a problem relates to a failed site or link.
 enum class Bearing {
   kUnrelated,
@@ -120,7 +122,7 @@ void AddConsequences(const Report& report, Bearing bearing, const std::string& s
   all.is_former_site = all.is_former_site || report.now.runbook == "SiteDown";
   if (kind.is_entry_point && bearing != Bearing::kOwnFault)
     for (auto& [heading, text] : report.now.rows)
-      if (heading.starts_with(kAdviceHeading)) all.on_dns.insert(text);
+      if (heading.starts_with(kAdviceHeading) && text != CheckSiteAdvice()) all.on_dns.insert(text);
   if (kind.is_entry_point || bearing != Bearing::kDown) return;
   all.needs_promotion = all.needs_promotion || report.now.runbook == "PostgresPromoteByHand";
   for (std::string& reason : ReasonsElsewhere(report, site)) all.on_standbys.insert(std::move(reason));
@@ -177,7 +179,7 @@ ReportCard SiteOrLinkCard(const SiteFailure& failure, const Consequences& conseq
   return {.grade = consequences.is_outage && !failure.up.IsYes() ? Grade::kDown : Grade::kUnknown,
           .title = "Site " + failure.site + " does not respond: the site or the link to it is down",
           .lead = "Its servers may still accept writes, so do not promote a standby before you know which.",
-          .rows = {{"Do now", std::string("Check whether that site is running, ") + kByAnotherPath + "."}},
+          .rows = {{"Do now", CheckSiteAdvice()}},
           .runbook = consequences.needs_promotion ? kSiteLostProcedure : ""};
 }
 
@@ -207,7 +209,7 @@ ReportCard LostStandbyCard(const SiteFailure& failure) {
   return {.grade = Grade::kWarn,
           .title = WhoServes(failure) + "; the standby site " + failure.site + " does not respond",
           .lead = "Neither its public address nor its database servers respond, so no failover to it is possible.",
-          .rows = {{"Do now", std::string("Check whether that site is running, ") + kByAnotherPath + "."}},
+          .rows = {{"Do now", CheckSiteAdvice()}},
           .runbook = "SiteStandbyNotReady"};
 }
 
