@@ -65,8 +65,12 @@ std::vector<FirstStep> FirstStepsOf(std::string_view runbook) {
 // Ignores backticks and punctuation. The placeholder NAME stands for any word.
 bool BeginsWithStep(std::string_view advice, const FirstStep& step) {
   const auto is_same = [](std::string_view wanted, std::string_view given) {
-    constexpr std::string_view kMarks = "`.,:";
-    return Trim(wanted, kMarks) == "NAME" || Trim(wanted, kMarks) == Trim(given, kMarks);
+    const auto bare = [](std::string_view word) {
+      std::string letters(Trim(word, "`.,:"));
+      std::erase(letters, '`');
+      return letters;
+    };
+    return bare(wanted) == "NAME" || bare(wanted) == bare(given);
   };
   const std::vector<std::string_view> wanted = SplitWords(step.sentence), given = SplitWords(advice);
   return given.size() >= wanted.size() && std::equal(wanted.begin(), wanted.end(), given.begin(), is_same);

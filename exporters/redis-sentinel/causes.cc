@@ -59,18 +59,20 @@ const Cause kNotAccepting{
 const Cause kDeniesClients{"protected_mode", "it is in protected mode, and refuses all clients from other hosts",
                            "Give it a password from its own host, and give that to its clients.", kNoMaster,
                            FaultLevel::kOutage};
-const Cause kApplicationRejected{"application_rejected",
-                                 "it rejects the application's user or password",
-                                 "Check `ACL LOG` there. Users are not replicated.",
-                                 "RedisClientsRefused",
-                                 FaultLevel::kOutage,
-                                 kNoMaster};
-const Cause kApplicationFails{"application_fails",
-                              "the application's command fails there",
-                              "Check `ACL LOG` there, and run the command as the application.",
-                              "RedisClientsRefused",
-                              FaultLevel::kOutage,
-                              kNoMaster};
+const Cause kApplicationRejected{
+    "application_rejected",
+    "it rejects the application's user or password",
+    "Run `ACL LOG` there, which names the users and their addresses. Users are not replicated.",
+    "RedisClientsRefused",
+    FaultLevel::kOutage,
+    kNoMaster};
+const Cause kApplicationFails{
+    "application_fails",
+    "the application's command fails there",
+    "Run `ACL LOG` there, which names the users and their addresses. Then run the command as the application.",
+    "RedisClientsRefused",
+    FaultLevel::kOutage,
+    kNoMaster};
 const Cause kNewClientUnchecked{
     "new_client_unchecked",
     "the exporter's login fails on a new connection, so it is unknown whether clients can connect",
@@ -143,7 +145,7 @@ const Cause kLoopbackAnnounced{"loopback_announced",
 const Cause kRespondsSlowly{"slow", "it responds slowly", "", kNobodyLooking, FaultLevel::kNote};
 const Cause kTooManyClients{"no_room",
                             "it has reached maxclients and refuses new connections",
-                            "Check `CLIENT LIST` for their source, or raise maxclients.",
+                            "Check `CLIENT LIST` for the source of the connections, or raise maxclients.",
                             "RedisClientsNearLimit",
                             FaultLevel::kOutage,
                             kNoMaster};
@@ -386,15 +388,16 @@ const Cause kReplicationLoop{
 const Cause kPersistenceOff{"persistence_off", "it does not save its data as the key persistence requires", "",
                             "RedisPersistenceOff", FaultLevel::kDanger};
 const Cause kRewriteFailed{"aof_rewrite_failed", "the last rewrite of its append-only file failed",
-                           "Read its log, and run `BGREWRITEAOF`.", "RedisRdbFailing", FaultLevel::kDefect};
+                           "Read in its log whether space, permissions or memory are lacking. Then run `BGREWRITEAOF`.",
+                           "RedisRdbFailing", FaultLevel::kDefect};
 const Cause kReplicaLags{"replica_lags", "it is further behind than objectives.replication_lag allows", "",
                          "RedisReplicationLag", FaultLevel::kDefect};
 const Cause kMemoryNearLimit{"memory_near_limit", "it is close to maxmemory",
                              "Raise maxmemory if its host has the memory, and find out what has grown.",
                              "RedisMemoryNearLimit", FaultLevel::kDefect};
 const Cause kClientsNearLimit{"clients_near_limit", "it is close to maxclients",
-                              "Check `CLIENT LIST` for their source, or raise maxclients.", "RedisClientsNearLimit",
-                              FaultLevel::kDefect};
+                              "Check `CLIENT LIST` for the source of the connections, or raise maxclients.",
+                              "RedisClientsNearLimit", FaultLevel::kDefect};
 const Cause kBacklogBelowObjective{"backlog_below_objective",
                                    "its backlog covers less than objectives.replication_backlog",
                                    "Raise repl-backlog-size.", "RedisBacklogTooSmall", FaultLevel::kDefect};
@@ -413,8 +416,8 @@ const Cause kUnlistedReplica{"unlisted_replica", "it follows the master, but no 
 const Cause kFewerSentinels{"fewer_sentinels", "it has fewer Sentinels than expected.sentinels", "",
                             "RedisSentinelMissing", FaultLevel::kDefect};
 const Cause kSentinelMissing{"sentinel_missing", "this Sentinel does not report on the master",
-                             "Check on its host whether it runs, and start it if it does not.", "RedisSentinelMissing",
-                             FaultLevel::kDefect};
+                             "Check on the missing Sentinel's host whether it runs. If not, start it.",
+                             "RedisSentinelMissing", FaultLevel::kDefect};
 const Cause kGhostSentinel{
     "ghost_sentinel", "this Sentinel does not report on the master, but still counts towards the majority",
     "Check that it is gone for good, and not only cut off. The runbook then says how to remove its entry.",
@@ -426,7 +429,8 @@ const Cause kNoEvents{"no_events", "the exporter receives no events from this Se
 const Cause kAlsoAnnounced{"also_announced", "some Sentinels send clients to it instead of the master", "",
                            "RedisSentinelsDisagree", FaultLevel::kDanger};
 const Cause kSentinelsDiffer{"sentinels_differ", "the Sentinels have different settings or epochs for it",
-                             "Compare `SENTINEL MASTER` on all Sentinels.", "RedisConfigMismatch", FaultLevel::kDefect};
+                             "Compare `SENTINEL MASTER MASTER_NAME` on all Sentinels.", "RedisConfigMismatch",
+                             FaultLevel::kDefect};
 
 const Cause kPromotionRenamed{
     "promotion_renamed",
@@ -437,7 +441,7 @@ const Cause kPromotionRenamed{
     kNeedsAttention};
 const Cause kSentinelsLackRight{"sentinels_lack_right",
                                 "the Sentinels' user lacks a right there that a failover needs",
-                                "Run `sentinelctl whatif` for the master, which names the command.",
+                                "Run `sentinelctl whatif` for the master, which names the remedy.",
                                 kFailoverNotPossible,
                                 FaultLevel::kDefect,
                                 kNeedsAttention};
@@ -473,7 +477,8 @@ const Cause kSuccessorDiffers{"successor_differs",
                               FaultLevel::kDefect,
                               kNeedsAttention};
 const Cause kDownAfterTooLong{"down_after_too_long", "its down-after-milliseconds is too long for objectives.rto",
-                              "Lower that setting, or raise or remove the objective (SENTINEL_OBJECTIVES_RTO).",
+                              "Find the master's longest stall in `SLOWLOG GET`. Lower that setting, but keep it well "
+                              "above that stall, or raise or remove the objective (SENTINEL_OBJECTIVES_RTO).",
                               "RedisDownAfterTooLong", FaultLevel::kDefect};
 
 constexpr char kCompareOutages[] =

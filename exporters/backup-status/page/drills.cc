@@ -92,7 +92,7 @@ Problem ProblemOf(const DrillSnapshot& drill, const DrillFault& fault, const Now
   if (fault.cause == &cause::kDrillUnmeasured)
     return {"The " + name + " did not measure its " + std::string(fault.objective),
             "",
-            {{kAdviceHeading, "Let the drill report that figure, or remove the objective."}}};
+            {{kAdviceHeading, std::string(fault.cause->do_now)}}};
   if (!drill.is_readable)
     return {"The result of the " + name + " is unknown", "The exporter has no current reading of its report."};
   if (report.last_success == 0)

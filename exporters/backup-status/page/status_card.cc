@@ -415,7 +415,9 @@ Problem EmptyPlaceProblem(const BackupSnapshot& backup) {
            {"If the job moves them", "Name the place that keeps them first under `places`."}}};
 }
 
-Problem Advised(const std::string& title, const std::string& advice) { return {title, "", {{kAdviceHeading, advice}}}; }
+Problem Advised(const std::string& title, const Cause& cause) {
+  return {title, "", {{kAdviceHeading, std::string(cause.do_now)}}};
+}
 
 Problem ProblemOf(const BackupSnapshot& backup, const BackupFault& fault, const Now& now) {
   using namespace cause;
@@ -438,17 +440,9 @@ Problem ProblemOf(const BackupSnapshot& backup, const BackupFault& fault, const 
 
   // The remaining causes have no details, and their advice is always the same.
   const std::string& name = backup.options.name;
-  if (found == &kAcceptanceAhead)
-    return Advised(
-        name + ": " + std::string(found->is),
-        "Remove that key, or SENTINEL_ACCEPT_SIZES_UNTIL. If a backup shrinks, the status page prints the time.");
-  if (found == &kNothingToCheck)
-    return Advised("No run of " + name + " has reported yet",
-                   "Run the backup through sentinel-backup-run, and configure its schedule.");
-  if (found == &kOlderBackupBroken)
-    return Advised("An older backup of " + name + " would not restore",
-                   "Find what damaged it, and make a full backup. Do not expire it before that, because the "
-                   "backups that build on it would be removed too.");
+  if (found == &kAcceptanceAhead) return Advised(name + ": " + std::string(found->is), *found);
+  if (found == &kNothingToCheck) return Advised("No run of " + name + " has reported yet", *found);
+  if (found == &kOlderBackupBroken) return Advised("An older backup of " + name + " would not restore", *found);
   return {name + ": " + std::string(found->is)};
 }
 
