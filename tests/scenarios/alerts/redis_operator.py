@@ -123,7 +123,8 @@ class Site:
         return [
             step("stop-hung", r"run `systemctl stop redis-server`\. Keep it", lambda: first.stop("redis"),
                  lambda: self._has_waited() and shows("silent")(), {"`PING` gets no reply even there": lambda: hangs(first)}),
-            step("start", r"Start Redis there|`systemctl start redis-server` there(?=\. (\*\*|### Point))", lambda: first.start("redis"),
+            # In the runbook, the row that begins so is for a single server, for which the page gives it too.
+            step("start", r"(?<!\| )Start Redis there|`systemctl start redis-server` there(?=\. (\*\*|### Point))", lambda: first.start("redis"),
                  lambda: self._has_waited() and shows("not_running")(),
                  {**is_alone, "append-only file that was written": self._may_start}),
             step("fail-over", r"[Rr]un `?SENTINEL FAILOVER", self._fail_over,
