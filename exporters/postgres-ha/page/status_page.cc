@@ -174,8 +174,7 @@ ReportCard UpCard(const ClusterSnapshot& cluster, const std::vector<Found>& caus
 }
 
 ReportCard DownCard(const ClusterSnapshot& cluster, const std::vector<Found>& causes) {
-  const std::string lead =
-      "No member has accepted writes " + ForSince(cluster.state.down_unix_seconds, cluster.now) + ".";
+  const std::string lead = "No member has accepted writes " + ForSince(cluster.state, cluster.now) + ".";
   ReportCard card = CardOf(TitleOf(cluster), false, lead, causes, "PostgresNoLeader");
   if (std::ranges::any_of(causes, [](auto& found) { return found.cause->name == cause::kManualOnly.name; }))
     card.runbook = cause::kManualOnly.alert;

@@ -1,6 +1,7 @@
 // How the verdict on a data set shows itself on the page.
 #include "common/metric_table.h"
 #include "common/verdict/failed_machines.h"
+#include "common/verdict/present_causes.h"
 #include "common/forecast/without.h"
 #include "exporters/postgres-ha/forecast/forecast.h"
 #include "exporters/postgres-ha/page/page.h"
@@ -100,6 +101,19 @@ void ShowMember(const std::string& cluster, const MemberSnapshot& m, const Now& 
   if (look.in_recovery) position("receive", look.received);
 }
 
+// A cause that is absent only for lack of evidence has not ended.
+void NoteMissingEvidence(const ClusterSnapshot& cluster, Samples& out) {
+  const std::string& scope = cluster.options.name;
+  for (auto& m : cluster.members) {
+    if (!m.responds && !m.retired) NoteUnobserved({.scope = scope, .who = m.label}, out);
+    if (m.id == cluster.last_leader && m.health.At(cluster.now.at) == nullptr)
+      NoteUnobserved({.scope = scope, .alert = std::string(cause::kArchivingFails.alert)}, out);
+  }
+  if (std::ranges::none_of(cluster.sites, [](auto& site) { return !site.store.unseen.empty() && !site.store.quorum; })) return;
+  for (const Cause* of_store : {&cause::kEtcdWithoutMajority, &cause::kEtcdStuck})
+    NoteUnobserved({.scope = scope, .alert = std::string(of_store->alert)}, out);
+}
+
 void ShowTickets(const Tickets& tickets, Samples& out) {
   std::vector<Found> found;
   for (const Diagnosis& each : tickets.causes) found.push_back(each.ToFound());
@@ -122,6 +136,7 @@ void ShowMetrics(const ClusterSnapshot& cluster, Samples& out) {
   }
   cluster.postgres.Show(now, holders, out);
   for (auto& found : CausesOf(cluster)) ShowCauses("postgres", options.name, {Quoting(found)}, out);
+  NoteMissingEvidence(cluster, out);
   ShowTickets(TicketsOf(cluster), out);
   if (cluster.postgres.Known(now)) out.Add(kWritableMembers, {options.name}, writable);
   kDataSet.Add(out, {options.name}, cluster);

@@ -66,7 +66,7 @@ void ClientOutages::Observe(const std::vector<Blockage>& blockages, bool is_awai
   std::string why = blockage->who + ": " + std::string(blockage->cause->is);
   if (auto* queue = std::get_if<StandingQueue>(&blockage->detail); queue != nullptr && queue->pid != 0)
     why += " (pid " + std::to_string(queue->pid) + " of " + queue->application + ")";
-  service_.Explain(now.Unix(end), why);
+  service_.Explain(now.Unix(end), why, blockage->cause);
 }
 
 std::optional<Blockage> ClientOutages::RestoredBlockage(const Now& now) const {

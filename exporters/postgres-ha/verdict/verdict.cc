@@ -384,7 +384,8 @@ void DataSet::ExplainOutage(Instant end, const Now& now) {
   outage_.Update(causes, cluster.IsSingleServer());
   if (outage_.causes().empty() || causes.empty() || causes.front().cause == &cause::kWritesResume) return;
   const Found first = Quoting(causes.front());
-  availability_.service().Explain(now.Unix(end), (first.who.empty() ? "" : first.who + ": ") + std::string(first.is()));
+  availability_.service().Explain(now.Unix(end), (first.who.empty() ? "" : first.who + ": ") + std::string(first.is()),
+                                  first.cause);
 }
 
 void DataSet::PollFaster(Instant from) {
