@@ -53,6 +53,48 @@ std::vector<ServicePart> PartsOf(const SitesSnapshot& snapshot) {
   return parts;
 }
 
+// How long clients may keep using an old address.
+double CachedSeconds(const SitesSnapshot& snapshot) {
+  double seconds = Seconds(snapshot.provider.ttl);
+  for (auto& resolver : snapshot.resolvers) {
+    if (resolver.role == ResolverRole::kClients) seconds = std::max<double>(seconds, resolver.max_ttl_seconds);
+    // The resolvers may not have fetched a raised TTL yet, or may hide it from their clients.
+    if (resolver.role == ResolverRole::kAuthoritative && resolver.last)
+      seconds = std::max<double>(seconds, resolver.last->ttl_seconds.value_or(0));
+  }
+  return seconds;
+}
+
+double TimeoutsSeconds(const SitesSnapshot& snapshot) {
+  return Seconds(snapshot.provider.detection_time()) + CachedSeconds(snapshot);
+}
+
+// The start of the site's outage at the time of the change. DNS lags, so one that had just ended counts, too.
+std::optional<double> DownSince(const std::string& name, const FailoverFact& change, const SitesSnapshot& snapshot) {
+  const SiteSnapshot* site = snapshot.FindSite(name);
+  if (site == nullptr) return std::nullopt;
+  const std::optional<Outage>& open = site->service.open_outage();
+  if (open && snapshot.now.Unix(open->Start()) <= change.unix_seconds) return snapshot.now.Unix(open->Start());
+  std::optional<double> since;
+  for (const OutageFact& outage : site->service.outages()) {
+    const bool was_recent = change.unix_seconds <= outage.end_unix_seconds + TimeoutsSeconds(snapshot);
+    if (outage.start_unix_seconds <= change.unix_seconds && was_recent) since = outage.start_unix_seconds;
+  }
+  return since;
+}
+
+// If the other site was down before the provider could act, the outage lasted until a repair, whatever DNS did.
+bool LackedStandby(const FailoverFact& change, const SitesSnapshot& snapshot) {
+  const std::optional<double> failed = DownSince(change.from, change, snapshot);
+  const std::optional<double> standby_failed = DownSince(change.to, change, snapshot);
+  return standby_failed && (!failed || *standby_failed <= *failed + Seconds(snapshot.provider.detection_time()));
+}
+
+// Whether the change shows how the provider reacts to a failure. No health check causes a move from a healthy site.
+bool TestedProvider(const FailoverFact& change, const SitesSnapshot& snapshot) {
+  return change.kind == "failover" && DownSince(change.from, change, snapshot) && !LackedStandby(change, snapshot);
+}
+
 // Fills in the checklist for one failure.
 class SiteChecklist {
  public:
@@ -83,7 +125,7 @@ class SiteChecklist {
     list_.AssumeInGeneral(
         "The standby can carry the load, and the DNS provider is still set up as at the last failover.");
     list_.Met(kQuickReboot, "A site that returns before DNS changes only shortens the outage.", kFromConfiguration);
-    list_.ExpectFailover("DNS fails over to " + Joined(standbys) + " automatically.", TimeoutsSeconds());
+    list_.ExpectFailover("DNS fails over to " + Joined(standbys) + " automatically.", TimeoutsSeconds(snapshot_));
   }
 
  private:
@@ -118,25 +160,11 @@ class SiteChecklist {
     if (site.up.IsNo()) return false;
     const std::optional<FailoverPhases>& last = snapshot_.failovers.last;
     const bool maybe_cached =
-        last && last->from == site.name && snapshot_.now.unix_seconds - last->dns_flip < CachedSeconds();
+        last && last->from == site.name && snapshot_.now.unix_seconds - last->dns_flip < CachedSeconds(snapshot_);
     const SiteSnapshot* active = snapshot_.FindSite(snapshot_.active_site());
     const bool failback_due = active != nullptr && &site < active;  // The sites are in the order of preference.
     return maybe_cached || failback_due;
   }
-
-  // How long clients may keep using an old address.
-  double CachedSeconds() const {
-    double seconds = Seconds(snapshot_.provider.ttl);
-    for (auto& resolver : snapshot_.resolvers) {
-      if (resolver.role == ResolverRole::kClients) seconds = std::max<double>(seconds, resolver.max_ttl_seconds);
-      // The resolvers may not have fetched a raised TTL yet, or may hide it from their clients.
-      if (resolver.role == ResolverRole::kAuthoritative && resolver.last)
-        seconds = std::max<double>(seconds, resolver.last->ttl_seconds.value_or(0));
-    }
-    return seconds;
-  }
-
-  double TimeoutsSeconds() const { return Seconds(snapshot_.provider.detection_time()) + CachedSeconds(); }
 
   std::optional<Instant> OldestDnsPoll() const {
     std::optional<Instant> oldest;
@@ -223,17 +251,6 @@ class SiteChecklist {
       list_.Met("active_serves", "No request to " + active->name + " is failing.", check.polled);
   }
 
-  // A move from a healthy site to one that is down is a failover too, but no health check has caused it.
-  bool FollowedFailureOf(const SiteSnapshot& site, const FailoverFact& change) const {
-    if (change.kind != "failover" || change.from != site.name) return false;
-    const std::optional<Outage>& open = site.service.open_outage();
-    if (open && snapshot_.now.Unix(open->Start()) <= change.unix_seconds) return true;
-    return std::ranges::any_of(site.service.outages(), [&](const OutageFact& outage) {
-      return outage.start_unix_seconds <= change.unix_seconds &&
-             change.unix_seconds <= outage.end_unix_seconds + TimeoutsSeconds();
-    });
-  }
-
   // Only an observed failover proves that the provider's health check is enabled and changes the record.
   void CheckProviderWouldAct(const SiteSnapshot& site) {
     constexpr char kName[] = "automatic_failover";
@@ -251,11 +268,12 @@ class SiteChecklist {
 
     const std::string drill = "Measure a failover from " + site.name + " with sentinelctl drill.";
     auto& changes = snapshot_.all_clients.failovers();
-    const auto last =
-        std::find_if(changes.rbegin(), changes.rend(), [&](auto& change) { return FollowedFailureOf(site, change); });
+    const auto last = std::find_if(changes.rbegin(), changes.rend(), [&](auto& change) {
+      return change.from == site.name && TestedProvider(change, snapshot_);
+    });
     if (last == changes.rend())
       return list_.Unknown(kName, "No automatic DNS failover from " + site.name + " has been observed.", drill);
-    if (last->outage_seconds > TimeoutsSeconds() + snapshot_.objectives.failover_overdue_seconds)
+    if (last->outage_seconds > TimeoutsSeconds(snapshot_) + snapshot_.objectives.failover_overdue_seconds)
       return list_.Unknown(kName,
                            "The last failover took " + InWords(*last->outage_seconds) +
                                ", more than the provider's settings explain. It may have been manual.",
@@ -398,9 +416,10 @@ bool RespondsInternally(const std::string& machine, const SitesSnapshot& snapsho
 }  // namespace
 
 std::vector<Forecast> Forecasts(const SitesSnapshot& snapshot) {
-  std::vector<Forecast> forecasts =
-      ForecastEach(snapshot.all_clients, PartsOf(snapshot), snapshot.now.at,
-                   [&](const FailedSet& gone, Checklist& list) { SiteChecklist(snapshot, gone, list).Fill(); });
+  std::vector<Forecast> forecasts = ForecastEach(
+      snapshot.all_clients, PartsOf(snapshot), snapshot.now.at,
+      [&](const FailedSet& gone, Checklist& list) { SiteChecklist(snapshot, gone, list).Fill(); },
+      [&](const FailoverFact& change) { return !LackedStandby(change, snapshot); });
   // /service needs this to tell a broken link from failed servers behind a working one.
   for (Forecast& forecast : forecasts)
     if (forecast.by == "machine" && RespondsInternally(forecast.gone, snapshot)) forecast.healthy = true;

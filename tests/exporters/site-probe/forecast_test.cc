@@ -107,6 +107,67 @@ TEST_F(SiteForecast, ALateFailoverMayHaveBeenManual) {
   EXPECT_EQ(Outcome("home"), "unknown automatic_failover");
 }
 
+// Some providers change the record while no site passes their check, and others when the first one returns.
+TEST_F(SiteForecast, AnOutageOfAllSitesSaysNothingAboutTheProvider) {
+  for (const double change_after : {30, 300}) {
+    sites_ = Sites(TwoSites());
+    const auto stop_all = [&] {
+      Run(10);
+      Stop("home");
+      Stop("cloud");
+      Run(change_after);
+      record_ = "cloud";
+      Run(302 - change_after);
+      failures_.clear();
+      Run(40);
+      record_ = "home";
+      Run(700);
+    };
+    stop_all();
+    EXPECT_EQ(Without("home").why, "No automatic DNS failover from home has been observed.");
+    FailOverAndBack();
+    const Forecast measured = Without("home");
+    stop_all();
+    EXPECT_EQ(Outcome("home"), "takes_over") << change_after;
+    EXPECT_EQ(Without("home").seconds, measured.seconds);
+  }
+}
+
+TEST_F(SiteForecast, ASlowFailoverCountsAlthoughOnlyTheClientsPathsShowedTheFailure) {
+  FailOverAndBack();
+  Run(60);
+  for (const double end = at_ + 400; at_ < end; at_ += 2)
+    for (const char* resolver : {"record", "a", "b", "c"})
+      Step(sites_, Path(at_, resolver, "home", Reason::kConnectRefused));
+  record_ = "cloud";
+  Run(30);
+  record_ = "home";
+  Run(700);
+  EXPECT_GE(Without("home").seconds, 400);
+  EXPECT_EQ(Without("home").within_objectives, false);
+}
+
+TEST_F(SiteForecast, AFailureOfTheStandbyExcusesOnlyTheDelayThatItExplains) {
+  // In seconds after the failure of home: when the standby fails and returns, and when the record changes.
+  const std::array<double, 3> cases[] = {{0, 20, 300}, {280, 290, 300}};
+  for (const auto& [fails, returns, changes] : cases) {
+    FailOverAndBack();
+    Run(60);
+    Stop("home");
+    Run(fails);
+    Stop("cloud");
+    Run(returns - fails);
+    std::erase_if(failures_, [](auto& failure) { return failure.first.starts_with("cloud"); });
+    Run(changes - returns);
+    record_ = "cloud";
+    Run(10);
+    failures_.clear();
+    record_ = "home";
+    Run(700);
+    EXPECT_EQ(Outcome("home"), "unknown automatic_failover") << fails;
+  }
+}
+
 // In a failback, the operator changes the record before the first site has its database again.
 TEST_F(SiteForecast, AMoveFromAHealthySiteProvesNoAutomaticFailover) {
   record_ = "cloud";
