@@ -57,11 +57,14 @@ std::optional<double> AskServerTime(const HttpCheck& check, const NetworkPolicy&
 
 Next ClockEye::Look(const Deadline& deadline) {
   const Instant begin = Clock::now();
-  if (const auto time = AskServerTime(check_, network_, deadline)) {
+  const std::optional<double> time = AskServerTime(check_, network_, deadline);
+  if (time) {
     board_->Post({{"clock " + server_, begin, Clock::now()}, ClockLook{server_, *time}});
     succeeded_once_ = true;
   }
-  return {.status = {}, .at = begin + (succeeded_once_ ? kClockInterval : kClockRetryInterval), .tried = false};
+  // The clock is optional, and the checks report a server that fails. So only a success counts as a poll.
+  const Duration pause = succeeded_once_ ? kClockInterval : kClockRetryInterval;
+  return {.status = {}, .at = begin + pause, .tried = time.has_value()};
 }
 
 Next WireguardEye::Look(const Deadline&) {

@@ -4,6 +4,7 @@
 #include "exporters/site-probe/eyes/host_eyes.h"
 #include "exporters/site-probe/verdict/own_host.h"
 #include "tests/exporters/site-probe/replay.h"
+#include "tests/exporters/site-probe/servers.h"
 #include "tests/support/peer.h"
 #include "tests/support/times.h"
 #include "tests/support/tls_peer.h"
@@ -179,7 +180,7 @@ TEST(ServerTime, IsReadFromTheHeaders) {
     EXPECT_EQ(time(none), std::nullopt) << none;
 }
 
-TEST(ServerTime, IsAskedWhateverTheCertificate) {
+TEST(ServerTime, IsAskedWhateverTheCertificateAndCountsAsAPoll) {
   const Certificate certificate("DNS:other.example");
   Peer server([&](const Socket& s) {
     TlsSession tls(s, certificate);
@@ -189,7 +190,9 @@ TEST(ServerTime, IsAskedWhateverTheCertificate) {
   HttpCheck check;
   check.url = "https://shop.example:" + std::to_string(server.port()) + "/ready";
   check.addresses = {"127.0.0.1"};
-  EXPECT_EQ(AskServerTime(check, {}, Deadline::In(20s)), 784111777);
+  const auto board = std::make_shared<RecordingBoard>();
+  EXPECT_TRUE(ClockEye(board, "home", check, {}).Look(Deadline::In(20s)).tried);
+  EXPECT_EQ(board->Last<ClockLook>().unix_seconds, 784111777);
 }
 
 }  // namespace certificates_test
