@@ -24,6 +24,10 @@ bool WasDownLately(const Service& check, const Now& now);
 
 inline constexpr char kIsolatedLead[] = "No anchor responds: the exporter's own network may be down.";
 Report StatusReport(const SitesSnapshot& snapshot);
+// Null if the last result is too old to describe the present.
+const CheckResult* RecentResult(const CheckSnapshot& check);
+// Whether a resolver of clients leads to the site now. Without such resolvers, the name servers decide.
+Tri ClientsAreSentTo(const SiteSnapshot& site, const SitesSnapshot& snapshot);
 // The card that states whether the public name works now. This is a part of StatusReport().
 ReportCard HeadlineCard(const SitesSnapshot& snapshot);
 // The outages and failovers, for the status page and the log.

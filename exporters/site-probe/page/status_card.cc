@@ -14,8 +14,8 @@ constexpr char kConfigureCaFile[] =
     "If users trust that certificate, configure its CA file under public: tls: {ca_file: FILE}.";
 
 // Users may trust an issuer that only the exporter does not know.
-bool MayNeedCaFile(const std::optional<CheckResult>& result) {
-  return result && !result->by_ca_file && HasUnknownIssuer(result->reason);
+bool MayNeedCaFile(const CheckResult* result) {
+  return result != nullptr && !result->by_ca_file && HasUnknownIssuer(result->reason);
 }
 
 void AddCauses(const std::vector<Found>& causes, ReportCard& card) {
@@ -32,14 +32,14 @@ ReportCard CardWithCauses(Grade grade, std::string title, std::string lead, cons
 }
 
 bool IsSilent(const CheckSnapshot& check) {
-  return check.last && OutcomeOf(check.last->reason) == PollOutcome::kSilent;
+  return check.fresh && OutcomeOf(check.last.value().reason) == PollOutcome::kSilent;
 }
 
 // Whether the site has several checks besides the built-in ones, and none of them gets a response.
 bool AllOtherChecksTimeOut(const SiteSnapshot& site) {
   int others = 0;
   for (auto& check : site.checks) {
-    if (IsBuiltInCheck(check.name) || !check.last) continue;
+    if (IsBuiltInCheck(check.name)) continue;
     if (!IsSilent(check)) return false;
     ++others;
   }
@@ -48,11 +48,11 @@ bool AllOtherChecksTimeOut(const SiteSnapshot& site) {
 
 std::string WhyDown(const SiteSnapshot& site, const SitesSnapshot& snapshot) {
   const std::string& name = site.name;
-  const std::optional<CheckResult>& last = site.public_check().last;
-  std::string why = "Unknown.";
-  if (last && last->passed())
+  const CheckResult* last = RecentResult(site.public_check());
+  std::string why = "The check of " + name + " has no recent result.";
+  if (last != nullptr && last->passed())
     why = name + " has responded again. The next polls show whether it has recovered.";
-  else if (last)
+  else if (last != nullptr)
     why = "The request for " + snapshot.record + " fails at " + name + ": " + std::string(CauseOf(*last).is()) + ".";
   if (MayNeedCaFile(last)) why += std::string(" ") + kConfigureCaFile;
   if (AllOtherChecksTimeOut(site) && !snapshot.anchors.isolated.IsYes())
@@ -84,9 +84,11 @@ std::string DestinationText(const ResolverSnapshot& resolver) {
 
 std::string WhereClientsGo(const SitesSnapshot& snapshot) {
   std::map<std::string, std::vector<std::string>> by_destination;
+  std::vector<std::string> unpolled;
   for (auto& resolver : snapshot.resolvers)
-    if (resolver.role == ResolverRole::kClients) by_destination[DestinationText(resolver)].push_back(resolver.name);
-  std::string text;
+    if (resolver.role == ResolverRole::kClients)
+      (resolver.fresh ? by_destination[DestinationText(resolver)] : unpolled).push_back(resolver.name);
+  std::string text = unpolled.empty() ? "" : "There is no recent result for " + Joined(unpolled) + ".";
   for (auto& [destination, resolvers] : by_destination) {
     const bool one = resolvers.size() == 1;
     if (!text.empty()) text += " ";
@@ -109,8 +111,7 @@ std::string ChecksBeforeManualMove(const std::string& site, const std::string& s
 std::string FailoverAdvice(const SiteSnapshot& site, const std::string& standby, const SitesSnapshot& snapshot) {
   if (!snapshot.record_site.empty() && snapshot.record_site != site.name)
     return "Wait: DNS points to " + snapshot.record_site + " already, and clients follow as their caches expire.";
-  const std::optional<CheckResult>& last = site.public_check().last;
-  if (last && last->passed()) return "Wait for the next polls.";
+  if (site.public_check().up.IsYes()) return "Wait for the next polls.";
   if (snapshot.FindSite(standby)->ProviderAwaitsPromotion())
     return "Request " + snapshot.record + " from another network. If that fails too, repair " + site.name +
            ", or promote " + standby + " as the runbook describes. DNS moves the clients only after the promotion.";
@@ -141,10 +142,10 @@ ReportCard AllSitesDownCard(const SitesSnapshot& snapshot) {
 
 ReportCard ActiveSiteDownCard(const SiteSnapshot& site, const SitesSnapshot& snapshot) {
   const std::vector<std::string> up = snapshot.SitesWith(true);
-  const double since = site.service.Summary(snapshot.now).down_unix_seconds;
+  const Headline outage = site.service.Summary(snapshot.now);
   ReportCard card{Grade::kDown,
                   "Site " + site.name + " is down",
-                  "It has not served " + snapshot.record + " " + ForSince(since, snapshot.now) + ".",
+                  "It has not served " + snapshot.record + " " + ForSince(outage, snapshot.now) + ".",
                   {{"Why", WhyDown(site, snapshot)}, {"Clients", WhereClientsGo(snapshot)}},
                   "SiteDown"};
   // A name server that keeps this site has its own advice, and waiting would not help then.
@@ -156,11 +157,11 @@ ReportCard ActiveSiteDownCard(const SiteSnapshot& site, const SitesSnapshot& sna
 // Clients are sent to a standby that awaits its promotion. The cause of their path has the advice.
 ReportCard StandbyCard(const Found& why, const SitesSnapshot& snapshot) {
   const std::vector<std::string> down = snapshot.SitesWith(false);
-  const double since = snapshot.all_clients.Summary(snapshot.now).down_unix_seconds;
+  const Headline outage = snapshot.all_clients.Summary(snapshot.now);
   ReportCard card{Grade::kDown,
                   std::string(snapshot.AnyPathUp() ? "Some clients" : "Clients") + " of " + snapshot.record +
                       " are sent to a standby that is not promoted",
-                  "They have not been served " + ForSince(since, snapshot.now) + ".",
+                  "They have not been served " + ForSince(outage, snapshot.now) + ".",
                   {},
                   std::string(why.fault().runbook)};
   card.AddFault("Why", {kUnpromotedStandby, "Resolver " + why.who + " " + why.WithDetail() + "."});
@@ -177,10 +178,10 @@ ReportCard StandbyCard(const Found& why, const SitesSnapshot& snapshot) {
 // Clients are not served although the active site is not down.
 ReportCard ClientsNotServedCard(const SitesSnapshot& snapshot) {
   const bool some_served = snapshot.several_sites_in_dns || snapshot.AnyPathUp();
-  const double since = snapshot.all_clients.Summary(snapshot.now).down_unix_seconds;
+  const Headline outage = snapshot.all_clients.Summary(snapshot.now);
   ReportCard card{Grade::kDown,
                   (some_served ? "Some clients do not reach " : "No client reaches ") + snapshot.record,
-                  "They have not been served " + ForSince(since, snapshot.now) + ".",
+                  "They have not been served " + ForSince(outage, snapshot.now) + ".",
                   {},
                   "SiteUnreachable"};
   const std::vector<std::string> down = snapshot.SitesWith(false);
@@ -230,13 +231,15 @@ ReportCard ServiceUnknownCard(const SitesSnapshot& snapshot) {
     return card;
   }
   const SiteSnapshot* active = snapshot.FindSite(snapshot.active_site());
-  card.lead = active == nullptr ? "No site has given a conclusive response yet."
-                                : "Clients are sent to " + active->name +
-                                      ", but the exporter cannot verify that they are served there.";
+  card.lead = "No site has given a conclusive response recently.";
+  if (active != nullptr && ClientsAreSentTo(*active, snapshot).IsYes())
+    card.lead = "Clients are sent to " + active->name + ", but the exporter cannot verify that they are served there.";
+  else if (active != nullptr)
+    card.lead = "Clients were last sent to " + active->name + ", whose state is unknown.";
   const SiteSnapshot& site = active != nullptr ? *active : snapshot.sites.at(0);
   const CheckSnapshot& check = site.public_check();
   AddCauses(site.causes, card);
-  if (MayNeedCaFile(check.last)) card.rows.emplace_back(kAdviceHeading, kConfigureCaFile);
+  if (MayNeedCaFile(RecentResult(check))) card.rows.emplace_back(kAdviceHeading, kConfigureCaFile);
   if (check.passed_unix_seconds)
     card.rows.emplace_back("Last success", ClockText(*check.passed_unix_seconds, snapshot.now));
   return card;
@@ -322,6 +325,20 @@ ReportCard ServiceCard(const SitesSnapshot& snapshot) {
 }
 
 }  // namespace
+
+const CheckResult* RecentResult(const CheckSnapshot& check) { return check.fresh ? &check.last.value() : nullptr; }
+
+// The active site is remembered while no resolver responds, so it does not show where clients go now.
+Tri ClientsAreSentTo(const SiteSnapshot& site, const SitesSnapshot& snapshot) {
+  const ResolverRole role = snapshot.paths.empty() ? ResolverRole::kAuthoritative : ResolverRole::kClients;
+  bool go_elsewhere = false;
+  for (auto& resolver : snapshot.resolvers) {
+    if (resolver.role != role) continue;
+    if (resolver.destination == site.name) return true;
+    go_elsewhere = go_elsewhere || snapshot.FindSite(resolver.destination) != nullptr;
+  }
+  return go_elsewhere && !snapshot.several_sites_in_dns ? Tri(false) : Tri();
+}
 
 ReportCard HeadlineCard(const SitesSnapshot& snapshot) {
   ReportCard card = ServiceCard(snapshot);

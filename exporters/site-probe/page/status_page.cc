@@ -26,27 +26,42 @@ SurvivalCard NextFailureCard(const std::vector<Forecast>& forecasts, const Sites
   return CardFor(SurvivalAfter(forecast.after), {{"If site " + site + " fails", WhyAndRemedy(forecast)}});
 }
 
-std::vector<ReportCell> SiteRow(const SiteSnapshot& site, const SitesSnapshot& snapshot) {
-  const bool is_active = site.name == snapshot.active_site();
-  const std::optional<CheckResult>& last = site.public_check().last;
-  ReportCell state{"Unknown"};
-  ReportCell serves{is_active ? "yes" : "no"};
-  ReportCell could_take_over{"unknown"};
-  if (snapshot.active_site().empty()) serves.text = "unknown";
-  if (site.up.IsYes()) {
-    state.text = last ? absl::StrFormat("Up, responds in %.0f ms", 1000 * Seconds(last->took())) : "Up";
-    const Tri accepted = site.provider_check().up;
-    if (accepted.IsYes()) could_take_over = {"yes"};
-    if (accepted.IsNo()) could_take_over = {"no: it fails the DNS provider's check", true};
-    if (site.awaits_promotion && (accepted.IsYes() || site.ProviderAwaitsPromotion()))
-      could_take_over = {"after its promotion: it " + site.awaits_promotion->wording};
-    if (site.fails_users) serves = {"no, but they are sent there", true};
-    if (is_active && !site.awaits_promotion) could_take_over = {""};
-  } else if (site.up.IsNo()) {
-    state = {"Down since " + ClockText(site.service.Summary(snapshot.now).down_unix_seconds, snapshot.now), true};
-    could_take_over = {"no: " + std::string(last ? ReasonWords(last->reason) : "it fails"), true};
+ReportCell SiteStateCell(const SiteSnapshot& site, const Now& now) {
+  if (site.up.IsUnknown()) return {"Unknown"};
+  if (site.up.IsNo()) return {"Down since " + ClockText(site.service.Summary(now).down_unix_seconds, now), true};
+  const CheckResult* last = RecentResult(site.public_check());
+  if (last == nullptr) return {"Up when last checked"};
+  if (!last->passed()) return {"Up, but the last request did not pass"};
+  return {absl::StrFormat("Up, responds in %.0f ms", 1000 * Seconds(last->took()))};
+}
+
+ReportCell ServesClientsCell(const SiteSnapshot& site, const SitesSnapshot& snapshot) {
+  const Tri are_sent = ClientsAreSentTo(site, snapshot);
+  const Tri serves = Both(are_sent, site.fails_users ? Tri(false) : site.up);
+  if (serves.IsUnknown()) return {"unknown"};
+  if (serves.IsYes()) return {"yes"};
+  return are_sent.IsYes() ? ReportCell{"no, but they are sent there", true} : ReportCell{"no"};
+}
+
+ReportCell CandidateCell(const SiteSnapshot& site, const SitesSnapshot& snapshot) {
+  if (site.up.IsUnknown()) return {"unknown"};
+  if (site.up.IsNo()) {
+    const CheckSnapshot& check = site.public_check();
+    return {"no: " + std::string(check.up.IsNo() ? ReasonWords(check.last.value().reason) : "it is down"), true};
   }
-  return {{site.name, false, site.addresses.at(0)}, state, serves, could_take_over};
+  const Tri accepted = site.provider_check().up;
+  if (site.awaits_promotion && (accepted.IsYes() || site.ProviderAwaitsPromotion()))
+    return {"after its promotion: it " + site.awaits_promotion->wording};
+  if (site.name == snapshot.active_site() && !site.awaits_promotion) return {""};
+  if (accepted.IsNo()) return {"no: it fails the DNS provider's check", true};
+  return {accepted.IsYes() ? "yes" : "unknown"};
+}
+
+std::vector<ReportCell> SiteRow(const SiteSnapshot& site, const SitesSnapshot& snapshot) {
+  return {{site.name, false, site.addresses.at(0)},
+          SiteStateCell(site, snapshot.now),
+          ServesClientsCell(site, snapshot),
+          CandidateCell(site, snapshot)};
 }
 
 // Absent if the check needs no attention.
@@ -74,7 +89,7 @@ ReportTable CheckTable(std::string title, const std::vector<CheckSnapshot>& chec
   for (auto& check : checks) {
     const std::optional<ReportCell> problem = CheckProblem(check, now);
     if (!problem) continue;
-    const std::string passed = check.passed_unix_seconds ? ClockText(*check.passed_unix_seconds, now) : "never";
+    const std::string passed = check.passed_unix_seconds ? ClockText(*check.passed_unix_seconds, now) : "none observed";
     table.rows.push_back({{check.name}, *problem, {passed}});
   }
   const std::size_t passing = checks.size() - table.rows.size();
@@ -231,6 +246,8 @@ Report StatusReport(const SitesSnapshot& snapshot) {
   else
     report = SitesReport(snapshot);
   AddOtherFaults(snapshot, report.now);
+  if (const std::string change = snapshot.all_clients.RecentChange(snapshot.now); !change.empty())
+    report.now.rows.emplace_back("Last change", change);
   AddCheckOutages(snapshot, report);
   ReportTable files{"Target files", {"Problem"}, {}, ""};
   for (auto& message : snapshot.target_file_messages) files.rows.push_back({ReportCell{message}});

@@ -53,6 +53,46 @@ TEST(SitesReport, NamesTheSiteThatIsDownAndWhy) {
   EXPECT_EQ(down.next.title, "It would not survive the next failure");
 }
 
+TEST(SitesReport, NamesTheLastChange) {
+  EXPECT_EQ(RowOf(After(kWell, kWell).now, "Last change"), "");
+  EXPECT_THAT(RowOf(After(kWell, kWell, "cloud").now, "Last change"),
+              testing::StartsWith("Switchover from home to cloud"));
+}
+
+// The state, whether the site serves clients, and whether it could take over.
+std::string SiteCells(const Report& report, std::size_t site) {
+  const std::vector<ReportCell>& row = report.tables.at(0).rows.at(site);
+  return row.at(1).text.substr(0, row.at(1).text.find(" since")) + " | " + row.at(2).text + " | " + row.at(3).text;
+}
+
+TEST(SitesReport, TheRowOfASiteFollowsItsLastPolls) {
+  Sites sites(TwoSites());
+  double at = 0;
+  const auto after = [&](int polls, Reason home, const std::string& leads, const std::string& late = "") {
+    for (int i = 0; i < polls; ++i) Look(sites, at += 2, home, kWell, leads, late);
+    return SiteCells(ReportAt(sites, at + 1.5), 0);
+  };
+  EXPECT_EQ(after(5, kWell, "home"), "Up, responds in 10 ms | yes | ");
+  EXPECT_EQ(after(1, kDead, "home"), "Up, but the last request did not pass | yes | ");
+  EXPECT_EQ(after(5, kDead, "home"), "Down | no, but they are sent there | no: connection refused");
+  EXPECT_EQ(after(5, kDead, "cloud", "c"), "Down | no, but they are sent there | no: connection refused");
+  EXPECT_EQ(after(1, kWell, "cloud"), "Down | no | no: it is down");
+  EXPECT_EQ(after(9, kWell, "cloud", "c"), "Up, responds in 10 ms | yes | unknown");
+}
+
+TEST(SitesReport, NoRowOutlivesItsCheck) {
+  Sites sites(TwoSites());
+  for (double at = 0; at < 10; ++at) Look(sites, at, kWell, kWell, "home");
+  for (double at = 10; at < 300; at += 5)
+    for (auto* site : {"home", "cloud"}) Step(sites, Check(at, site, "public"));
+  EXPECT_EQ(SiteCells(ReportAt(sites, 300), 0), "Up, responds in 10 ms | unknown | ") << "no resolver is polled";
+  const Report expired = ReportAt(sites, 900);
+  for (const std::size_t site : {0U, 1U}) EXPECT_EQ(SiteCells(expired, site), "Unknown | unknown | unknown");
+  EXPECT_EQ(expired.now.lead, "Clients were last sent to home, whose state is unknown.");
+  for (double at = 900; at < 910; ++at) Step(sites, Check(at, "home", "public", kDead));
+  EXPECT_EQ(RowOf(ReportAt(sites, 910).now, "Clients"), "There is no recent result for a, b and c.");
+}
+
 // This happens at the first start with a private CA.
 TEST(SitesReport, ExplainsHowToTrustACertificate) {
   for (const Reason reason :
