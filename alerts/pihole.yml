@@ -266,6 +266,58 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
+      # An exporter that sees a blocked name does not overrule it, because the Pi-hole's upstream may block that name.
+      - alert: PiholeBlockingOff
+        expr: >-
+          max by (namespace, env, environment, team, pihole) (
+            pihole_condition{condition="PiholeBlockingOff"} and present_over_time(pihole_condition[89s])
+          )
+        keep_firing_for: 2m
+        labels:
+          severity: warning
+          priority: P2
+          component: dns
+          site: all
+        annotations:
+          summary: "{{ $labels.pihole }}: blocking has been off for {{ $value | humanizeDuration }}"
+          description: >-
+            Blocking was switched off, with or without a timer, and has stayed off for longer than the objective allows.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PiholeBlockingOff.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      # Each component has its own alert, so only that for `dns_settings` names further settings.
+      - alert: PiholeConfigDrift
+        expr: >-
+          max by (namespace, env, environment, team, pihole, settings, reference) (
+            pihole_condition{condition="PiholeConfigDrift"} and present_over_time(pihole_condition[89s])
+          )
+        keep_firing_for: 2m
+        labels:
+          severity: warning
+          priority: P2
+          component: dns
+          site: all
+        annotations:
+          summary: >-
+            {{ $labels.pihole }}: {{ $labels.settings }} have differed from those of {{ $labels.reference }} for {{ $value |
+            humanizeDuration }}{{ if eq $labels.settings "dns_settings" }}{{ with printf
+            "ha_cause_level_info{cause_alert='PiholeConfigDrift',scope=%q,who=~'.+[.].+',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}"
+            $labels.pihole $labels.namespace $labels.env $labels.environment $labels.team | query }}: {{ first . | label
+            "who" }}{{ end }}{{ end }}
+          description: >-
+            Clients may get other responses from this Pi-hole than from the reference. Check that the reference is right
+            before you run the sync, or list an intended difference under accept_differences (SENTINEL_ACCEPT_DIFFERENCES).
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PiholeConfigDrift.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
       # The lowest share of downtime if all exporters have just seen a failure, or else 0. One exporter may have a broken
       # network. Thresholds: pihole:recent_failure_seconds = 75.
       - record: pihole:failing_again
@@ -460,95 +512,6 @@ groups:
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/ServiceFailsOften.md{{ end }}
           dashboard_url: >-
             {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
-      # The longest duration that an exporter reports, because a restart without state resets it. An exporter that sees a
-      # blocked name does not overrule it, because the Pi-hole's upstream may block that name.
-      - alert: PiholeBlockingOff
-        expr: >-
-          (
-            max by (namespace, env, environment, team, pihole) (
-              (
-                timestamp(pihole_state_since_timestamp_seconds)
-                - (
-                  (
-                    pihole_state_since_timestamp_seconds
-                    - on (namespace, env, environment, team, job, instance) group_left ()
-                      max by (namespace, env, environment, team, job, instance) (
-                        sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
-                      )
-                  )
-                  or pihole_state_since_timestamp_seconds
-                )
-              )
-              and on (namespace, env, environment, team, pihole, job, instance) pihole_state{state="blocking_off"} == 1
-            )
-            > on (namespace, env, environment, team) group_left ()
-              max by (namespace, env, environment, team) (pihole_blocking_off_objective_seconds)
-          )
-          and on (namespace, env, environment, team, pihole) (
-            (pihole_state{state="blocking_off"} and present_over_time(pihole_state[89s])) == 1
-          )
-        keep_firing_for: 2m
-        labels:
-          severity: warning
-          priority: P2
-          component: dns
-          site: all
-        annotations:
-          summary: "{{ $labels.pihole }}: blocking has been off for {{ $value | humanizeDuration }}"
-          description: >-
-            Blocking was switched off, with or without a timer, and has stayed off for longer than the objective allows.
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PiholeBlockingOff.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
-      # The metric's label `component` is copied to `settings`, because the alert has a label of the same name. Each
-      # component has its own alert, so only that for `dns_settings` names further settings.
-      - alert: PiholeConfigDrift
-        expr: >-
-          max by (namespace, env, environment, team, pihole, settings, reference) (
-            label_replace(
-              timestamp(pihole_config_drift_since_timestamp_seconds)
-              - (
-                (
-                  pihole_config_drift_since_timestamp_seconds
-                  - on (namespace, env, environment, team, job, instance) group_left ()
-                    max by (namespace, env, environment, team, job, instance) (
-                      sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
-                    )
-                )
-                or pihole_config_drift_since_timestamp_seconds
-              ),
-              "settings", "$1", "component", "(.+)"
-            )
-          )
-          > on (namespace, env, environment, team) group_left ()
-            max by (namespace, env, environment, team) (pihole_drift_objective_seconds)
-        keep_firing_for: 2m
-        labels:
-          severity: warning
-          priority: P2
-          component: dns
-          site: all
-        annotations:
-          summary: >-
-            {{ $labels.pihole }}: {{ $labels.settings }} have differed from those of {{ $labels.reference }} for {{ $value |
-            humanizeDuration }}{{ if eq $labels.settings "dns_settings" }}{{ with printf
-            "ha_cause_level_info{cause_alert='PiholeConfigDrift',scope=%q,who=~'.+[.].+',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}"
-            $labels.pihole $labels.namespace $labels.env $labels.environment $labels.team | query }}: {{ first . | label
-            "who" }}{{ end }}{{ end }}
-          description: >-
-            Clients may get other responses from this Pi-hole than from the reference. Check that the reference is right
-            before you run the sync, or list an intended difference under accept_differences (SENTINEL_ACCEPT_DIFFERENCES).
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PiholeConfigDrift.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health{{ end }}
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
@@ -979,37 +942,13 @@ groups:
   - name: pihole-tickets
     interval: 30s
     rules:
-      # A state counts if every exporter that sees the Pi-hole reports it.
       - alert: PiholeDown
         expr: >-
           max by (namespace, env, environment, team, pihole) (
-            (
-              max by (namespace, env, environment, team, pihole, fingerprint) (
-                (
-                  (
-                    pihole_dns_up
-                    * on (namespace, env, environment, team, job, instance, pihole) group_left (fingerprint)
-                      topk by (namespace, env, environment, team, job, instance, pihole) (1, pihole_target_info)
-                  )
-                  or on (namespace, env, environment, team, job, instance, pihole) pihole_dns_up
-                )
-                and ignoring (fingerprint) present_over_time(pihole_dns_up[89s])
-              ) == 0
+            min by (namespace, env, environment, team, pihole, fingerprint) (
+              pihole_condition{condition="PiholeDown"} and present_over_time(pihole_condition[89s])
             )
-            unless on (namespace, env, environment, team, pihole, fingerprint) (
-              min by (namespace, env, environment, team, pihole, fingerprint, state) (
-                (
-                  (
-                    pihole_state{state="upstream_dead"}
-                    * on (namespace, env, environment, team, job, instance, pihole) group_left (fingerprint)
-                      topk by (namespace, env, environment, team, job, instance, pihole) (1, pihole_target_info)
-                  )
-                  or on (namespace, env, environment, team, job, instance, pihole) pihole_state{state="upstream_dead"}
-                )
-                and ignoring (fingerprint) present_over_time(pihole_state[89s])
-              ) == 1
-            )
-          )
+          ) >= 0
         for: 90s
         keep_firing_for: 1m
         labels:
@@ -1047,8 +986,7 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # When the fault began, also if its alert is held back. A state counts if every exporter that sees the Pi-hole reports
-      # it.
+      # When the fault began, also if its alert is held back.
       - record: pihole:since_timestamp_seconds:pihole_upstream_dead
         expr: >-
           time() + 1e9
@@ -1059,19 +997,10 @@ groups:
                   0
                   * (
                     max by (namespace, env, environment, team, pihole, state) (
-                      min by (namespace, env, environment, team, pihole, fingerprint, state) (
-                        (
-                          (
-                            pihole_state{state="upstream_dead"}
-                            * on (namespace, env, environment, team, job, instance, pihole) group_left (fingerprint)
-                              topk by (namespace, env, environment, team, job, instance, pihole) (1, pihole_target_info)
-                          )
-                          or on (namespace, env, environment, team, job, instance, pihole)
-                            pihole_state{state="upstream_dead"}
-                        )
-                        and ignoring (fingerprint) present_over_time(pihole_state[89s])
+                      min by (namespace, env, environment, team, pihole, state, fingerprint) (
+                        pihole_condition{condition="PiholeUpstreamDead"} and present_over_time(pihole_condition[89s])
                       )
-                    ) == 1
+                    ) >= 0
                   )
                 ) + 1e9,
                 "is_mark", "yes", "", ""
@@ -1080,23 +1009,14 @@ groups:
             ) >= 1e9
           )
 
-      # A state counts if every exporter that sees the Pi-hole reports it.
       - alert: PiholeUpstreamDead
         expr: >-
           (
             max by (namespace, env, environment, team, pihole, state) (
-              min by (namespace, env, environment, team, pihole, fingerprint, state) (
-                (
-                  (
-                    pihole_state{state="upstream_dead"}
-                    * on (namespace, env, environment, team, job, instance, pihole) group_left (fingerprint)
-                      topk by (namespace, env, environment, team, job, instance, pihole) (1, pihole_target_info)
-                  )
-                  or on (namespace, env, environment, team, job, instance, pihole) pihole_state{state="upstream_dead"}
-                )
-                and ignoring (fingerprint) present_over_time(pihole_state[89s])
+              min by (namespace, env, environment, team, pihole, state, fingerprint) (
+                pihole_condition{condition="PiholeUpstreamDead"} and present_over_time(pihole_condition[89s])
               )
-            ) == 1
+            ) >= 0
           )
           unless (
             (
@@ -1134,26 +1054,13 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # A rate limit is meant to refuse a noisy client.
       - alert: PiholeDegraded
         expr: >-
           max by (namespace, env, environment, team, pihole, reason) (
-            (
-              min by (namespace, env, environment, team, pihole, fingerprint, reason) (
-                (
-                  (
-                    pihole_degraded{reason!="client_rate_limited"}
-                    * on (namespace, env, environment, team, job, instance, pihole) group_left (fingerprint)
-                      topk by (namespace, env, environment, team, job, instance, pihole) (1, pihole_target_info)
-                  )
-                  or on (namespace, env, environment, team, job, instance, pihole)
-                    pihole_degraded{reason!="client_rate_limited"}
-                )
-                and ignoring (fingerprint) present_over_time(pihole_degraded[89s])
-              ) == 1
+            min by (namespace, env, environment, team, pihole, reason, fingerprint) (
+              pihole_condition{condition="PiholeDegraded"} and present_over_time(pihole_condition[89s])
             )
-            unless on (namespace, env, environment, team, pihole, fingerprint) pihole:failed
-          )
+          ) >= 0
         for: 3m
         keep_firing_for: 1m
         labels:
@@ -1251,122 +1158,14 @@ groups:
   - name: pihole-slow
     interval: 1m
     rules:
-      # An optional probe that is not blocked changes only the state. Only an exporter with access to the API knows that
-      # blocking was switched off. A state counts if every exporter that sees the Pi-hole reports it.
       - alert: PiholeFilteringBroken
         expr: >-
           (
             max by (namespace, env, environment, team, pihole) (
-              (
-                max by (namespace, env, environment, team, pihole, fingerprint) (
-                  (
-                    (
-                      pihole_dns_up
-                      * on (namespace, env, environment, team, job, instance, pihole) group_left (fingerprint)
-                        topk by (namespace, env, environment, team, job, instance, pihole) (1, pihole_target_info)
-                    )
-                    or on (namespace, env, environment, team, job, instance, pihole) pihole_dns_up
-                  )
-                  and ignoring (fingerprint) present_over_time(pihole_dns_up[89s])
-                ) == 1
+              min by (namespace, env, environment, team, pihole, fingerprint) (
+                pihole_condition{condition="PiholeFilteringBroken"}
               )
-              and on (namespace, env, environment, team, pihole, fingerprint) label_replace(
-                max by (namespace, env, environment, team, scope, fingerprint) (
-                  (
-                    (
-                      ha_service_up{service=~"dns|dns_route",exported_service=""}
-                      * on (namespace, env, environment, team, job, instance, scope) group_left (fingerprint)
-                        topk by (namespace, env, environment, team, job, instance, scope) (1, pihole_target_info)
-                    )
-                    or on (namespace, env, environment, team, job, instance, scope)
-                      ha_service_up{service=~"dns|dns_route",exported_service=""}
-                  )
-                  and ignoring (fingerprint) present_over_time(ha_service_up[89s])
-                ) == 0,
-                "pihole", "$1", "scope", "(.+)"
-              )
-              unless on (namespace, env, environment, team, pihole, fingerprint) (
-                (
-                  max by (namespace, env, environment, team, pihole, fingerprint) (
-                    (
-                      (
-                        pihole_state{state="blocking_off"}
-                        * on (namespace, env, environment, team, job, instance, pihole) group_left (fingerprint)
-                          topk by (namespace, env, environment, team, job, instance, pihole) (1, pihole_target_info)
-                      )
-                      or on (namespace, env, environment, team, job, instance, pihole) pihole_state{state="blocking_off"}
-                    )
-                    and ignoring (fingerprint) present_over_time(pihole_state[89s])
-                  ) == 1
-                )
-                or (
-                  min by (namespace, env, environment, team, pihole, fingerprint, state) (
-                    (
-                      (
-                        pihole_state{state="upstream_dead"}
-                        * on (namespace, env, environment, team, job, instance, pihole) group_left (fingerprint)
-                          topk by (namespace, env, environment, team, job, instance, pihole) (1, pihole_target_info)
-                      )
-                      or on (namespace, env, environment, team, job, instance, pihole) pihole_state{state="upstream_dead"}
-                    )
-                    and ignoring (fingerprint) present_over_time(pihole_state[89s])
-                  ) == 1
-                )
-              )
-            )
-            or label_replace(
-              max by (namespace, env, environment, team, route) (
-                (
-                  max by (namespace, env, environment, team, route, fingerprint) (
-                    (
-                      (
-                        pihole_route_dns_up
-                        * on (namespace, env, environment, team, job, instance, route) group_left (fingerprint)
-                          topk by (namespace, env, environment, team, job, instance, route) (1, pihole_target_info)
-                      )
-                      or on (namespace, env, environment, team, job, instance, route) pihole_route_dns_up
-                    )
-                    and ignoring (fingerprint) present_over_time(pihole_route_dns_up[89s])
-                  ) == 1
-                )
-                and on (namespace, env, environment, team, route, fingerprint) label_replace(
-                  max by (namespace, env, environment, team, scope, fingerprint) (
-                    (
-                      (
-                        ha_service_up{service=~"dns|dns_route",exported_service=""}
-                        * on (namespace, env, environment, team, job, instance, scope) group_left (fingerprint)
-                          topk by (namespace, env, environment, team, job, instance, scope) (1, pihole_target_info)
-                      )
-                      or on (namespace, env, environment, team, job, instance, scope)
-                        ha_service_up{service=~"dns|dns_route",exported_service=""}
-                    )
-                    and ignoring (fingerprint) present_over_time(ha_service_up[89s])
-                  ) == 0,
-                  "route", "$1", "scope", "(.+)"
-                )
-              )
-              unless on (namespace, env, environment, team) (
-                max by (namespace, env, environment, team, service, scope) (
-                  ha_service_up{scope!="all",service="dns",exported_service=""} and present_over_time(ha_service_up[89s])
-                ) == 0
-              ),
-              "pihole", "$1", "route", "(.+)"
-            )
-            or (
-              max by (namespace, env, environment, team, pihole) (
-                min by (namespace, env, environment, team, pihole, fingerprint, state) (
-                  (
-                    (
-                      pihole_state{state="filtering_broken"}
-                      * on (namespace, env, environment, team, job, instance, pihole) group_left (fingerprint)
-                        topk by (namespace, env, environment, team, job, instance, pihole) (1, pihole_target_info)
-                    )
-                    or on (namespace, env, environment, team, job, instance, pihole) pihole_state{state="filtering_broken"}
-                  )
-                  and ignoring (fingerprint) present_over_time(pihole_state[89s])
-                )
-              ) == 1
-            )
+            ) >= 0
           )
           unless on (namespace, env, environment, team, pihole) (
             ALERTS{alertname="PiholeGravityUnreadable",alertstate="firing"}
@@ -1397,54 +1196,13 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # Other alerts depend on these paths, so their faults would go unnoticed. A state counts if every exporter that sees
-      # the Pi-hole reports it.
       - alert: PiholeApiDead
         expr: >-
-          (
-            max by (namespace, env, environment, team, pihole, state) (
-              min by (namespace, env, environment, team, pihole, fingerprint, state) (
-                (
-                  (
-                    pihole_state{state="api_dead_dns_alive"}
-                    * on (namespace, env, environment, team, job, instance, pihole) group_left (fingerprint)
-                      topk by (namespace, env, environment, team, job, instance, pihole) (1, pihole_target_info)
-                  )
-                  or on (namespace, env, environment, team, job, instance, pihole) pihole_state{state="api_dead_dns_alive"}
-                )
-                and ignoring (fingerprint) present_over_time(pihole_state[89s])
-              )
-            ) == 1
-          )
-          or max by (namespace, env, environment, team, pihole, path) (
-            (
-              max by (namespace, env, environment, team, pihole, fingerprint, path) (
-                (
-                  max_over_time(
-                    pihole_api_endpoint_up{path=~"/api/(dns/blocking|stats/(summary|top_clients)|info/(ftl|messages|client)|auth/sessions|lists|config|groups|clients|domains|queries)"}[15m]
-                  )
-                  * on (namespace, env, environment, team, job, instance, pihole) group_left (fingerprint)
-                    topk by (namespace, env, environment, team, job, instance, pihole) (1, pihole_target_info)
-                )
-                or on (namespace, env, environment, team, job, instance, pihole) max_over_time(
-                  pihole_api_endpoint_up{path=~"/api/(dns/blocking|stats/(summary|top_clients)|info/(ftl|messages|client)|auth/sessions|lists|config|groups|clients|domains|queries)"}[15m]
-                )
-              ) == 0
+          max by (namespace, env, environment, team, pihole, state, path) (
+            min by (namespace, env, environment, team, pihole, state, path, fingerprint) (
+              pihole_condition{condition="PiholeApiDead"}
             )
-            and on (namespace, env, environment, team, pihole, fingerprint) (
-              min by (namespace, env, environment, team, pihole, fingerprint, state) (
-                (
-                  (
-                    pihole_state{state="ok"}
-                    * on (namespace, env, environment, team, job, instance, pihole) group_left (fingerprint)
-                      topk by (namespace, env, environment, team, job, instance, pihole) (1, pihole_target_info)
-                  )
-                  or on (namespace, env, environment, team, job, instance, pihole) pihole_state{state="ok"}
-                )
-                and ignoring (fingerprint) present_over_time(pihole_state[89s])
-              ) == 1
-            )
-          )
+          ) >= 0
         for: 5m
         keep_firing_for: 2m
         labels:
@@ -1471,22 +1229,13 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # A state counts if every exporter that sees the Pi-hole reports it.
       - alert: PiholeApiDenied
         expr: >-
           max by (namespace, env, environment, team, pihole, state) (
-            min by (namespace, env, environment, team, pihole, fingerprint, state) (
-              (
-                (
-                  pihole_state{state="api_denied"}
-                  * on (namespace, env, environment, team, job, instance, pihole) group_left (fingerprint)
-                    topk by (namespace, env, environment, team, job, instance, pihole) (1, pihole_target_info)
-                )
-                or on (namespace, env, environment, team, job, instance, pihole) pihole_state{state="api_denied"}
-              )
-              and ignoring (fingerprint) present_over_time(pihole_state[89s])
+            min by (namespace, env, environment, team, pihole, state, fingerprint) (
+              pihole_condition{condition="PiholeApiDenied"}
             )
-          ) == 1
+          ) >= 0
         for: 15m
         keep_firing_for: 2m
         labels:
@@ -1510,6 +1259,109 @@ groups:
             monitored.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PiholeApiDenied.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      - alert: PiholeGravityUnreadable
+        expr: >-
+          max by (namespace, env, environment, team, pihole) (
+            min by (namespace, env, environment, team, pihole, fingerprint) (
+              pihole_condition{condition="PiholeGravityUnreadable"}
+            )
+          ) >= 0
+        for: 5m
+        keep_firing_for: 2m
+        labels:
+          severity: warning
+          priority: P2
+          component: dns
+          site: all
+        annotations:
+          summary: "{{ $labels.pihole }}: its list database cannot be read"
+          description: >-
+            FTL reports a negative number of blocked domains: gravity.db is damaged, missing or locked. New domains are not
+            blocked, and after a restart none are.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PiholeGravityUnreadable.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      - alert: PiholeGravityStale
+        expr: >-
+          max by (namespace, env, environment, team, pihole) (
+            min by (namespace, env, environment, team, pihole, fingerprint) (
+              pihole_condition{condition="PiholeGravityStale"}
+            )
+          ) >= 0
+        for: 1h
+        keep_firing_for: 2m
+        labels:
+          severity: warning
+          priority: P2
+          component: dns
+          site: all
+        annotations:
+          summary: "{{ $labels.pihole }}: its lists were last updated {{ $value | humanizeDuration }} ago"
+          description: The weekly update of the lists did not run, or failed as a whole.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PiholeGravityStale.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      - alert: PiholeSeatsLow
+        expr: max by (namespace, env, environment, team, pihole) (pihole_condition{condition="PiholeSeatsLow"})
+        for: 30m
+        keep_firing_for: 2m
+        labels:
+          severity: warning
+          priority: P2
+          component: dns
+          site: all
+        annotations:
+          summary: "{{ $labels.pihole }}: {{ $value }} API sessions are in use"
+          description: >-
+            When all sessions are in use, every login fails, including that of the web interface. Usually a client logs in
+            repeatedly instead of keeping its session.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PiholeSeatsLow.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      - alert: PiholeBlockingUnknown
+        expr: >-
+          max by (namespace, env, environment, team, pihole) (
+            min by (namespace, env, environment, team, pihole, fingerprint) (
+              pihole_condition{condition="PiholeBlockingUnknown"}
+            )
+          ) >= 0
+        for: 1h
+        keep_firing_for: 2m
+        labels:
+          severity: warning
+          priority: P2
+          component: dns
+          site: all
+        annotations:
+          summary: >-
+            {{ $labels.pihole }}: resolves names, but it is unknown whether it blocks{{ with printf "group by (cause, who,
+            is)
+            (ha_cause_level_info{service=~'dns|dns_route',scope=%q,cause_alert=~'PiholeBlockingUnknown',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            $labels.pihole $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" |
+            sortByLabel "cause" }}{{ with first . }}: {{ .Labels.is }}{{ with .Labels.who }} ({{ . }}){{ end }}{{ end }}{{
+            end }}
+          description: >-
+            The well-known advertising domains may be on none of its lists, or its responses for them are inconclusive.
+            Configure the exporter with a name that is on its lists.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PiholeBlockingUnknown.md{{ end }}
           dashboard_url: >-
             {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health{{ end }}
           status_url: >-
@@ -1549,72 +1401,6 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      - alert: PiholeGravityUnreadable
-        expr: >-
-          min by (namespace, env, environment, team, pihole) (
-            max by (namespace, env, environment, team, pihole, fingerprint) (
-              (
-                pihole_gravity_up
-                * on (namespace, env, environment, team, job, instance, pihole) group_left (fingerprint)
-                  topk by (namespace, env, environment, team, job, instance, pihole) (1, pihole_target_info)
-              )
-              or on (namespace, env, environment, team, job, instance, pihole) pihole_gravity_up
-            )
-          ) == 0
-        for: 5m
-        keep_firing_for: 2m
-        labels:
-          severity: warning
-          priority: P2
-          component: dns
-          site: all
-        annotations:
-          summary: "{{ $labels.pihole }}: its list database cannot be read"
-          description: >-
-            FTL reports a negative number of blocked domains: gravity.db is damaged, missing or locked. New domains are not
-            blocked, and after a restart none are.
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PiholeGravityUnreadable.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
-      - alert: PiholeGravityStale
-        expr: >-
-          (
-            time()
-            - min by (namespace, env, environment, team, pihole) (
-              max by (namespace, env, environment, team, pihole, fingerprint) (
-                (
-                  pihole_gravity_last_update_timestamp_seconds{pihole!=""}
-                  * on (namespace, env, environment, team, job, instance, pihole) group_left (fingerprint)
-                    topk by (namespace, env, environment, team, job, instance, pihole) (1, pihole_target_info)
-                )
-                or on (namespace, env, environment, team, job, instance, pihole)
-                  pihole_gravity_last_update_timestamp_seconds{pihole!=""}
-              )
-            )
-          )
-          > on (namespace, env, environment, team) group_left ()
-            max by (namespace, env, environment, team) (pihole_gravity_age_objective_seconds)
-        for: 1h
-        keep_firing_for: 2m
-        labels:
-          severity: warning
-          priority: P2
-          component: dns
-          site: all
-        annotations:
-          summary: "{{ $labels.pihole }}: its lists were last updated {{ $value | humanizeDuration }} ago"
-          description: The weekly update of the lists did not run, or failed as a whole.
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PiholeGravityStale.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
       # The range prevents a failed scrape from restarting the two days.
       - alert: PiholeListFailing
         expr: >-
@@ -1634,90 +1420,6 @@ groups:
           description: For two days at least one enabled list has failed to download. Pi-hole uses its old copy, or nothing.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PiholeListFailing.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
-      - alert: PiholeSeatsLow
-        expr: >-
-          max by (namespace, env, environment, team, pihole) (pihole_api_sessions{state="valid"})
-          > (
-            max by (namespace, env, environment, team, pihole) (pihole_api_sessions_max)
-            * on (namespace, env, environment, team) group_left ()
-              max by (namespace, env, environment, team) (pihole_seats_objective_ratio)
-          )
-        for: 30m
-        keep_firing_for: 2m
-        labels:
-          severity: warning
-          priority: P2
-          component: dns
-          site: all
-        annotations:
-          summary: "{{ $labels.pihole }}: {{ $value }} API sessions are in use"
-          description: >-
-            When all sessions are in use, every login fails, including that of the web interface. Usually a client logs in
-            repeatedly instead of keeping its session.
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PiholeSeatsLow.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
-      - alert: PiholeBlockingUnknown
-        expr: >-
-          max by (namespace, env, environment, team, pihole) (
-            (
-              max by (namespace, env, environment, team, pihole, fingerprint) (
-                (
-                  (
-                    pihole_dns_up
-                    * on (namespace, env, environment, team, job, instance, pihole) group_left (fingerprint)
-                      topk by (namespace, env, environment, team, job, instance, pihole) (1, pihole_target_info)
-                  )
-                  or on (namespace, env, environment, team, job, instance, pihole) pihole_dns_up
-                )
-                and ignoring (fingerprint) present_over_time(pihole_dns_up[89s])
-              ) == 1
-            )
-            unless on (namespace, env, environment, team, pihole, fingerprint) label_replace(
-              max by (namespace, env, environment, team, scope, fingerprint) (
-                (
-                  (
-                    ha_service_up{service=~"dns|dns_route",exported_service=""}
-                    * on (namespace, env, environment, team, job, instance, scope) group_left (fingerprint)
-                      topk by (namespace, env, environment, team, job, instance, scope) (1, pihole_target_info)
-                  )
-                  or on (namespace, env, environment, team, job, instance, scope)
-                    ha_service_up{service=~"dns|dns_route",exported_service=""}
-                )
-                and ignoring (fingerprint) present_over_time(ha_service_up[89s])
-              ),
-              "pihole", "$1", "scope", "(.+)"
-            )
-          )
-        for: 1h
-        keep_firing_for: 2m
-        labels:
-          severity: warning
-          priority: P2
-          component: dns
-          site: all
-        annotations:
-          summary: >-
-            {{ $labels.pihole }}: resolves names, but it is unknown whether it blocks{{ with printf "group by (cause, who,
-            is)
-            (ha_cause_level_info{service=~'dns|dns_route',scope=%q,cause_alert=~'PiholeBlockingUnknown',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
-            $labels.pihole $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" |
-            sortByLabel "cause" }}{{ with first . }}: {{ .Labels.is }}{{ with .Labels.who }} ({{ . }}){{ end }}{{ end }}{{
-            end }}
-          description: >-
-            The well-known advertising domains may be on none of its lists, or its responses for them are inconclusive.
-            Configure the exporter with a name that is on its lists.
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PiholeBlockingUnknown.md{{ end }}
           dashboard_url: >-
             {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health{{ end }}
           status_url: >-
@@ -1961,6 +1663,8 @@ groups:
             or ha_look_interval_seconds{service=~"dns|dns_route|dns_redundancy",exported_scope!="",exported_service=""}
             or pihole_config_drift_items{exported_component!=""}
             or pihole_config_drift_items{exported_reference!=""}
+            or pihole_condition{exported_condition!=""}
+            or pihole_condition{exported_settings!=""}
             or pihole_lists{exported_enabled!=""}
             or pihole_lists{exported_status!=""}
             or pihole_api_endpoint_up{exported_path!=""}

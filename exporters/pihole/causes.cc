@@ -302,7 +302,6 @@ const PiholeCause kCauses[] = {
 };
 static_assert(std::size(kCauses) == kRows);
 
-const Cause kNoDns{"no_dns", "clients have no address at which names resolve", "", "PiholesDown", FaultLevel::kOutage};
 const Cause kSeveralDown{"several_down", "several Pi-holes do not resolve names", "", "PiholesDown",
                          FaultLevel::kDanger};
 const Cause kPaused{"blocking_off", "blocking is disabled, within its objective", "", "", FaultLevel::kNote};
@@ -400,6 +399,10 @@ std::optional<Diagnosis> OfApi(const CauseFacts& f) {
 
 const PiholeCause& kFailsRepeatedly = kCauses[kFailsOften];
 const PiholeCause& kDnsOftenDown = kCauses[kOftenDown];
+const PiholeCause& kAdsPass = kCauses[kNotBlocking];
+const PiholeCause& kBlockingDisabled = kCauses[kSwitchedOff];
+const PiholeCause& kBlockingUnknown = kCauses[kAdsUnanswered];
+const Cause kNoDns{"no_dns", "clients have no address at which names resolve", "", "PiholesDown", FaultLevel::kOutage};
 const Cause kSeveralOftenDown{"several_often_down", "two or more Pi-holes fail at the same time, again and again", "",
                               "PiholesOftenDown", FaultLevel::kDanger};
 const Cause kOutageUnnoticed{"outage_unnoticed", "the exporter would not notice an outage", "", "PiholeNobodyLooking",
@@ -436,7 +439,6 @@ std::vector<Diagnosis> DiagnosesOf(const CauseFacts& facts) {
   const Row of_state = RowOf(facts);
   if (of_state != kRows) all.push_back(OfState(of_state, facts));
   if (facts.keeps_restarting) all.push_back({&kCauses[kRestarting]});
-  if (facts.resolves.IsNo() || facts.state == PiholeState::kUpstreamDead) return all;
 
   const auto add_if = [&](bool applies, Row row) {
     if (applies && row != of_state) all.push_back({&kCauses[row]});
@@ -446,18 +448,24 @@ std::vector<Diagnosis> DiagnosesOf(const CauseFacts& facts) {
   };
   const Degradation& degradation = facts.degradation;
   const Upkeep& upkeep = facts.upkeep;
+  const bool may_serve = !facts.resolves.IsNo() && facts.state != PiholeState::kUpstreamDead;
+  add_if(facts.state == PiholeState::kBlockingOff && !facts.is_paused, kSwitchedOff);
   add_if(facts.lists_unreadable, kListsUnreadable);
-  add_if(degradation.queries_refused, kQueriesRefused);
-  add_if(degradation.too_many_queries, kTooManyQueries);
-  add_if(degradation.queries_fail, kQueriesFail);
-  add_if(degradation.slow, kSlow);
-  add_for(degradation.local_names, kLocalNameFails);
-  add_for(degradation.ignored_clients, kNetworkIgnored);
-  add_if(degradation.lists_not_loaded, kListsNotLoaded);
-  add_for(degradation.other_names, kProbeFails);
-  add_if(degradation.low_space, kLowSpace);
-  if (std::optional<Diagnosis> of_api = OfApi(facts)) all.push_back(std::move(*of_api));
-  add_if(facts.known.blocking == Blocking::kFailure && facts.known.answered, kOtherServerResponds);
+  if (may_serve) {
+    add_if(degradation.queries_refused, kQueriesRefused);
+    add_if(degradation.too_many_queries, kTooManyQueries);
+    add_if(degradation.queries_fail, kQueriesFail);
+    add_if(degradation.slow, kSlow);
+    add_for(degradation.local_names, kLocalNameFails);
+    add_for(degradation.ignored_clients, kNetworkIgnored);
+    if (degradation.lists_not_loaded)
+      all.push_back({.cause = &kCauses[kListsNotLoaded],
+                     .detail = facts.known.api == ApiState::kOk ? "" : "when its API last responded"});
+    add_for(degradation.other_names, kProbeFails);
+    add_if(degradation.low_space, kLowSpace);
+    if (std::optional<Diagnosis> of_api = OfApi(facts)) all.push_back(std::move(*of_api));
+    add_if(facts.known.blocking == Blocking::kFailure && facts.known.answered, kOtherServerResponds);
+  }
   if (!upkeep.unwatched.empty() && facts.state == PiholeState::kOk)
     all.push_back({.cause = &kCauses[kApiPathFails], .detail = Joined(upkeep.unwatched)});
   add_for(upkeep.drift, kSettingsDiffer);
@@ -465,7 +473,7 @@ std::vector<Diagnosis> DiagnosesOf(const CauseFacts& facts) {
   if (!upkeep.failing_lists.empty())
     all.push_back({.cause = &kCauses[kListFails], .detail = Joined(upkeep.failing_lists)});
   add_if(upkeep.few_sessions_left, kFewSessionsLeft);
-  add_for(degradation.limited_clients, kClientLimited);
+  if (may_serve) add_for(degradation.limited_clients, kClientLimited);
   return all;
 }
 

@@ -36,10 +36,13 @@ struct Degradation {
 
 // The faults that only the API shows.
 struct Upkeep {
-  std::vector<std::string> unwatched;  // Each subject with the path of the API that keeps failing.
+  std::vector<std::string> unwatched;                     // Each subject with the path of the API that keeps failing.
+  std::vector<std::string> failing_paths, working_paths;  // Of those that an alert depends on.
   std::vector<std::string> drift;
+  std::optional<double> lists_age_seconds;
   bool lists_old = false;
   std::vector<std::string> failing_lists;
+  double sessions = 0;
   bool few_sessions_left = false;
 };
 
@@ -82,14 +85,16 @@ struct Diagnosis {
 };
 
 // Returns all that is wrong with a Pi-hole, so that no fault hides another. The first one explains its state. Of one
-// that does not resolve names, only the reason for that and its restarts are returned.
+// that does not resolve names, the faults that may follow from that are left out.
 std::vector<Diagnosis> DiagnosesOf(const CauseFacts& facts);
 
 // Outages that keep recurring: of one Pi-hole or route, and of the DNS that clients get. See downtime.h.
 extern const PiholeCause &kFailsRepeatedly, &kDnsOftenDown;
 // The same for the times in which two or more Pi-holes are down at once.
 extern const Cause kSeveralOftenDown;
-extern const Cause kOutageUnnoticed;
+extern const Cause kOutageUnnoticed, kNoDns;
+// The general causes of PiholeFilteringBroken, PiholeBlockingOff and PiholeBlockingUnknown.
+extern const PiholeCause &kAdsPass, &kBlockingDisabled, &kBlockingUnknown;
 
 // How many Pi-holes or routes resolve new names.
 struct Resolving {

@@ -39,6 +39,9 @@ enum class PiholeState {
 };
 std::string_view PiholeStateName(PiholeState state);
 extern const std::vector<std::string_view> kPiholeStates;
+inline bool ResolvesAndBlocks(PiholeState state) {
+  return state == PiholeState::kOk || state == PiholeState::kApiDeadDnsAlive || state == PiholeState::kApiDenied;
+}
 
 enum class Blocking { kEnabled, kDisabled, kFailure, kUnknown };
 

@@ -635,12 +635,12 @@
    old: "and on (job, instance) redis:young_exporters",
    new: ""}
 - {rule: RedisFailoverAborted, name: longer than it says, old: "[5m]", new: "[1h]"}
-- {rule: "pihole:dns_up:fresh", alert: PiholeDown, name: minimum over observers, old: max by, new: min by}
-- {rule: "pihole:dns_up:fresh", alert: PiholeDown, name: no freshness guard,
+- {rule: "pihole:dns_up:fresh", alert: PiholesDown, name: minimum over observers, old: max by, new: min by}
+- {rule: "pihole:dns_up:fresh", alert: PiholesDown, name: no freshness guard,
    old: "fresh(", new: "("}
-- {rule: "pihole:dns_up:fresh", alert: PiholeDown, name: a healthy namesake hides it, old: "pihole, fingerprint", new: pihole}
-- {rule: "pihole:state:fresh", alert: PiholeUpstreamDead, name: one observer's word is enough, old: min by, new: max by}
-- {rule: "pihole:state:fresh", alert: PiholeUpstreamDead, name: no freshness guard,
+- {rule: "pihole:dns_up:fresh", alert: PiholesDown, name: a healthy namesake hides it, old: "pihole, fingerprint", new: pihole}
+- {rule: "pihole:state:fresh", alert: PiholesDown, name: one observer's word is enough, old: min by, new: max by}
+- {rule: "pihole:state:fresh", alert: PiholesDown, name: no freshness guard,
    old: "fresh(", new: "("}
 - {rule: "pihole:failed", alert: PiholesDown, name: a dead upstream does not count,
    old: 'or pihole:state:fresh{state="upstream_dead"} == 1', new: ""}
@@ -655,47 +655,9 @@
    old: "and on (job, instance) pihole_configured == 1", new: ""}
 - {rule: "pihole:outage", alert: PiholesDown, name: although the shared address resolves,
    old: "unless on (job, instance) pihole_route_dns_up == 1", new: ""}
-- {rule: PiholeDown, name: also with a dead upstream, old: 'unless on (pihole, fingerprint) pihole:state:fresh{state="upstream_dead"} == 1', new: ""}
-- {rule: PiholeDown, name: the states that it is not in, old: "'} == 1)\"", new: "'} == 0)\""}
-- {rule: PiholeUpstreamDead, name: every state, old: '{state="upstream_dead"}', new: ""}
-- {rule: PiholeUpstreamDead, name: for too short, old: "for: 2m", new: "for: 1m"}
-- {rule: "pihole:blocking_off:fresh", alert: PiholeFilteringBroken, name: no freshness guard,
-   old: "fresh(", new: "("}
-- {rule: PiholeFilteringBroken, name: also switched off, old: 'pihole:blocking_off:fresh == 1 or ', new: ""}
-- {rule: PiholeFilteringBroken, name: also with a dead upstream, old: ' or pihole:state:fresh{state="upstream_dead"} == 1', new: ""}
-- {rule: PiholeFilteringBroken, name: one observer's dead upstream is enough,
-   old: 'pihole:state:fresh{state="upstream_dead"}', new: 'max by (pihole) (pihole_state{state="upstream_dead"})'}
-- {rule: PiholeFilteringBroken, name: also one that does not resolve, old: "pihole:dns_up:fresh == 1", new: "pihole:dns_up:fresh"}
-- {rule: PiholeFilteringBroken, name: also one that blocks, old: "pihole:verdict:fresh == 0", new: "pihole:verdict:fresh"}
-- {rule: PiholeFilteringBroken, name: for too short, old: "for: 15m", new: "for: 14m"}
-- {rule: PiholeBlockingOff, name: since the last observer began, old: "max by", new: "min by"}
-- {rule: PiholeBlockingOff, name: it grows while nobody scrapes,
-   old: "timestamp(pihole_state_since_timestamp_seconds) -", new: "time() -"}
-- {rule: PiholeBlockingOff, name: boundary,
-   old: "> on ()", new: ">= on ()"}
-- {rule: PiholeBlockingOff, name: in whatever state,
-   old: 'and on (pihole) fresh(pihole_state{state="blocking_off"}) == 1', new: ""}
-- {rule: PiholeBlockingOff, name: since it was not what it is,
-   old: 'and on (pihole, job, instance) pihole_state{state="blocking_off"} == 1', new: ""}
-- {rule: PiholeBlockingOff, name: not while another sees an ad blocked, old: 'fresh(pihole_state{state="blocking_off"}) == 1',
-   new: 'fresh(pihole_state{state="blocking_off"}) == 1 unless on (pihole) label_replace(pihole:service_up:fresh == 1, "pihole", "$1", "scope", "(.+)")'}
-- {rule: PiholeBlockingOff, name: a number instead of the metric,
-   old: "on () group_left () max(pihole_blocking_off_objective_seconds)", new: "900"}
-- {rule: PiholeApiDead, name: also denied, old: 'state="api_dead_dns_alive"', new: 'state=~"api_.*"'}
-- {rule: PiholeApiDead, name: for too short, old: "for: 5m", new: "for: 4m"}
-- {rule: PiholeApiDenied, name: also dead, old: 'state="api_denied"', new: 'state=~"api_.*"'}
-- {rule: PiholeApiDenied, name: for too short, old: "for: 15m", new: "for: 14m"}
-- {rule: PiholeApiDenied, name: the states that it is not in, old: "'}) == 1\"", new: "'}) == 0\""}
 - {rule: PiholeDnsEngineFailed, name: every state, old: '{state="failure"}', new: ""}
 - {rule: PiholeDnsEngineFailed, name: also what did not fail, old: "== 1", new: ">= 0"}
 - {rule: PiholeDnsEngineFailed, name: for too short, old: "for: 5m", new: "for: 4m"}
-- {rule: PiholeGravityUnreadable, name: one observer's word is enough, old: max by, new: min by}
-- {rule: PiholeGravityUnreadable, name: for too short, old: "for: 5m", new: "for: 4m"}
-- {rule: PiholeGravityStale, name: the oldest that an observer was told, old: max by, new: min by}
-- {rule: PiholeGravityStale, name: boundary,
-   old: "> on ()", new: ">= on ()"}
-- {rule: PiholeGravityStale, name: a number instead of the metric,
-   old: "on () group_left () max(pihole_gravity_age_objective_seconds)", new: "691200"}
 - {rule: PiholeListFailing, name: a failed scrape begins anew,
    old: 'last_over_time(pihole_lists{enabled="true",status=~"failed.*"}[30m])', new: 'pihole_lists{enabled="true",status=~"failed.*"}'}
 - {rule: PiholeListFailing, name: lists of both observers added,
@@ -704,19 +666,6 @@
 - {rule: PiholeListFailing, name: also those that are well, old: ',status=~"failed.*"', new: ""}
 - {rule: PiholeListFailing, name: only those without a copy, old: "failed.*", new: "failed_empty"}
 - {rule: PiholeListFailing, name: for too short, old: "for: 2d", new: "for: 47h"}
-- {rule: PiholeConfigDrift, name: since the last observer began, old: "max by", new: "min by"}
-- {rule: PiholeConfigDrift, name: components that the alert's own label hides, old: "settings, ", new: ""}
-- {rule: PiholeConfigDrift, name: boundary,
-   old: "> on ()", new: ">= on ()"}
-- {rule: PiholeConfigDrift, name: a number instead of the metric,
-   old: "on () group_left () max(pihole_drift_objective_seconds)", new: "3600"}
-- {rule: PiholeSeatsLow, name: expired ones count, old: 'max by (pihole) (pihole_api_sessions{state="valid"})',
-   new: "max by (pihole) (sum by (pihole, instance) (pihole_api_sessions))"}
-- {rule: PiholeSeatsLow, name: minimum over observers, old: 'max by (pihole) (pihole_api_sessions{', new: 'min by (pihole) (pihole_api_sessions{'}
-- {rule: PiholeSeatsLow, name: boundary, old: "> on", new: ">= on"}
-- {rule: PiholeSeatsLow, name: a number instead of the metric,
-   old: "on () group_left () max(pihole_seats_objective_ratio)", new: "1"}
-- {rule: PiholeSeatsLow, name: for too short, old: "for: 30m", new: "for: 29m"}
 
 # ---- Pi-holes, blindness and events
 - {rule: "pihole:without_verdict", alert: PiholeNobodyLooking, name: only if nobody ever said, old: "pihole:verdict:fresh", new: "ha_service_up"}
@@ -727,9 +676,6 @@
    old: 'label_replace(pihole:dns_up:fresh, "scope", "$1", "pihole", "(.+)")', new: 'vector(0)'}
 - {rule: "pihole:without_verdict", alert: PiholeNobodyLooking, name: also all though one resolves,
    old: ' or label_replace(max(fresh(pihole_dns_up)), "scope", "all", "", "")', new: ""}
-- {rule: PiholeBlockingUnknown, name: also one that does not resolve, old: "== 1", new: ""}
-- {rule: PiholeBlockingUnknown, name: for too short, old: "for: 1h", new: "for: 59m"}
-- {rule: PiholeBlockingUnknown, name: down is no verdict, old: "pihole:verdict:fresh", new: "pihole:verdict:fresh == 0"}
 - {rule: PiholeNoExporter, name: one that is down is enough,
    old: "} == 1 or", new: "} or"}
 - {rule: PiholeNoExporter, name: another job, old: 'up{job="pihole"} == 1', new: "up == 1"}
@@ -1049,8 +995,6 @@
 - {rule: "site:single_failures:ratio", alert: SiteRequestsFail, name: after the failures have ended, old: "> scalar(site:recent_failure_seconds)", new: "> 1e9"}
 - {rule: "site:unreported_faults", alert: SiteNeedsAttention, name: a check that another observer judges,
    old: "SiteCheckUnknown|SiteNobodyLooking", new: none}
-- {rule: PiholeDegraded, name: one observer is enough, old: min by, new: max by}
-- {rule: PiholeDegraded, name: beside PiholeDown, old: "unless on (pihole, fingerprint) pihole:failed", new: ""}
 - {rule: "site:unready_sites", alert: SiteStandbyNotReady, name: the provider's check without an active site, old: "and on () site:active:fresh", new: ""}
 
 # ---- Alerts that need no diagnosis

@@ -34,40 +34,6 @@ tests:
         expr: 'count by (scope) (ALERTS{alertname="PiholeNobodyLooking",alertstate="firing"})'
         exp_samples: [{labels: '{scope="a"}', value: 1}, {labels: '{scope="b"}', value: 1}]
 
-  - name: "PiholeBlockingUnknown: a fires after an hour and says why, and nobody is called blind; b another
-      observer can tell, c for less, d does not resolve, e missing, f a leftover are quiet; resolves"
-    interval: 15s
-    input_series:
-      - {series: 'ha_look_interval_seconds{service="dns",scope="a",instance="x"}', values: 15x300}
-      - {series: 'ha_look_interval_seconds{service="dns",scope="all",instance="x"}', values: 15x300}
-      - {series: 'pihole_dns_up{pihole="a",instance="x"}', values: 1x300}
-      - {series: 'pihole_dns_up{pihole="a",instance="y"}', values: 1x300}
-      - {series: 'ha_service_up{service="dns",scope="a",instance="x"}', values: _x250 1x50}
-      - series: 'ha_cause_level_info{service="dns",scope="a",who="",cause_alert="PiholeBlockingUnknown",is="blocks none",instance="x"}'
-        values: 1x250 _x50
-      - series: 'ha_cause_level_info{service="dns",scope="a",who="",cause_alert="PiholeBlockingUnknown",is="blocks none",instance="y"}'
-        values: 1x250 _x50
-      - {series: 'pihole_dns_up{pihole="b",instance="x"}', values: 1x300}
-      - {series: 'ha_service_up{service="dns",scope="b",instance="y"}', values: 1x300}
-      - {series: 'pihole_dns_up{pihole="c",instance="x"}', values: 1x300}
-      - {series: 'ha_service_up{service="dns",scope="c",instance="x"}', values: _x239 1x61}
-      - {series: 'pihole_dns_up{pihole="d",instance="x"}', values: 0x300}
-      - {series: 'pihole_state{pihole="e",state="ok",instance="x"}', values: 1x300}
-      - {series: 'pihole_dns_up{pihole="f",instance="x"}', values: 1x200 _x100}
-    alert_rule_test:
-      - {eval_time: 3585s, alertname: PiholeBlockingUnknown}
-      - eval_time: 1h
-        alertname: PiholeBlockingUnknown
-        exp_alerts:
-          - exp_labels: {pihole: a, severity: warning, priority: P2, component: dns, site: all}
-            exp_annotations:
-              summary: "a: resolves names, but it is unknown whether it blocks: blocks none"
-      - {eval_time: 70m, alertname: PiholeBlockingUnknown}
-    promql_expr_test:
-      - eval_time: 1h
-        expr: 'count by (scope) (ALERTS{alertname="PiholeNobodyLooking"})'
-        exp_samples: []
-
   - name: "PiholeNoExporter: fires after 90 s, if down or missing; one of two observers is enough
       to be quiet; resolves"
     interval: 15s

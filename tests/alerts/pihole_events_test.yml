@@ -205,7 +205,7 @@ tests:
         exp_samples: [{labels: '{scope="all"}', value: 1}]
 
   - name: "PiholeRtoMissed: quiet while names resolve, though blocking is off everywhere, until it is
-      back, and after a minute without any: that is PiholeBlockingOff, P2"
+      back, and after a minute without any"
     interval: 15s
     input_series:
       - series: 'ha_rto_objective_seconds{service="dns",scope="all",job="pihole",instance="x"}'
@@ -220,16 +220,7 @@ tests:
         values: _x121 1800x40
       - {series: 'pihole_resolving{job="pihole",instance="x"}', values: 3x100 0x3 3x56}
       - {series: 'pihole_resolving{job="pihole",instance="y"}', values: 0 _x160}
-      - {series: 'pihole_blocking_off_objective_seconds{job="pihole",instance="x"}', values: 900x160}
-      - series: 'pihole_state{pihole="a",state="blocking_off",job="pihole",instance="x"}'
-        values: 1x120 0x40
-      - series: 'pihole_state_since_timestamp_seconds{pihole="a",job="pihole",instance="x"}'
-        values: 0x120 1800x40
     promql_expr_test:
-      - eval_time: 20m
-        expr: 'count by (alertname, priority) (ALERTS{alertname!="PiholeNoExporter",alertstate="firing"})'
-        exp_samples:
-          - {labels: '{alertname="PiholeBlockingOff",priority="P2"}', value: 1}
       - eval_time: 26m
         expr: 'count by (scope) (ALERTS{alertname="PiholeRtoMissed",alertstate="firing"})'
         exp_samples: []

@@ -1,4 +1,4 @@
-# A shared address in front of the Pi-holes, and the causes that the alerts quote.
+# A shared address in front of the Pi-holes.
 rule_files: [../../alerts/pihole.yml, addresses.rules]
 evaluation_interval: 15s
 tests:
@@ -24,22 +24,6 @@ tests:
                 Its clients have no DNS, whatever the other Pi-holes do. vip: it is astray.
       - {eval_time: 8m, alertname: PiholesDown}
 
-  - name: "PiholeFilteringBroken: a route that resolves and does not block, while every Pi-hole works"
-    interval: 15s
-    input_series:
-      - {series: 'pihole_dns_up{pihole="a",instance="x"}', values: 1x80}
-      - {series: 'ha_service_up{service="dns",scope="a",instance="x"}', values: 1x80}
-      - {series: 'pihole_route_dns_up{route="vip",instance="x"}', values: 1x80}
-      - {series: 'ha_service_up{service="dns_route",scope="vip",instance="x"}', values: 0x80}
-      - {series: 'pihole_route_dns_up{route="dead",instance="x"}', values: 0x80}
-      - {series: 'ha_service_up{service="dns_route",scope="dead",instance="x"}', values: 0x80}
-      - {series: 'pihole_route_dns_up{route="well",instance="x"}', values: 1x80}
-      - {series: 'ha_service_up{service="dns_route",scope="well",instance="x"}', values: 1x80}
-    promql_expr_test:
-      - eval_time: 16m
-        expr: 'count by (pihole) (ALERTS{alertname="PiholeFilteringBroken",alertstate="firing"})'
-        exp_samples: [{labels: '{pihole="vip"}', value: 1}]
-
   - name: "PiholeNobodyLooking: a route without a verdict"
     interval: 15s
     input_series:
@@ -53,29 +37,10 @@ tests:
         expr: 'count by (scope) (ALERTS{alertname="PiholeNobodyLooking",alertstate="firing"})'
         exp_samples: [{labels: '{scope="vip"}', value: 1}]
 
-  - name: "PiholeDown: quotes the cause"
-    interval: 15s
-    input_series:
-      - {series: 'pihole_dns_up{pihole="a",instance="x"}', values: 0x40}
-      - {series: 'pihole_dns_up{pihole="b",instance="x"}', values: 1x40}
-      - {series: 'pihole_state{pihole="a",state="rate_limited",instance="x"}', values: 1x40}
-      - series: 'ha_cause_level_info{service="dns",scope="a",cause_alert="PiholeDown",is="it refuses the router",instance="x"}'
-        values: 1x40
-      - series: 'ha_cause_level_info{service="dns",scope="a",cause_alert="ServiceFailsOften",is="it is not quoted",instance="x"}'
-        values: 1x40
-    alert_rule_test:
-      - eval_time: 6m
-        alertname: PiholeDown
-        exp_alerts:
-          - exp_labels: {pihole: a, severity: warning, priority: P2, component: dns, site: all}
-            exp_annotations:
-              summary: "a: does not resolve names, rate_limited: it refuses the router"
-
   - name: "PiholeNeedsAttention: the alert on a holder reports its route, too; a cause of a route alone gets the ticket"
     interval: 1m
     input_series:
-      - {series: 'pihole_dns_up{pihole="a",instance="x"}', values: 1x20}
-      - {series: 'ha_service_up{service="dns",scope="a",instance="x"}', values: 0x20}
+      - {series: 'pihole_condition{condition="PiholeFilteringBroken",pihole="a",instance="x"}', values: 1x20}
       - {series: 'ha_cause_level_info{service="dns",scope="a",cause_level="defect",cause_alert="PiholeFilteringBroken"}', values: 1x20}
       - {series: 'ha_cause_level_info{service="dns_route",scope="vip",cause_level="defect",cause_alert="PiholeFilteringBroken"}', values: 1x20}
       - {series: 'ha_cause_level_info{service="dns_route",scope="far",cause_level="defect",cause_alert="PiholeBlockingUnknown"}', values: 1x20}

@@ -21,7 +21,10 @@ explained:
     It has no objective. A gap before the newest base backup shortens the window without an alert, as a clean-up of WAL does.
 
   pihole_api_{up,errors_total}: pihole_state says so, and why.
-  pihole_blocking_enabled: pihole_state says so, and PiholeBlockingOff reads that.
+  pihole_blocking_enabled: pihole_state says so.
+  pihole_{degraded,state_since_timestamp_seconds,gravity_up,gravity_last_update_timestamp_seconds,api_endpoint_up,api_sessions*}: >-
+    The exporter judges them, and the tickets read pihole_condition.
+  pihole_{gravity_age,blocking_off,seats}_objective_*: The exporter compares with them, and the tickets read pihole_condition.
   pihole_filtering: ha_service_up follows from the same states.
   pihole_probe_{success,failures_total,answer_stale,duration_seconds,last_success_timestamp_seconds}: >-
     pihole_state follows from all probes.

@@ -1,8 +1,11 @@
 """The rules of alerts/pihole.yml."""
+import functools
+
 from rule_compiler.rule import FAILOVER, HEALTH, OVERVIEW, P1, P2, Rule, RuleFile, Together, alert, define, record, threshold
 from rule_sources.between_sites import cut_off
 from rule_sources.common import (cause_query, certificate_expiring, declared, event_window, exporter_down, exporter_faults, freshness,
                                  labels_renamed, last_outage, no_exporter, one_cause, rto_missed, same_event)
+from rule_sources.judged import Example, judged
 from rule_sources.namesakes import seen_by
 from rule_sources.undiagnosed import failing_again, fails_often, needs_attention, often_down, with_latest_outage
 
@@ -18,9 +21,6 @@ README.md explains the conventions, and runbooks/ALERT.md what to do.
 """)
 # A series that this exporter always has, and no other.
 MARKER = "pihole_drift_objective_seconds"
-# As kPathsOfAlerts in the exporter.
-PATHS_OF_ALERTS = ("/api/(dns/blocking|stats/(summary|top_clients)|info/(ftl|messages|client)|auth/sessions"
-                   "|lists|config|groups|clients|domains|queries)")
 # Without the Internet, no upstream responds.
 CUT_OFF = {"pihole:cut_off": Together()}
 
@@ -33,6 +33,156 @@ def cause(alerts: str, label: str = "pihole", of_reason: bool = False) -> str:
                      ": {{ .Labels.is }}{{ with .Labels.who }} ({{ . }}){{ end }}")
 
 
+def quoted(alert_name: str, text: str, more: str = 'who=""') -> str:
+    """A cause of the Pi-hole in the examples."""
+    return f'ha_cause_level_info{{service="dns",scope="a",cause_alert="{alert_name}",is="{text}",{more}}}'
+
+
+ticket = functools.partial(judged, "pihole_condition")
+A = {"pihole": "a"}
+DRIFT_CAUSES = [quoted("PiholeConfigDrift", "it differs", f'who="{who}"') for who in ("clients and groups", "dns.revServers")]
+
+JUDGED = [
+    ticket(
+        "PiholeDown", for_="90s", is_apart=True,
+        summary="""
+            {{ $labels.pihole }}: does not resolve names{{ range printf "group by (state) (pihole:state:fresh{state!='ok',pihole='%s'} == 1)"
+            $labels.pihole | query }}, {{ .Labels.state }}{{ end }}""" + cause("PiholeDown")
+        + seen_by("pihole_dns_up{pihole=%q} == 0", "pihole_dns_up{pihole=%q} == 1", "$labels.pihole"),
+        description="""
+            The mandatory DNS probes fail. Clients that query this Pi-hole wait for a timeout.
+            The status page says what to do.""",
+        dashboard=HEALTH,
+        examples=[
+            Example(A, 1, "a: does not resolve names"),
+            Example(A, 1, "a: does not resolve names, rate_limited: it refuses the router",
+                    ['pihole_state{pihole="a",state="rate_limited"}', 'pihole_state{pihole="b",state="hung"}',
+                     quoted("PiholeDown", "it refuses the router"), quoted("ServiceFailsOften", "it is not quoted")])]),
+
+    ticket(
+        "PiholeUpstreamDead", for_="2m", is_apart=True,
+        summary="{{ $labels.pihole }}: new names do not resolve" + cause("PiholeUpstreamDead"),
+        description="""
+            Local and cached names still resolve, for an hour at most. Other names do not. The API may still report
+            "enabled".""",
+        dashboard=HEALTH, covered_by=CUT_OFF,
+        examples=[Example({**A, "state": "upstream_dead"}, 1, "a: new names do not resolve")]),
+
+    ticket(
+        "PiholeDegraded", for_="3m", is_apart=True,
+        summary="{{ $labels.pihole }}: resolves and blocks, but is degraded ({{ $labels.reason }})" + cause("PiholeDegraded", of_reason=True),
+        description="""
+            The Pi-hole is up, but has a fault that its clients may notice. The status page says what to do.""",
+        dashboard=HEALTH,
+        examples=[
+            Example({**A, "reason": "network_ignored"}, 1,
+                    "a: resolves and blocks, but is degraded (network_ignored): it has ignored a client (10.0.5.7)",
+                    [quoted("PiholeDegraded", "it has ignored a client", 'cause="network_ignored",who="10.0.5.7"'),
+                     quoted("PiholeDegraded", "it is not quoted", 'cause="slow"')])]),
+
+    ticket(
+        "PiholeFilteringBroken", for_="15m", is_apart=True,
+        summary="{{ $labels.pihole }}: filtering fails"
+        + cause("PiholeFilteringBroken|PiholeGravityUnreadable|PiholeDnsEngineFailed"),
+        description="""
+            Names that it should block get their real address. Check its lists. On a Pi-hole, the gravity database may be
+            unreadable or empty, or it was updated and not loaded.""",
+        dashboard=HEALTH, covered_by={"PiholeGravityUnreadable": "pihole"},
+        examples=[Example(A, 1, "a: filtering fails")]),
+
+    ticket(
+        "PiholeBlockingOff",
+        why="""
+            An exporter that sees a blocked name does not overrule it, because the Pi-hole's upstream may block that name.""",
+        summary="{{ $labels.pihole }}: blocking has been off for {{ $value | humanizeDuration }}",
+        description="""
+            Blocking was switched off, with or without a timer, and has stayed off for longer than the objective allows.""",
+        dashboard=HEALTH,
+        examples=[Example(A, 960, "a: blocking has been off for 16m 0s")]),
+
+    ticket(
+        "PiholeApiDead", for_="5m", is_apart=True,
+        summary="""
+            {{ $labels.pihole }}: DNS is up, but its API fails{{ with $labels.path }} for {{ . }}{{ end }}""" + cause("PiholeApiDead"),
+        description="""
+            DNS resolves and blocks. The status page quotes any error of the API. If it accepts connections
+            and does not respond, it is overloaded or has hit a known fault of FTL's web server after simultaneous
+            requests to two of its ports. Only a restart of pihole-FTL fixes that fault. Details and drift of this
+            Pi-hole are not monitored.""",
+        dashboard=HEALTH,
+        examples=[
+            Example({**A, "state": "api_dead_dns_alive"}, 1, "a: DNS is up, but its API fails"),
+            Example({**A, "path": "/api/lists"}, 1, "a: DNS is up, but its API fails for /api/lists")]),
+
+    ticket(
+        "PiholeApiDenied", for_="15m", is_apart=True,
+        summary="""
+            {{ $labels.pihole }}: its API refuses the login{{ range printf "max by (state)
+            (pihole_api_state{pihole='%s'}) == 1" $labels.pihole | query }}, {{ .Labels.state }}{{ end }}""" + cause("PiholeApiDenied"),
+        description="""
+            DNS is up. The password is wrong (a full sync copies that of the primary), all API sessions are in use, a
+            second factor is required, or a certificate or a redirect prevents the login. Details and drift of this
+            Pi-hole are not monitored.""",
+        dashboard=HEALTH,
+        examples=[
+            Example({**A, "state": "api_denied"}, 1, "a: its API refuses the login, auth_failed",
+                    ['pihole_api_state{pihole="a",state="auth_failed"}'])]),
+
+    ticket(
+        "PiholeGravityUnreadable", for_="5m", is_apart=True,
+        summary="{{ $labels.pihole }}: its list database cannot be read",
+        description="""
+            FTL reports a negative number of blocked domains: gravity.db is damaged, missing or locked. New domains
+            are not blocked, and after a restart none are.""",
+        dashboard=HEALTH,
+        examples=[Example(A, 1, "a: its list database cannot be read")]),
+
+    ticket(
+        "PiholeGravityStale", for_="1h", is_apart=True,
+        summary="{{ $labels.pihole }}: its lists were last updated {{ $value | humanizeDuration }} ago",
+        description="The weekly update of the lists did not run, or failed as a whole.",
+        dashboard=HEALTH,
+        examples=[Example(A, 777600, "a: its lists were last updated 9d 0h 0m 0s ago")]),
+
+    ticket(
+        "PiholeConfigDrift",
+        why="Each component has its own alert, so only that for `dns_settings` names further settings.",
+        summary="""
+            {{ $labels.pihole }}: {{ $labels.settings }} have differed from those of {{ $labels.reference }} for {{ $value |
+            humanizeDuration }}{{ if eq $labels.settings "dns_settings" }}{{ with printf
+            "ha_cause_level_info{cause_alert='PiholeConfigDrift',scope=%q,who=~'.+[.].+'}" $labels.pihole | query
+            }}: {{ first . | label "who" }}{{ end }}{{ end }}""",
+        description="""
+            Clients may get other responses from this Pi-hole than from the reference. Check that the reference is right before
+            you run the sync, or list an intended difference under accept_differences (SENTINEL_ACCEPT_DIFFERENCES).""",
+        dashboard=HEALTH,
+        examples=[
+            Example({**A, "settings": "groups", "reference": "r"}, 3000,
+                    "a: groups have differed from those of r for 50m 0s", DRIFT_CAUSES),
+            Example({**A, "settings": "dns_settings", "reference": "r"}, 3000,
+                    "a: dns_settings have differed from those of r for 50m 0s: dns.revServers", DRIFT_CAUSES)]),
+
+    ticket(
+        "PiholeSeatsLow", for_="30m",
+        summary="{{ $labels.pihole }}: {{ $value }} API sessions are in use",
+        description="""
+            When all sessions are in use, every login fails, including that of the web interface. Usually a client logs in
+            repeatedly instead of keeping its session.""",
+        dashboard=HEALTH,
+        examples=[Example(A, 13, "a: 13 API sessions are in use")]),
+
+    ticket(
+        "PiholeBlockingUnknown", for_="1h", is_apart=True,
+        summary="{{ $labels.pihole }}: resolves names, but it is unknown whether it blocks" + cause("PiholeBlockingUnknown"),
+        description="""
+            The well-known advertising domains may be on none of its lists, or its responses for them are inconclusive.
+            Configure the exporter with a name that is on its lists.""",
+        dashboard=HEALTH,
+        examples=[
+            Example(A, 1, "a: resolves names, but it is unknown whether it blocks: it blocks none",
+                    [quoted("PiholeBlockingUnknown", "it blocks none")])]),
+]
+
 RULES: list[Rule] = [
     freshness("pihole"),
     threshold("pihole:step_seconds", 15, """
@@ -43,7 +193,6 @@ RULES: list[Rule] = [
 
     # Faults that were measured.
 
-    define("pihole:service_up:fresh", 'max by (service, scope) (fresh(ha_service_up{service="dns"}))'),
     define("pihole:verdict:fresh", 'max by (scope, fingerprint) (apart(fresh(ha_service_up{service=~"dns|dns_route"}), "scope"))'),
     define("pihole:dns_up:fresh", 'max by (pihole, fingerprint) (apart(fresh(pihole_dns_up), "pihole"))'),
     define("pihole:route_up:fresh", 'max by (route, fingerprint) (apart(fresh(pihole_route_dns_up), "route"))'),
@@ -51,10 +200,6 @@ RULES: list[Rule] = [
         "pihole:state:fresh",
         why="A state counts if every exporter that sees the Pi-hole reports it.",
         expr='min by (pihole, fingerprint, state) (apart(fresh(pihole_state), "pihole"))'),
-    define(
-        "pihole:blocking_off:fresh",
-        why="Only an exporter with access to the API knows that blocking was switched off.",
-        expr='max by (pihole, fingerprint) (apart(fresh(pihole_state{state="blocking_off"}), "pihole"))'),
     record(
         "pihole:failed",
         why="Pi-holes whose clients get no response, or only cached names.",
@@ -112,20 +257,7 @@ RULES: list[Rule] = [
             .Labels.scope }}: {{ .Labels.is }}.{{ end }}""",
         dashboard=OVERVIEW, covered_by=CUT_OFF),
 
-    alert(
-        "PiholeDown", P2, for_="90s",
-        expr="""
-            max by (pihole) (
-              pihole:dns_up:fresh == 0
-              unless on (pihole, fingerprint) pihole:state:fresh{state="upstream_dead"} == 1)""",
-        summary="""
-            {{ $labels.pihole }}: does not resolve names{{ range printf "group by (state) (pihole:state:fresh{state!='ok',pihole='%s'} == 1)"
-            $labels.pihole | query }}, {{ .Labels.state }}{{ end }}""" + cause("PiholeDown")
-        + seen_by("pihole_dns_up{pihole=%q} == 0", "pihole_dns_up{pihole=%q} == 1", "$labels.pihole"),
-        description="""
-            The mandatory DNS probes fail. Clients that query this Pi-hole wait for a timeout.
-            The status page says what to do.""",
-        dashboard=HEALTH),
+    *JUDGED,
 
     *failing_again(FILE, apart_by="scope"),
     often_down(FILE, "PiholesOftenDown", P1, {"PiholesDown": with_latest_outage(FILE.services)},
@@ -137,98 +269,6 @@ RULES: list[Rule] = [
                                  "PiholeDown|PiholeUpstreamDead": "pihole"}),
 
     alert(
-        "PiholeUpstreamDead", P2, for_="2m",
-        expr='max by (pihole, state) (pihole:state:fresh{state="upstream_dead"}) == 1',
-        summary="{{ $labels.pihole }}: new names do not resolve" + cause("PiholeUpstreamDead"),
-        description="""
-            Local and cached names still resolve, for an hour at most. Other names do not. The API may still report
-            "enabled".""",
-        dashboard=HEALTH, covered_by=CUT_OFF),
-
-    alert(
-        "PiholeDegraded", P2, for_="3m",
-        why="A rate limit is meant to refuse a noisy client.",
-        expr="""
-            max by (pihole, reason) (
-              min by (pihole, fingerprint, reason) (apart(fresh(pihole_degraded{reason!="client_rate_limited"}), "pihole")) == 1
-              unless on (pihole, fingerprint) pihole:failed)""",
-        summary="{{ $labels.pihole }}: resolves and blocks, but is degraded ({{ $labels.reason }})" + cause("PiholeDegraded", of_reason=True),
-        description="""
-            The Pi-hole is up, but has a fault that its clients may notice. The status page says what to do.""",
-        dashboard=HEALTH),
-
-    alert(
-        "PiholeFilteringBroken", P2, for_="15m",
-        why="An optional probe that is not blocked changes only the state.",
-        expr="""
-            max by (pihole) (
-              pihole:dns_up:fresh == 1
-              and on (pihole, fingerprint) label_replace(pihole:verdict:fresh == 0, "pihole", "$1", "scope", "(.+)")
-              unless on (pihole, fingerprint) (
-                pihole:blocking_off:fresh == 1 or pihole:state:fresh{state="upstream_dead"} == 1
-              ))
-            or label_replace(
-              max by (route) (
-                pihole:route_up:fresh == 1
-                and on (route, fingerprint) label_replace(pihole:verdict:fresh == 0, "route", "$1", "scope", "(.+)"))
-              unless on () pihole:service_up:fresh{scope!="all"} == 0,
-              "pihole", "$1", "route", "(.+)")
-            or max by (pihole) (pihole:state:fresh{state="filtering_broken"}) == 1""",
-        summary="{{ $labels.pihole }}: filtering fails"
-        + cause("PiholeFilteringBroken|PiholeGravityUnreadable|PiholeDnsEngineFailed"),
-        description="""
-            Names that it should block get their real address. Check its lists. On a Pi-hole, the gravity database may be
-            unreadable or empty, or it was updated and not loaded.""",
-        dashboard=HEALTH, covered_by={"PiholeGravityUnreadable": "pihole"}),
-
-    alert(
-        "PiholeBlockingOff", P2,
-        why="""
-            The longest duration that an exporter reports, because a restart without state resets it. An exporter that sees a
-            blocked name does not overrule it, because the Pi-hole's upstream may block that name.""",
-        expr="""
-            max by (pihole) (
-              timestamp(pihole_state_since_timestamp_seconds) - true_time(pihole_state_since_timestamp_seconds)
-              and on (pihole, job, instance) pihole_state{state="blocking_off"} == 1
-            )
-            > on () group_left () max(pihole_blocking_off_objective_seconds)
-            and on (pihole) fresh(pihole_state{state="blocking_off"}) == 1""",
-        summary="{{ $labels.pihole }}: blocking has been off for {{ $value | humanizeDuration }}",
-        description="""
-            Blocking was switched off, with or without a timer, and has stayed off for longer than the objective allows.""",
-        dashboard=HEALTH),
-
-    alert(
-        "PiholeApiDead", P2, for_="5m",
-        why="Other alerts depend on these paths, so their faults would go unnoticed.",
-        expr=f"""
-            max by (pihole, state) (pihole:state:fresh{{state="api_dead_dns_alive"}}) == 1
-            or max by (pihole, path) (
-              max by (pihole, fingerprint, path) (
-                apart(max_over_time(pihole_api_endpoint_up{{path=~"{PATHS_OF_ALERTS}"}}[15m]), "pihole")) == 0
-              and on (pihole, fingerprint) pihole:state:fresh{{state="ok"}} == 1)""",
-        summary="""
-            {{ $labels.pihole }}: DNS is up, but its API fails{{ with $labels.path }} for {{ . }}{{ end }}""" + cause("PiholeApiDead"),
-        description="""
-            DNS resolves and blocks. The status page quotes any error of the API. If it accepts connections
-            and does not respond, it is overloaded or has hit a known fault of FTL's web server after simultaneous
-            requests to two of its ports. Only a restart of pihole-FTL fixes that fault. Details and drift of this
-            Pi-hole are not monitored.""",
-        dashboard=HEALTH),
-
-    alert(
-        "PiholeApiDenied", P2, for_="15m",
-        expr='max by (pihole, state) (pihole:state:fresh{state="api_denied"}) == 1',
-        summary="""
-            {{ $labels.pihole }}: its API refuses the login{{ range printf "max by (state)
-            (pihole_api_state{pihole='%s'}) == 1" $labels.pihole | query }}, {{ .Labels.state }}{{ end }}""" + cause("PiholeApiDenied"),
-        description="""
-            DNS is up. The password is wrong (a full sync copies that of the primary), all API sessions are in use, a
-            second factor is required, or a certificate or a redirect prevents the login. Details and drift of this
-            Pi-hole are not monitored.""",
-        dashboard=HEALTH),
-
-    alert(
         "PiholeDnsEngineFailed", P2, for_="5m",
         why="This also fires if another process serves port 53 and blocks.",
         expr='max by (pihole) (pihole_blocking_state{state="failure"}) == 1',
@@ -238,25 +278,6 @@ RULES: list[Rule] = [
             configuration is wrong. If names still resolve there, that other process resolves them, with lists that are
             not monitored.""",
         dashboard=HEALTH, covered_by={"PiholeDown": "pihole"}),
-
-    alert(
-        "PiholeGravityUnreadable", P2, for_="5m",
-        expr='min by (pihole) (max by (pihole, fingerprint) (apart(pihole_gravity_up, "pihole"))) == 0',
-        summary="{{ $labels.pihole }}: its list database cannot be read",
-        description="""
-            FTL reports a negative number of blocked domains: gravity.db is damaged, missing or locked. New domains
-            are not blocked, and after a restart none are.""",
-        dashboard=HEALTH),
-
-    alert(
-        "PiholeGravityStale", P2, for_="1h",
-        expr="""
-            time() - min by (pihole) (
-              max by (pihole, fingerprint) (apart(pihole_gravity_last_update_timestamp_seconds{pihole!=""}, "pihole")))
-            > on () group_left () max(pihole_gravity_age_objective_seconds)""",
-        summary="{{ $labels.pihole }}: its lists were last updated {{ $value | humanizeDuration }} ago",
-        description="The weekly update of the lists did not run, or failed as a whole.",
-        dashboard=HEALTH),
 
     alert(
         "PiholeListFailing", P2, for_="2d",
@@ -271,51 +292,7 @@ RULES: list[Rule] = [
             For two days at least one enabled list has failed to download. Pi-hole uses its old copy, or nothing.""",
         dashboard=HEALTH),
 
-    alert(
-        "PiholeConfigDrift", P2,
-        why="""
-            The metric's label `component` is copied to `settings`, because the alert has a label of the same name. Each
-            component has its own alert, so only that for `dns_settings` names further settings.""",
-        expr="""
-            max by (pihole, settings, reference) (label_replace(
-              timestamp(pihole_config_drift_since_timestamp_seconds)
-              - true_time(pihole_config_drift_since_timestamp_seconds), "settings", "$1", "component", "(.+)"))
-            > on () group_left () max(pihole_drift_objective_seconds)""",
-        summary="""
-            {{ $labels.pihole }}: {{ $labels.settings }} have differed from those of {{ $labels.reference }} for {{ $value |
-            humanizeDuration }}{{ if eq $labels.settings "dns_settings" }}{{ with printf
-            "ha_cause_level_info{cause_alert='PiholeConfigDrift',scope=%q,who=~'.+[.].+'}" $labels.pihole | query
-            }}: {{ first . | label "who" }}{{ end }}{{ end }}""",
-        description="""
-            Clients may get other responses from this Pi-hole than from the reference. Check that the reference is right before
-            you run the sync, or list an intended difference under accept_differences (SENTINEL_ACCEPT_DIFFERENCES).""",
-        dashboard=HEALTH),
-
-    alert(
-        "PiholeSeatsLow", P2, for_="30m",
-        expr="""
-            max by (pihole) (pihole_api_sessions{state="valid"})
-            > on (pihole) max by (pihole) (pihole_api_sessions_max)
-              * on () group_left () max(pihole_seats_objective_ratio)""",
-        summary="{{ $labels.pihole }}: {{ $value }} API sessions are in use",
-        description="""
-            When all sessions are in use, every login fails, including that of the web interface. Usually a client logs in
-            repeatedly instead of keeping its session.""",
-        dashboard=HEALTH),
-
     # Blindness: the state is unknown.
-
-    alert(
-        "PiholeBlockingUnknown", P2, for_="1h",
-        expr="""
-            max by (pihole) (
-              pihole:dns_up:fresh == 1
-              unless on (pihole, fingerprint) label_replace(pihole:verdict:fresh, "pihole", "$1", "scope", "(.+)"))""",
-        summary="{{ $labels.pihole }}: resolves names, but it is unknown whether it blocks" + cause("PiholeBlockingUnknown"),
-        description="""
-            The well-known advertising domains may be on none of its lists, or its responses for them are inconclusive.
-            Configure the exporter with a name that is on its lists.""",
-        dashboard=HEALTH),
 
     record(
         "pihole:only_defective",
@@ -360,6 +337,7 @@ RULES: list[Rule] = [
 
     labels_renamed(FILE, {
         **dict.fromkeys(("component", "reference"), "pihole_config_drift_items"),
+        **dict.fromkeys(("condition", "settings"), "pihole_condition"),
         **dict.fromkeys(("enabled", "status"), "pihole_lists"),
         "path": "pihole_api_endpoint_up", "pihole": "pihole_dns_up", "state": "pihole_state", "reason": "pihole_degraded", "route": "pihole_route_dns_up"}),
 

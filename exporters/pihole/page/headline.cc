@@ -1,6 +1,5 @@
 // The first card of the status page: whether clients have DNS, what is wrong, and what to do.
 #include <algorithm>
-#include <cmath>
 #include <map>
 #include <set>
 
@@ -39,7 +38,8 @@ FaultLevel WorstLevelOf(const PiholesSnapshot& snapshot) {
   return WorstLevel(faults);
 }
 
-// Returns a sentence on the Pi-hole or route that was down longest of late. Empty if none was.
+// Returns a sentence on the Pi-hole or route that was down longest of late. Empty if none was. Its events have
+// the lengths.
 std::string RecentOutageWords(const PiholesSnapshot& snapshot) {
   std::string words;
   double highest_ratio = 0;
@@ -47,9 +47,7 @@ std::string RecentOutageWords(const PiholesSnapshot& snapshot) {
     const Downtime downtime = each->service.RecentDowntime(snapshot.now);
     if (downtime.ratio.value_or(0) <= highest_ratio) continue;
     highest_ratio = *downtime.ratio;
-    words =
-        absl::StrCat("In the last ", InWords(downtime.window_seconds), ", ", each->name, " did not resolve names for ",
-                     RoundedInWords(std::ceil(highest_ratio * downtime.window_seconds)), ".");
+    words = "In the last " + InWords(downtime.window_seconds) + ", " + each->name + " has failed to resolve names.";
   }
   return words;
 }
@@ -83,14 +81,24 @@ void AddAdvice(const PiholesSnapshot& snapshot, bool names_one, ReportCard& card
   }
 }
 
+// Continues the sentence on the state. An outage has the length of its strip, although its cause may have changed.
+std::string DurationWords(const PiholeSnapshot& pihole, const Now& now) {
+  const Headline service = pihole.service.Summary(now);
+  const bool lacks_only_api = ResolvesAndBlocks(pihole.state.value());
+  if (!lacks_only_api && service.up == false)
+    return ". It has not resolved and blocked names " + ForSince(service, now);
+  const bool may_be_outage = pihole.fails_to_resolve() || service.up != true;
+  if (!pihole.state_since_unix_seconds || (!lacks_only_api && may_be_outage)) return "";
+  return ", " + ForSince(*pihole.state_since_unix_seconds, now);
+}
+
 std::string Reasons(const PiholeSnapshot& pihole, const std::optional<Now>& with_duration) {
+  const Diagnosis* of_state = pihole.diagnosis_of_state();
   std::string text;
   for (const Diagnosis& fault : FaultsOf(pihole)) {
     absl::StrAppend(&text, text.empty() ? "" : " ", Capitalised(Explain(fault)));
-    const bool is_of_state = pihole.state != PiholeState::kOk && !pihole.diagnoses.empty() &&
-                             fault == pihole.diagnoses.at(0) && (pihole.diagnoses.size() == 1 || !pihole.filters);
-    if (with_duration && is_of_state && fault.cause->is_known() && pihole.state_since_unix_seconds)
-      text += ", " + ForSince(*pihole.state_since_unix_seconds, *with_duration);
+    if (with_duration && of_state != nullptr && fault == *of_state && fault.cause->is_known())
+      text += DurationWords(pihole, *with_duration);
     text += ".";
   }
   return text;
@@ -129,7 +137,7 @@ ReportCard TroubleCard(const PiholesSnapshot& snapshot) {
 // Until a second poll has confirmed a failure, it has no start.
 std::string DownFor(const Service& service, const Now& now) {
   const Headline summary = service.Summary(now);
-  return summary.up == false ? ForSince(summary.down_unix_seconds, now) : "at the last poll";
+  return summary.up == false ? ForSince(summary, now) : "at the last poll";
 }
 
 std::string NotServedWords(const PiholesSnapshot& snapshot) {

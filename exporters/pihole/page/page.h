@@ -14,6 +14,11 @@ void ExportApi(const std::string& pihole, const ApiFacts& api, const Now& now, S
 void ExportCache(const std::string& pihole, const CacheFacts& cache, const Now& now, Samples& out);
 void ExportDrift(const std::string& pihole, const DriftFacts& drift, const std::string& reference, const Now& now,
                  Samples& out);
+void ExportConditions(const PiholesSnapshot& snapshot, Samples& out);
+// The label `fingerprint`, which is equal for exporters that watch the same server.
+std::string TargetFingerprint(const PiholeSnapshot& pihole);
+// Whether a subject of drift is one setting, such as dns.dnssec, and not a whole component.
+inline bool IsSetting(std::string_view subject) { return subject.find('.') != std::string_view::npos; }
 
 Report StatusReport(const PiholesSnapshot& snapshot);
 // Its first card.

@@ -30,13 +30,26 @@ SurvivalCard NextFailureCard(const std::vector<Forecast>& forecasts, const Pihol
   return CardFor(SurvivalAfter(worst), rows);
 }
 
+// Only an outage dates a Pi-hole that resolves and blocks. A failure of its API or of the exporter says nothing about
+// that.
+std::string SinceWords(const PiholeSnapshot& pihole, const Now& now) {
+  const Headline service = pihole.service.Summary(now);
+  if (service.up == false) return "outage since " + ClockText(service.down_unix_seconds, now);
+  if (pihole.diagnosis_of_state() != nullptr) {
+    const bool is_dated = pihole.state_since_unix_seconds && pihole.diagnosis_of_state() == &pihole.diagnoses.at(0);
+    return is_dated ? "since " + ClockText(*pihole.state_since_unix_seconds, now) : "";
+  }
+  if (pihole.service.open_outage()) return "";
+  if (pihole.service.outages().empty()) return "no outage observed";
+  return "last seen down " + ClockText(LastOf(pihole.service.outages()).end_unix_seconds, now);
+}
+
 std::vector<ReportCell> PiholeRow(const PiholeSnapshot& pihole, const Now& now) {
   const std::string why = WhyOf(pihole);
   ReportCell state{"Unknown: " + (pihole.error.empty() ? why : pihole.error)};
   if (pihole.state)
     state = {why.empty() ? "Resolves and blocks" : Capitalised(why), !why.empty() && !pihole.diagnoses.at(0).is_note()};
-  if (pihole.state && pihole.state_since_unix_seconds)
-    state.small = "since " + ClockText(*pihole.state_since_unix_seconds, now);
+  if (pihole.state) state.small = SinceWords(pihole, now);
   const std::optional<ApiState> api = pihole.api.state(now.at);
   const bool api_fails = api && *api != ApiState::kOk && *api != ApiState::kDisabled;
   ReportCell api_cell{std::string(api ? ApiStateWords(*api) : "unknown"), api_fails};
@@ -60,9 +73,12 @@ ReportTable RouteTable(const PiholesSnapshot& snapshot) {
 }  // namespace
 
 std::vector<Story> Events(const PiholesSnapshot& snapshot) {
-  std::vector<Story> events = snapshot.all.Stories();
-  for (const PiholeSnapshot* each : snapshot.RoutesAndPiholes())
-    std::ranges::move(each->service.Stories(each->state ? WhyOf(*each) : ""), std::back_inserter(events));
+  std::vector<Story> events = snapshot.all.Stories(snapshot.all.open_cause());
+  for (const PiholeSnapshot* each : snapshot.RoutesAndPiholes()) {
+    const bool is_failing = each->state && !ResolvesAndBlocks(*each->state);
+    std::ranges::move(each->service.Stories(is_failing ? WhyOf(*each) : each->service.open_cause()),
+                      std::back_inserter(events));
+  }
   return events;
 }
 

@@ -73,7 +73,7 @@ void ExportDegradation(const PiholeSnapshot& pihole, Samples& out) {
 std::vector<std::string> SubjectLabels(const Diagnosis& diagnosis) {
   if (diagnosis.cause->alert != "PiholeConfigDrift") return {Joined(diagnosis.subjects)};
   std::vector<std::string> components, settings, labels;
-  for (const std::string& name : diagnosis.subjects) (name.find('.') == name.npos ? components : settings).push_back(name);
+  for (const std::string& name : diagnosis.subjects) (IsSetting(name) ? settings : components).push_back(name);
   if (!components.empty()) labels.push_back(Joined(components));
   if (!settings.empty()) labels.push_back(Joined(settings));
   return labels;
@@ -94,20 +94,21 @@ void ExportRoute(const RouteSnapshot& route, const PiholesSnapshot& snapshot, Sa
 }
 
 void ExportTargets(const PiholesSnapshot& snapshot, Samples& out) {
-  const auto fingerprint_of = [](const PiholeSnapshot& one) {
-    return FingerprintOf(one.dns_server.host, std::to_string(one.dns_server.port), one.addresses);
-  };
   std::set<std::string> all;
   for (auto& pihole : snapshot.piholes) {
-    const std::string fingerprint = fingerprint_of(pihole);
+    const std::string fingerprint = TargetFingerprint(pihole);
     out.Add(kTarget, {pihole.name, pihole.name, "", fingerprint}, 1);
     all.insert(fingerprint);
   }
-  for (auto& route : snapshot.routes) out.Add(kTarget, {route.name, "", route.name, fingerprint_of(route)}, 1);
+  for (auto& route : snapshot.routes) out.Add(kTarget, {route.name, "", route.name, TargetFingerprint(route)}, 1);
   out.Add(kTarget, {"all", "", "", FingerprintOf(absl::StrJoin(all, " "))}, 1);
 }
 
 }  // namespace
+
+std::string TargetFingerprint(const PiholeSnapshot& pihole) {
+  return FingerprintOf(pihole.dns_server.host, std::to_string(pihole.dns_server.port), pihole.addresses);
+}
 
 void ExportMetrics(const PiholesSnapshot& snapshot, Samples& out) {
   const Now& now = snapshot.now;
@@ -135,6 +136,7 @@ void ExportMetrics(const PiholesSnapshot& snapshot, Samples& out) {
     if (pihole.state_since_unix_seconds) out.Add(kSince, {name}, *pihole.state_since_unix_seconds);
   }
   for (auto& route : snapshot.routes) ExportRoute(route, snapshot, out);
+  ExportConditions(snapshot, out);
   ShowDifferences("dns", "all", ComparisonsWithReference(snapshot), out);
   ShowForecasts(Forecasts(snapshot), out);
   if (known == 0) return;

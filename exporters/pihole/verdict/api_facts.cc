@@ -6,7 +6,7 @@
 namespace {
 
 constexpr double kStartJitterSeconds = 2;
-constexpr Duration kToleratedPathFailure = std::chrono::minutes(15);  // As in the rule PiholeApiDead.
+constexpr Duration kToleratedPathFailure = std::chrono::minutes(15);
 constexpr std::size_t kMaxCodes = 16;  // of HTTP, of a server that is not trusted
 // Why a request has no answer, see ApiClient.
 constexpr ApiState kErrors[] = {ApiState::kUnreachable, ApiState::kNoConnection,

@@ -8,7 +8,7 @@ namespace {
 // It outlasts the pause after a login that a crash has interrupted.
 constexpr Duration kApiRecovery = std::chrono::seconds(90);
 
-// The paths of the API that an alert depends on, and what each shows. The rule PiholeApiDead lists them, too.
+// The paths of the API that an alert depends on, and what each shows.
 constexpr std::pair<const char*, const char*> kPathsOfAlerts[] = {
     {"/api/dns/blocking", "disabled blocking"},
     {"/api/stats/summary", "the age of the lists"},
@@ -108,14 +108,22 @@ Upkeep Piholes::UpkeepOf(const std::string& pihole, const ApiFacts& facts, const
   const ApiSnapshot& api = facts.snapshot();
   const PiholeObjectives& objectives = options_.objectives;
   Upkeep upkeep;
-  for (const auto& [path, subject] : kPathsOfAlerts)
-    if (facts.KeepsFailing(path, now.at)) upkeep.unwatched.push_back(std::string(subject) + " at " + path);
+  for (const auto& [path, subject] : kPathsOfAlerts) {
+    const bool* succeeds = api.paths.contains(path) ? api.paths.at(path).Fresh(now.at) : nullptr;
+    if (succeeds != nullptr && *succeeds) upkeep.working_paths.emplace_back(path);
+    if (!facts.KeepsFailing(path, now.at)) continue;
+    upkeep.failing_paths.emplace_back(path);
+    upkeep.unwatched.push_back(std::string(subject) + " at " + path);
+  }
   upkeep.drift = drift_.Overdue(pihole, objectives.drift_seconds, now);
   if (const QuerySummary* summary = api.summary.Fresh(now.at); summary != nullptr && summary->gravity_update_unix)
-    upkeep.lists_old = now.unix_seconds - *summary->gravity_update_unix > objectives.gravity_age_seconds;
+    upkeep.lists_age_seconds = now.unix_seconds - *summary->gravity_update_unix;
+  upkeep.lists_old = upkeep.lists_age_seconds > objectives.gravity_age_seconds;
   upkeep.failing_lists = facts.FailingLists(now.at);
-  if (api.seats.Fresh(now.at) != nullptr && api.seats_max.Fresh(now.at) != nullptr)
-    upkeep.few_sessions_left = api.seats.value->valid > *api.seats_max.value * objectives.seats_ratio;
+  if (api.seats.Fresh(now.at) != nullptr && api.seats_max.Fresh(now.at) != nullptr) {
+    upkeep.sessions = api.seats.value->valid;
+    upkeep.few_sessions_left = upkeep.sessions > *api.seats_max.value * objectives.seats_ratio;
+  }
   return upkeep;
 }
 
@@ -126,6 +134,8 @@ PiholeSnapshot Piholes::SnapshotOf(const PiholeOptions& options, const Watched& 
   const Tri resolves = facts.resolves;
   const bool is_off = IsSwitchedOff(watched, now.at);
   const bool filters = resolves.IsYes() && facts.known.blocked == ProbeOutcome::kPassed && !is_off;
+  const bool is_polled =
+      watched.polled && Seconds(now.at - *watched.polled) <= watched.service.options().patience_seconds;
   return {
       .name = options.name,
       .dns_server = options.dns,
@@ -136,13 +146,15 @@ PiholeSnapshot Piholes::SnapshotOf(const PiholeOptions& options, const Watched& 
           state == watched.state ? std::optional(watched.state_since_unix_seconds) : std::nullopt,
       .diagnoses = DiagnosesOf(facts),
       .repeated_outages = RepeatedOutagesOf(watched.service, now),
-      .error = watched.error,
+      .error = is_polled ? watched.error : "",
       .resolves = resolves,
       .filters = filters,
       .passes_ads = resolves.IsYes() && (facts.known.blocked == ProbeOutcome::kNotBlocked || is_off),
       .may_be_disabled = filters && watched.blocking_off_unix_seconds && facts.known.api != ApiState::kDisabled,
       .is_api_unseen = IsApiUnseen(watched.api, now.at),
+      .blocking_off_seconds = now.unix_seconds - watched.blocking_off_unix_seconds.value_or(now.unix_seconds),
       .degradation = facts.degradation,
+      .upkeep = facts.upkeep,
       .lists_incomplete = watched.lists_incomplete_since.has_value(),
       .polled = watched.polled,
       .upstreams = watched.upstreams.Upstreams(options.upstreams, now.at),

@@ -61,13 +61,15 @@ struct PiholeSnapshot {
   std::optional<double> state_since_unix_seconds;  // Absent if the state has changed only because evidence expired.
   std::vector<Diagnosis> diagnoses;                // See DiagnosesOf().
   std::optional<Diagnosis> repeated_outages;       // Its service exports this cause.
-  std::string error;                               // The error of the last poll, if no query was answered.
+  std::string error;                               // Of a recent poll in which no query was answered.
   Tri resolves;
   bool filters = false;          // It is proven to resolve names and to block ads.
   bool passes_ads = false;       // It is proven to resolve names, and those of ads, too, or its blocking is disabled.
   bool may_be_disabled = false;  // Its API reported that last, and the ads that are blocked do not refute it.
   bool is_api_unseen = false;    // It has an API, but its blocking, warnings, lists or settings cannot be read now.
+  double blocking_off_seconds = 0;
   Degradation degradation;
+  Upkeep upkeep;
   bool lists_incomplete = false;       // This becomes a degradation once it has lasted for objectives.drift.
   std::optional<Instant> polled;       // When the last poll over DNS ended.
   std::vector<UpstreamUse> upstreams;  // The reported and the configured ones. Empty if they are unknown.
@@ -75,6 +77,15 @@ struct PiholeSnapshot {
   DnsFacts dns;
   ApiFacts api;
   CacheFacts cache;
+
+  // The diagnosis that names its state. Null if it is healthy, its state is unknown, or a failed API is still excused.
+  const Diagnosis* diagnosis_of_state() const {
+    if (!state || state == PiholeState::kOk) return nullptr;
+    const auto found = std::ranges::find_if(diagnoses, [&](const Diagnosis& each) {
+      return !ResolvesAndBlocks(*state) || each.cause->alert.starts_with("PiholeApi");
+    });
+    return found == diagnoses.end() ? nullptr : &*found;
+  }
 
   // Whether it resolves nothing, or only cached names.
   bool fails_to_resolve() const { return resolves.IsNo() || state == PiholeState::kUpstreamDead; }

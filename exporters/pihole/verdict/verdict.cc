@@ -390,9 +390,10 @@ void Piholes::NoteState(Watched& watched, const Now& now) {
   if (state == PiholeState::kBlockingOff) watched.state_since_unix_seconds = *watched.blocking_off_unix_seconds;
   const std::vector<Diagnosis> all = state ? DiagnosesOf(CauseFactsOf(watched, now)) : std::vector<Diagnosis>();
   const Diagnosis diagnosis = all.empty() ? Diagnosis() : all.at(0);
-  if (same && diagnosis == watched.diagnosis) return;
+  const bool has_changed = !same || diagnosis != watched.diagnosis;
   watched.diagnosis = diagnosis;
-  if (watched.service.open_outage()) ++own_saved_revision_;  // why it goes on
+  if (has_changed && watched.service.open_outage()) ++own_saved_revision_;  // why it goes on
+  ExplainOutages(watched, now);
 }
 
 std::optional<PiholeState> Piholes::state(const std::string& pihole, Instant now) const {

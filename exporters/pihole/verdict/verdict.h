@@ -122,6 +122,10 @@ class Piholes final : public ServiceVerdict {
   void NoteAddresses(std::vector<std::string> addresses, Watched& watched);
   void NoteBlockingOff(Watched& watched, const Now& now);
   void NoteState(Watched& watched, const Now& now);
+  // These two return null if the last polls explain no outage.
+  const PiholeCause* CauseOfOutage(const Watched& watched, Instant now) const;
+  const Cause* CauseOfCommonOutage(Instant now) const;
+  void ExplainOutages(Watched& watched, const Now& now);
   // The look as it counts: our own fault, when no question to any of them leaves this host.
   DnsLook Judged(const DnsLook& look, Watched& watched, const Now& now);
   std::vector<const Service*> Services() const override;

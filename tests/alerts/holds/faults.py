@@ -126,7 +126,8 @@ def burst(error: str) -> Fault:
 
 
 def pihole_down(number: int) -> Fault:
-    return becomes(f'pihole_dns_up{{pihole="$-{number}"}}', 1, 0) + outage("dns", f"$-{number}")
+    return (becomes(f'pihole_dns_up{{pihole="$-{number}"}}', 1, 0) + outage("dns", f"$-{number}")
+            + appears(f'pihole_condition{{condition="PiholeDown",pihole="$-{number}"}}'))
 
 
 PIHOLES_DOWN = pihole_down(1) + pihole_down(2)
@@ -316,8 +317,8 @@ TICKET_FAULTS: dict[str, Fault] = {
                              + always("redis_sentinel_memory_objective_ratio" + MASTER, 0.9)),
     "RedisClientsNearLimit": (redis_node("node_connected_clients", 99) + redis_node("node_max_clients", 100)
                               + always("redis_sentinel_clients_objective_ratio" + MASTER, 0.9)),
-    "PiholeUpstreamDead": appears('pihole_state{pihole="$",state="upstream_dead"}'),
-    "PiholeFilteringBroken": appears('pihole_state{pihole="$",state="filtering_broken"}'),
+    "PiholeUpstreamDead": appears('pihole_condition{condition="PiholeUpstreamDead",pihole="$",state="upstream_dead"}'),
+    "PiholeFilteringBroken": appears('pihole_condition{condition="PiholeFilteringBroken",pihole="$"}'),
     "PiholeDnsEngineFailed": appears('pihole_blocking_state{pihole="$",state="failure"}'),
     "SiteDependencyDown": becomes("site_check_up" + CHECK, 1, 0),
     "SiteCheckFailsOften": becomes("site_check_failure_low_ratio" + CHECK, 0, 0.2) + often_down("site_check", "SiteCheckFailsOften", "@/$"),

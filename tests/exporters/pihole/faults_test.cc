@@ -2,6 +2,10 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <cmath>
+#include <cstring>
+
+#include "absl/strings/str_split.h"
 #include "exporters/pihole/eyes/api_answers.h"
 #include "tests/exporters/pihole/agreement.h"
 #include "tests/exporters/pihole/api_polls.h"
@@ -55,7 +59,27 @@ objectives: {drift: 1m}
     }
     return causes;
   }
-  ReportCard Card() const { return StatusReport(piholes_->Snapshot(NowAt(at_))).now; }
+
+  // The conditions on a Pi-hole or route, or else its vetoes, as the values of their labels: "PiholeDegraded slow".
+  std::map<std::string, double> Conditions(const std::string& name = "b", bool are_vetoes = false) const {
+    std::map<std::string, double> conditions;
+    for (const std::string& line : Lines(*piholes_, at_ - 14, "pihole_condition{")) {
+      const std::vector<std::string> parts = absl::StrSplit(line, '"');
+      const double value = std::stod(line.substr(line.rfind(' ')));
+      if (parts.at(3) != name || (value < 0) != are_vetoes) continue;
+      std::string subject = parts.at(1);
+      for (std::size_t i = 7; i < parts.size(); i += 2)
+        if (!parts.at(i).empty()) subject += " " + parts.at(i);
+      conditions[subject] = std::round(value);
+    }
+    return conditions;
+  }
+  Report Page() const { return StatusReport(piholes_->Snapshot(NowAt(at_))); }
+  ReportCard Card() const { return Page().now; }
+  void Restart() {
+    const std::string saved = piholes_->Save(NowAt(at_));
+    ASSERT_TRUE(piholes_.emplace(options_).Restore(saved, NowAt(at_)).ok());
+  }
 
   std::string Up(const std::string& scope, const std::string& service = "dns") const {
     return ValueOf(*piholes_, at_, "ha_service_up{service=\"" + service + "\",scope=\"" + scope + "\"}");
@@ -69,11 +93,20 @@ objectives: {drift: 1m}
     bool gravity_failed = false;
     double started_at = -1000;
     std::optional<double> timer_seconds = {};
+    double lists_age_seconds = 0;
+    double sessions = 1;  // Of 16.
+    std::vector<FtlWarning> warnings = {};
   };
   ApiSnapshot Responses(const Contents& contents) const {
     QuerySummary summary;
     summary.gravity_failed = contents.gravity_failed;
+    summary.gravity_domains = 1000;
+    summary.gravity_update_unix = kOrigin + at_ - contents.lists_age_seconds;
     ApiSnapshot api;
+    api.seats =
+        PartAt(at_, SeatsAnswer{.valid = contents.sessions, .expired = 16 - contents.sessions, .orphans = {}}, 1min);
+    api.seats_max = PartAt(at_, 16.0, 1min);
+    api.messages = PartAt(at_, MessagesAnswer{{}, contents.warnings}, 1min);
     api.summary = PartAt(at_, summary, 15s);
     api.blocking = PartAt(at_, BlockingAnswer{contents.blocking, contents.timer_seconds}, 15s);
     FtlAnswer ftl;
@@ -128,7 +161,7 @@ TEST_F(PiholeFaults, TheApiIsBlamedOnlyIfItStaysDownAfterAFreeze) {
   EXPECT_THAT(Causes(), IsEmpty());
   Run(45);
   EXPECT_THAT(Causes(), ElementsAre("b api_silent PiholeApiDead"));
-  EXPECT_THAT(Card().lead, testing::StartsWith("In the last 10 min, b did not resolve names for 3"));
+  EXPECT_EQ(Card().lead, "In the last 10 min, b has failed to resolve names.");
   Run(600);
   EXPECT_THAT(Card().lead, HasSubstr("not affected"));
 }
@@ -169,12 +202,12 @@ TEST_F(PiholeFaults, OnlyEnabledBlockingRestartsTheObjective) {
   const std::string disabled_at = ValueOf(*piholes_, at_, since);
   outcomes_ = Each(kConnectionRefused);
   Run(30);
-  const std::string saved = piholes_->Save(NowAt(at_));
-  ASSERT_TRUE(piholes_.emplace(options_).Restore(saved, NowAt(at_)).ok());
+  Restart();
   DisableBlocking();
   Run(330);
   EXPECT_THAT(Causes(), ElementsAre("b blocking_off PiholeBlockingOff"));
-  EXPECT_EQ(ValueOf(*piholes_, at_, since), disabled_at) << "the alert reads it";
+  EXPECT_EQ(ValueOf(*piholes_, at_, since), disabled_at);
+  EXPECT_THAT(Conditions(), ElementsAre(testing::Pair("PiholeBlockingOff", 946)));
   b_ = {};
   outcomes_ = {};
   Run(15);
@@ -264,8 +297,7 @@ TEST_F(PiholeFaults, AFilteringUpstreamDoesNotRestartTheObjectiveWhileTheApiIsDo
   Run(300);
   EXPECT_THAT(Causes(), ElementsAre("b api_denied PiholeApiDenied"));
   EXPECT_EQ(Card().lead, "Blocking was disabled on b when the API last responded, and may still be.");
-  const std::string saved = piholes_->Save(NowAt(at_));
-  ASSERT_TRUE(piholes_.emplace(options_).Restore(saved, NowAt(at_)).ok());
+  Restart();
   Run(30);
   api_ = ApiState::kOk;
   Run(15);
@@ -339,7 +371,7 @@ TEST_F(PiholeFaults, DifferingSettingsAndComponentsAreExportedApart) {
   EXPECT_EQ(RowOf(Card(), "b"), "It differs from the reference (groups and dns.dnssec).");
 }
 
-TEST_F(PiholeFaults, AFailingPathCountsAfterFifteenMinutesAsInItsRule) {
+TEST_F(PiholeFaults, AFailingPathCountsAfterFifteenMinutes) {
   for (const char* path : {"/api/config", "/api/dns/blocking", "/api/stats/summary", "/api/lists", "/api/groups",
                            "/api/auth/sessions", "/api/queries"}) {
     b_.failing_path = path;
@@ -348,6 +380,7 @@ TEST_F(PiholeFaults, AFailingPathCountsAfterFifteenMinutesAsInItsRule) {
     Run(60);
     EXPECT_THAT(Causes(), ElementsAre("b api_path_fails PiholeApiDead")) << path;
     EXPECT_THAT(RowOf(Card(), "b"), HasSubstr(path));
+    EXPECT_THAT(Conditions(), ElementsAre(testing::Key("PiholeApiDead " + std::string(path))));
   }
 }
 
@@ -405,6 +438,189 @@ TEST_F(PiholeFaults, ASyncEveryQuarterOfAnHourMayRestartItTwice) {
     RestartAndRun(15);
     EXPECT_THAT(Causes(), IsEmpty());
     Run(870);
+  }
+}
+
+TEST_F(PiholeFaults, AnOutageKeepsItsCauseAndRunbookAfterItsEnd) {
+  const auto events = [&] {
+    std::vector<std::string> all;
+    for (const Story& event : Page().events) all.push_back(event.cause_name + " " + event.runbook);
+    return all;
+  };
+  // The events are those of b, the route, and DNS as a whole.
+  const std::tuple<Outcomes, Blocking, std::vector<std::string>> cases[] = {
+      {kPassesAds, Blocking::kDisabled, std::vector<std::string>(3, "blocking_off PiholeBlockingOff")},
+      {kPassesAds,
+       Blocking::kEnabled,
+       {"not_blocking PiholeFilteringBroken", "route_not_blocking PiholeFilteringBroken",
+        "route_not_blocking PiholeFilteringBroken"}},
+      {{{"uncached", kTimeout}},
+       Blocking::kEnabled,
+       {"upstream_silent PiholeUpstreamDead", "route_astray PiholesDown", "no_dns PiholesDown"}}};
+  holder_ = "b";
+  for (const auto& [outcomes, blocking, expected] : cases) {
+    Configure("routes: {vip: 10.0.0.53}");
+    std::tie(outcomes_, b_.blocking) = std::tuple(outcomes, blocking);
+    Run(120);
+    EXPECT_THAT(events(), testing::UnorderedElementsAreArray(expected));
+    std::tie(outcomes_, b_) = std::tuple(Outcomes(), Contents());
+    Run(60);
+    Restart();
+    EXPECT_THAT(events(), testing::UnorderedElementsAreArray(expected));
+    for (const Story& event : Page().events) EXPECT_THAT(event.text, HasSubstr("; cause: "));
+  }
+}
+
+TEST_F(PiholeFaults, AnOutageHasOneLengthAlthoughItsCauseChanges) {
+  outcomes_ = {{"uncached", kTimeout}};
+  Run(30);
+  outcomes_ = Each(kConnectionRefused);
+  Run(15);
+  const Report page = Page();
+  const std::string since = "since " + ClockText(page.events.at(0).unix_seconds, NowAt(at_));
+  const std::string length = page.strips.at(2).words.substr(std::strlen("down now, "));
+  EXPECT_THAT(RowOf(page.now, "b"), testing::EndsWith(" for " + length + " (" + since + ")."));
+  EXPECT_EQ(page.tables.at(0).rows.at(1).at(1).small, "outage " + since);
+}
+
+TEST_F(PiholeFaults, OnlyAnOutageDatesAHealthyPihole) {
+  const auto since = [&] { return Page().tables.at(0).rows.at(1).at(1).small; };
+  EXPECT_EQ(since(), "no outage observed");
+  outcomes_ = Each(kConnectionRefused);
+  Run(60);
+  outcomes_ = {};
+  Run(700);
+  const std::string recovered = since();
+  EXPECT_THAT(recovered, testing::StartsWith("last seen down "));
+  api_ = ApiState::kAuthFailed;
+  Run(60);
+  EXPECT_THAT(since(), testing::StartsWith("since ")) << "this dates the rejected password";
+  api_ = ApiState::kOk;
+  Run(30);
+  EXPECT_EQ(since(), recovered);
+  at_ += 300;  // The exporter hangs.
+  Run(30);
+  EXPECT_EQ(since(), recovered);
+  Restart();
+  b_.sessions = 16;
+  Run(30);
+  EXPECT_EQ(since(), recovered) << "the state does not date another fault";
+}
+
+TEST_F(PiholeFaults, NoRowOutlivesItsPolls) {
+  holder_ = "b";
+  Configure("routes: {vip: 10.0.0.53}");
+  Run(30);
+  PiholeEvidence silent = Dns(at_, "b", Each(kTimeout));
+  std::get<DnsLook>(silent.seen).status = absl::DeadlineExceededError("an old error");
+  Feed(*piholes_, silent);
+  at_ += 3600;
+  const Report page = Page();
+  EXPECT_EQ(page.now.grade, Grade::kUnknown);
+  ASSERT_EQ(page.tables.size(), 2U);
+  for (const ReportTable& table : page.tables)
+    for (const auto& row : table.rows)
+      EXPECT_EQ(row.at(1).text + row.at(1).small + ", " + row.at(2).text,
+                "Unknown: no recent poll has been conclusive, unknown");
+}
+
+TEST_F(PiholeFaults, EachOpensItsTicketsUntilItEnds) {
+  constexpr double kObjective = 8 * 86'400;
+  const Outcomes no_upstream = {{"uncached", kTimeout}};
+  const Outcomes unlisted = {{"blocked", kUnlisted}, {"blocked_aaaa", kUnlisted}};
+  const Contents disabled = {.blocking = Blocking::kDisabled};
+  const Contents warned = {
+      .warnings = {{FtlWarning::Kind::kLowSpace}, {FtlWarning::Kind::kIgnoredNetwork, "10.5.0.7"}}};
+  const std::pair<std::string, double> upstream_dead("PiholeUpstreamDead upstream_dead", 1);
+  const struct {
+    Outcomes dns;
+    Contents contents;
+    std::map<std::string, double> tickets;
+    ApiState api = ApiState::kOk;
+  } cases[] = {
+      {Each(kConnectionRefused), {}, {{"PiholeDown", 1}}, ApiState::kUnreachable},
+      {Each(kTimeout), warned, {{"PiholeDown", 1}}},
+      {no_upstream, warned, {upstream_dead}},
+      {{}, warned, {{"PiholeDegraded low_space", 1}, {"PiholeDegraded network_ignored", 1}}},
+      {{}, {.warnings = {{FtlWarning::Kind::kRateLimit, "10.0.0.7"}}}, {}},
+      {kPassesAds, {}, {{"PiholeFilteringBroken", 1}}},
+      {kPassesAds, {.gravity_failed = true}, {{"PiholeFilteringBroken", 1}, {"PiholeGravityUnreadable", 1}}},
+      {kPassesAds, disabled, {{"PiholeBlockingOff", 946}}},
+      {{{"blocked", kNotBlocked}, {"uncached", kTimeout}}, disabled, {{"PiholeBlockingOff", 946}, {"PiholeDown", 1}}},
+      {unlisted, {}, {{"PiholeBlockingUnknown", 1}}},
+      {{}, {}, {{"PiholeApiDead api_dead_dns_alive", 1}}, ApiState::kTimeout},
+      {{}, {}, {{"PiholeApiDenied api_denied", 1}}, ApiState::kAuthFailed},
+      {{}, {.failing_path = "/api/info/sensors"}, {}},
+      {{}, {.lists_age_seconds = kObjective - 2}, {}},
+      {{}, {.lists_age_seconds = kObjective}, {{"PiholeGravityStale", kObjective + 1}}},
+      {{}, {.sessions = 12}, {}},
+      {{}, {.sessions = 13}, {{"PiholeSeatsLow", 13}}},
+      {{},
+       {.dnssec = "true", .group = "children"},
+       {{"PiholeConfigDrift dns_settings a", 946}, {"PiholeConfigDrift groups a", 946}}},
+      // An outage does not interrupt the tickets on what the API still shows.
+      {no_upstream,
+       {.group = "children", .gravity_failed = true, .sessions = 16},
+       {upstream_dead, {"PiholeConfigDrift groups a", 946}, {"PiholeGravityUnreadable", 1}, {"PiholeSeatsLow", 16}}},
+      {Each(kLocalError), {}, {}, ApiState::kUnreachable},
+  };
+  for (const auto& each : cases) {
+    SCOPED_TRACE(&each - cases);
+    Configure("");
+    std::tie(outcomes_, b_, api_) = std::tuple(each.dns, each.contents, each.api);
+    Run(960);
+    EXPECT_EQ(Conditions(), each.tickets);
+    EXPECT_THAT(Conditions("a"), IsEmpty());
+    std::tie(outcomes_, b_, api_) = std::tuple(Outcomes(), Contents(), ApiState::kOk);
+    Run(60);
+    EXPECT_THAT(Conditions(), IsEmpty());
+  }
+}
+
+TEST_F(PiholeFaults, OnlyPresentEvidenceVetoesTheTicketOfAnotherExporter) {
+  const std::vector<std::string> by_dns = {"PiholeDown", "PiholeUpstreamDead upstream_dead", "PiholeFilteringBroken",
+                                           "PiholeBlockingUnknown", "PiholeDegraded slow"};
+  const std::vector<std::string> by_api = {"PiholeApiDenied api_denied", "PiholeApiDead /api/lists",
+                                           "PiholeGravityStale", "PiholeGravityUnreadable", "PiholeDegraded low_space"};
+  const auto vetoed = [&](const std::vector<std::string>& tickets) {
+    return std::ranges::count_if(tickets, [&](auto& ticket) { return Conditions("b", true).contains(ticket); });
+  };
+  EXPECT_EQ(vetoed(by_dns) + vetoed(by_api), 10);
+  DisableBlocking();
+  Run(60);
+  EXPECT_THAT(Conditions(), IsEmpty()) << "a pause has no ticket";
+  EXPECT_EQ(vetoed({"PiholeFilteringBroken"}), 1) << "an exporter without the API takes it for broken filtering";
+  std::tie(outcomes_, b_, api_) = std::tuple(Outcomes(), Contents(), ApiState::kAuthFailed);
+  Run(90);
+  EXPECT_EQ(std::pair(vetoed(by_dns), vetoed(by_api)), std::pair(5L, 0L));
+  EXPECT_EQ(vetoed({"PiholeApiDead api_dead_dns_alive"}), 1);
+  outcomes_ = {{"uncached", kTimeout}};
+  Run(60);
+  EXPECT_EQ(vetoed({"PiholeDown", "PiholeFilteringBroken", "PiholeDegraded slow"}), 0);
+  at_ += 3600;
+  EXPECT_THAT(Lines(*piholes_, at_, "pihole_condition{"), IsEmpty());
+}
+
+TEST_F(PiholeFaults, TheTicketLastsWhileAdsAreBlockedOnlyNowAndThen) {
+  outcomes_ = kPassesAds;
+  Run(30);
+  for (int i = 0; i < 6; ++i) {
+    outcomes_ = i % 2 == 0 ? Outcomes() : kPassesAds;
+    Run(15);
+    EXPECT_THAT(Conditions(), ElementsAre(testing::Key("PiholeFilteringBroken"))) << i;
+  }
+}
+
+TEST_F(PiholeFaults, ARouteHasATicketOnlyWhileNoPiholeExplainsItsAds) {
+  Configure("routes: {vip: 10.0.0.53}");
+  EXPECT_THAT(Conditions("vip", true), ElementsAre(testing::Key("PiholeFilteringBroken")));
+  for (const double delay : {0, 1, 2}) Feed(*piholes_, Dns(at_ + delay, "vip", kPassesAds));
+  at_ += 17;
+  EXPECT_THAT(Conditions("vip"), ElementsAre(testing::Key("PiholeFilteringBroken")));
+  for (const Outcomes& outcomes : {kPassesAds, Each(kTimeout)}) {
+    outcomes_ = outcomes;
+    Run(60);
+    EXPECT_THAT(Conditions("vip"), IsEmpty());
   }
 }
 

@@ -53,7 +53,7 @@ TEST(PiholesReport, ReportsWhyOneIsDown) {
   const Report ill = scene.Seen();
   EXPECT_EQ(ill.now.grade, Grade::kWarn);
   EXPECT_EQ(ill.now.title, "DNS is up, but a is not healthy");
-  EXPECT_EQ(RowOf(ill.now, "a").substr(0, 36), "Its upstream does not respond, for 3");
+  EXPECT_THAT(RowOf(ill.now, "a"), testing::StartsWith("Its upstream does not respond. It has not resolved"));
   EXPECT_EQ(ill.now.runbook, "PiholeUpstreamDead");
   EXPECT_EQ(ill.tables[0].rows[0][1].text, "Its upstream does not respond");
   EXPECT_TRUE(ill.tables[0].rows[0][1].bad);
