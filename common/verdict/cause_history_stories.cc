@@ -117,12 +117,15 @@ bool Spans(const Story& event, const CausePeriod& period) {
   return std::abs(period.seconds - seconds) <= kSamplingSeconds + kShare * seconds;
 }
 
+// These causes accompany an outage, but do not explain it.
+bool IsSymptom(const PagingCause& cause) { return cause.is_blindness() || cause.alert.ends_with("OftenDown"); }
+
 void AddExplanations(const std::vector<Explanation>& explanations, Story& event) {
   const Story::Outage* outage = event.outage ? &*event.outage : nullptr;
   for (const auto& [cause, period] : TotalsOf(explanations)) {
     const std::string words = CauseWords(*cause, period, outage);
     const bool is_named = outage != nullptr && Names(event, *cause, period);
-    const bool is_first_cause = outage != nullptr && !outage->has_cause && event.cause_name.empty();
+    const bool is_first_cause = outage != nullptr && !outage->has_cause && event.cause_name.empty() && !IsSymptom(*cause);
     if (!is_named && !is_first_cause) {
       event.causes.push_back({words + (Spans(event, period) ? "" : LengthWords(period)), cause->label});
       continue;
