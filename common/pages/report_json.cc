@@ -1,5 +1,6 @@
 #include "common/pages/report_json.h"
 
+#include <array>
 #include <random>
 #include <span>
 
@@ -30,14 +31,28 @@ JsonObject RowFactJson(const std::string& heading, const std::string& text, std:
   return {{"kind", "fault"}, {"subject", NonEmpty(subject)}};
 }
 
+JsonObject RestoreRangeJson(const RestoreRange& range) {
+  constexpr std::array kKinds = {"verified", "unverified", "hole"};
+  JsonArray periods;
+  for (const RestorePeriod& period : range.periods)
+    periods.push_back(JsonObject{{"kind", kKinds.at(period.kind)}, {"from", period.from}, {"to", period.to}});
+  JsonArray rows;
+  for (const auto& [heading, text] : range.rows) rows.push_back(JsonArray{heading, text});
+  return {{"name", range.name}, {"periods", periods}, {"rows", rows}};
+}
+
 JsonObject OneReportJson(const Report& report) {
   JsonArray forecasts;
   for (auto& forecast : report.forecasts) forecasts.push_back(ForecastJson(forecast));
-  return {{"name", NonEmpty(report.name)},
-          {"now", CardJson(report.now)},
-          {"next", CardJson(report.next)},
-          {"plugs", forecasts},
-          {"failed_machines", JsonArray(report.failed_machines.begin(), report.failed_machines.end())}};
+  JsonArray ranges;
+  for (const RestoreRange& range : report.restore_ranges) ranges.push_back(RestoreRangeJson(range));
+  JsonObject json = {{"name", NonEmpty(report.name)},
+                     {"now", CardJson(report.now)},
+                     {"next", CardJson(report.next)},
+                     {"plugs", forecasts},
+                     {"failed_machines", JsonArray(report.failed_machines.begin(), report.failed_machines.end())}};
+  if (!ranges.empty()) json.emplace_back("restore_ranges", ranges);
+  return json;
 }
 
 void AddPeers(const std::vector<PeerState>& peers, const Now& now, JsonObject& json) {

@@ -9,6 +9,7 @@
 #include "common/forecast/next_failure.h"
 #include "common/pages/html.h"
 #include "common/pages/report_parts.h"
+#include "common/pages/restore_strip.h"
 #include "common/text/quantity.h"
 #include "common/topology/peer_reports.h"
 #include "common/verdict/words.h"
@@ -112,8 +113,8 @@ std::string DayHtml(const Report& report, const Now& now) {
 
 // Renders everything except the headline card.
 std::string DetailsHtml(const Report& report, const Now& now) {
-  std::string out =
-      (report.next.survival == Survival::kNotJudged ? "" : CardHtml(report.next, "h2")) + ForecastsHtml(report, now);
+  std::string out = (report.next.survival == Survival::kNotJudged ? "" : CardHtml(report.next, "h2")) +
+                    RestoreRangesHtml(report.restore_ranges, now) + ForecastsHtml(report, now);
   for (auto& table : report.tables) out += TableHtml(table);
   return out + DayHtml(report, now);
 }

@@ -34,6 +34,7 @@ std::size_t EntriesIn(JsonView all) {
   for (JsonView report : all["reports"].Items()) {
     entries += report["now"]["rows"].Items().size() + report["next"]["rows"].Items().size();
     entries += report["failed_machines"].Items().size();
+    for (JsonView range : report["restore_ranges"].Items()) entries += 1 + range["rows"].Items().size();
     for (JsonView forecast : report["plugs"].Items()) {
       ++entries;
       for (const char* list : {"preconditions", "assumptions", "general_assumptions", "successors"})
@@ -141,6 +142,8 @@ absl::StatusOr<PeerReports> ReadReportJson(std::string_view text) {
     report.now = CardIn(value["now"]);
     report.next = SurvivalCardIn(value["next"]);
     for (JsonView forecast : value["plugs"].Items()) report.forecasts.push_back(ForecastIn(forecast));
+    for (JsonView range : value["restore_ranges"].Items())
+      report.restore_ranges.push_back({.name = NameIn(range["name"]), .rows = CardIn(range).rows});
     for (JsonView name : value["failed_machines"].Items()) report.failed_machines.push_back(NameIn(name));
   }
   for (auto& [name, addresses] : all["machines"].Members()) {

@@ -18,7 +18,8 @@ using Machines = std::map<std::string, std::vector<std::string>>;
 
 struct PeerReports {
   std::string program, id, host;
-  std::vector<Report> reports = {};  // Only with name, now, next, forecasts and failed_machines.
+  // Only with name, now, next, forecasts, failed_machines, and the rows of restore_ranges.
+  std::vector<Report> reports = {};
   Machines machines = {};
   MachineList declared_machines = {};
   std::vector<Unmatched> unmatched = {};

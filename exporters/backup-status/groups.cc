@@ -50,7 +50,12 @@ std::vector<Target> TargetsOf(const std::shared_ptr<BackupBoard>& board, const R
         .Make<PlaceEye>(board, place.name, place.source, backup.files.names, place.interval,
                         is_read ? backup.access_advice : "", place.may_poll_sooner);
   }
-  if (backup.wal) AddTarget(targets, kWalTarget, backup.name, kListAtMost).Make<WalEye>(board, *backup.wal);
+  if (backup.wal) {
+    Target& target = AddTarget(targets, kWalTarget, backup.name, kListAtMost);
+    target.collector = std::make_unique<WalEye>(
+        board, *backup.wal, [board] { return board->With([](const Backup& b) { return b.checked_wal_groups(); }); });
+    target.made_from = MadeFrom(std::tuple(*backup.wal));
+  }
   if (backup.pgbackrest)
     AddTarget(targets, kPgbackrestTarget, backup.name, kInfoAttempts * backup.pgbackrest->timeout + kListAtMost)
         .Make<PgbackrestEye>(board, *backup.pgbackrest);

@@ -100,10 +100,13 @@ double DueAfter(const Schedule& schedule, double start) {
   return schedule.cron ? schedule.cron->Next(TimeOf(schedule, start), schedule.zone) : start + schedule.every_seconds;
 }
 
+double NextRunAfter(const Schedule& schedule, const std::optional<GoodRun>& last, double since) {
+  if (last) return DueAfter(schedule, last->start);
+  return schedule.cron ? schedule.cron->Next(since, schedule.zone) : since + schedule.every_seconds;
+}
+
 double DeadlineAfter(const Schedule& schedule, const std::optional<GoodRun>& last, double since) {
-  const double due = last            ? DueAfter(schedule, last->start)
-                     : schedule.cron ? schedule.cron->Next(since, schedule.zone)
-                                     : since + schedule.every_seconds;
+  const double due = NextRunAfter(schedule, last, since);
   const double interval = schedule.cron ? schedule.cron->Next(due, schedule.zone) - due : schedule.every_seconds;
   const double grace = Grace(schedule, interval);
   if (schedule.grace_seconds > 0 || !last) return due + grace;
@@ -120,8 +123,9 @@ Punctuality JudgePunctuality(const Schedule& schedule, const std::vector<GoodRun
   const double ahead = Ahead(schedule, runs);
   std::vector<GoodRun> moved = runs;
   for (GoodRun& run : moved) run = {run.start + ahead, run.end + ahead};
-  p.deadline =
-      DeadlineAfter(schedule, moved.empty() ? std::nullopt : std::optional(moved.back()), from + ahead) - ahead;
+  const std::optional<GoodRun> last = moved.empty() ? std::nullopt : std::optional(moved.back());
+  p.due = NextRunAfter(schedule, last, from + ahead) - ahead;
+  p.deadline = DeadlineAfter(schedule, last, from + ahead) - ahead;
   if (ahead > 0) p.deadline += kClockChange;
   (schedule.cron ? CountByCron : CountByInterval)(schedule, moved, from + ahead, now + ahead, sure + ahead, p);
   return p;

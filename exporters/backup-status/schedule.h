@@ -35,6 +35,7 @@ struct Punctuality {
   int late = 0;            // Of those, the runs that were complete only after the grace period.
   double deadline = 0;     // When the next run, or the first missing one, must be complete.
   bool is_capped = false;  // Some runs were not counted, because of kMaxTimes.
+  double due = 0;          // When the run with that deadline is to begin.
 };
 
 // A run belongs to the latest scheduled time before it. It may also start early by a tenth of the interval, but by at
@@ -44,8 +45,10 @@ struct Punctuality {
 double TimeOf(const Schedule& schedule, double start);
 double DueAfter(const Schedule& schedule, double start);
 
-// Returns when the run after `last` must be complete or, without `last`, the first run after `since`. Unless a grace
-// period is configured, a run may take a quarter longer than the last one.
+// Returns when the run after `last` is to begin or, without `last`, the first run after `since`.
+double NextRunAfter(const Schedule& schedule, const std::optional<GoodRun>& last, double since);
+// Returns when that run must be complete. Unless a grace period is configured, it may take a quarter longer than the
+// last one.
 double DeadlineAfter(const Schedule& schedule, const std::optional<GoodRun>& last, double since);
 
 // Returns how far a run that is under way may exceed its deadline: by half an interval, unless a grace period is

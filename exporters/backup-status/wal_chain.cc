@@ -5,17 +5,9 @@
 
 namespace {
 
-// The segments of one timeline on the path to the newest segment. Numbers only grow along that path.
-struct Span {
-  std::uint32_t timeline;
-  std::uint64_t first;
-  std::uint64_t last;
-};
-
 struct Gap {
   std::uint64_t first;
-  std::uint64_t end;             // The number of the next segment that exists.
-  std::optional<double> before;  // When the segment before the gap was archived, if there is one.
+  std::uint64_t end;  // The number of the next segment that exists.
 };
 
 // The current timeline is the highest, unless pg_upgrade has restarted at 1. In that case a lower timeline continues
@@ -35,8 +27,8 @@ std::uint32_t NewestTimeline(const WalArchive& archive) {
 
 // Returns the ancestors of the newest timeline, oldest first. One may have no segment of its own, because it ended in
 // the segment in which it began. The oldest reaches back to 0, so that segments missing at the start are on the path.
-std::vector<Span> PathTo(const WalArchive& archive, std::uint32_t newest) {
-  std::vector<Span> path;
+WalPath PathTo(const WalArchive& archive, std::uint32_t newest) {
+  WalPath path;
   std::uint32_t timeline = newest;
   std::uint64_t last = archive.segments.at(newest).rbegin()->first;
   while (true) {
@@ -58,58 +50,37 @@ std::vector<Span> PathTo(const WalArchive& archive, std::uint32_t newest) {
 }
 
 // The first gap is the one from 0 to the oldest segment, unless that segment is too recent.
-std::vector<Gap> GapsOn(const std::vector<Span>& path, const WalArchive& archive, double settled) {
+std::vector<Gap> GapsOn(const WalPath& path, const WalArchive& archive, double settled) {
   std::vector<Gap> gaps;
   std::uint64_t next = 0;
-  std::optional<double> before;
-  for (const Span& span : path) {
+  for (const WalSpan& span : path) {
     const auto found = archive.segments.find(span.timeline);
     if (found == archive.segments.end()) continue;
     for (auto s = found->second.lower_bound(span.first); s != found->second.end() && s->first <= span.last; ++s) {
-      if (s->first > next && s->second < settled) gaps.push_back({next, s->first, before});
-      before = std::max(before, std::optional(s->second));
+      if (s->first > next && s->second < settled) gaps.push_back({next, s->first});
       next = s->first + 1;
     }
   }
   return gaps;
 }
 
-std::uint32_t TimelineAt(const std::vector<Span>& path, std::uint64_t number) {
-  for (const Span& span : path)
-    if (number <= span.last) return span.timeline;
-  return 0;
-}
-
-// Records that a recovery gets no further than the start of `timeline`.
-void EndBefore(std::uint32_t timeline, const std::vector<Span>& path, const WalArchive& archive, WalChain& chain) {
-  std::optional<double> until;
-  for (const Span& span : path) {
-    const auto found = archive.segments.find(span.timeline);
-    if (span.timeline >= timeline || found == archive.segments.end()) continue;
-    if (const auto after = found->second.upper_bound(span.last); after != found->second.begin())
-      until = std::prev(after)->second;
-  }
-  chain.recoverable_until = std::min(chain.recoverable_until, until);
+// Records that no recovery reaches the newest segment.
+void EndEarly(WalChain& chain) {
   chain.window_start.reset();
   chain.missing = std::max<std::uint64_t>(chain.missing, 1);
 }
 
-// PostgreSQL requests the history files after the backup's timeline in turn, and stops at the first that is absent.
-void FindMissingHistory(const BaseBackup& base, const std::vector<Span>& path, const WalArchive& archive,
-                        double settled, WalChain& chain) {
+void FindMissingHistory(const BaseBackup& base, const WalArchive& archive, double settled, WalChain& chain) {
   if (archive.segments.at(chain.timeline).begin()->second >= settled) return;
-  std::uint32_t reached = base.timeline;
-  while (reached < chain.timeline &&
-         (archive.branches.contains(reached + 1) || archive.opaque_histories.contains(reached + 1)))
-    ++reached;
+  const std::uint32_t reached = LastTimelineWithHistory(base, archive, chain.timeline);
   if (reached == chain.timeline) return;
   chain.lacks_history = true;
   chain.first_missing = HistoryName(reached + 1);
-  EndBefore(reached + 1, path, archive, chain);
+  EndEarly(chain);
 }
 
 // A promoted test restore leaves a higher timeline, and the real primary then overtakes it on the earlier one.
-void FindOvertakingTimeline(const std::vector<Span>& path, const WalArchive& archive, double settled, WalChain& chain) {
+void FindOvertakingTimeline(const WalPath& path, const WalArchive& archive, double settled, WalChain& chain) {
   for (const auto& [timeline, segments] : archive.segments) {
     if (timeline >= chain.timeline) return;
     const auto overtaking = std::find_if(segments.upper_bound(path.back().last), segments.end(),
@@ -118,36 +89,30 @@ void FindOvertakingTimeline(const std::vector<Span>& path, const WalArchive& arc
     chain.dead_end = chain.timeline;
     chain.newest = segments.rbegin()->second;
     chain.unarchived.reset();
-    EndBefore(timeline + 1, path, archive, chain);
+    chain.overtaking = chain.overtaking.value_or(timeline);
+    EndEarly(chain);
   }
 }
 
-// A history file alone is enough to fail the recovery of a backup that was made after the branch.
 void FindStrayHistory(const BaseBackup& base, const WalArchive& archive, WalChain& chain) {
-  const auto next = archive.branches.find(chain.timeline + 1);
-  if (next == archive.branches.end() || archive.segments.rbegin()->first > chain.timeline) return;
-  if (next->second.parent != base.timeline || next->second.position / archive.segment_bytes >= base.number) return;
-  chain.dead_end = next->first;
+  if (!IsAfterStrayBranch(base, archive, chain.timeline)) return;
+  chain.dead_end = chain.timeline + 1;
   chain.missing = std::max<std::uint64_t>(chain.missing, 1);
 }
 
 // The segments from `first` on that a recovery needs, and that should have been checked by now.
-void CountUnchecked(std::uint64_t first, const std::vector<Span>& path, const WalArchive& archive, double settled,
+void CountUnchecked(std::uint64_t first, const WalPath& path, const WalArchive& archive, double settled,
                     WalChain& chain) {
   for (const auto& [id, file] : archive.doubts) {
     const auto& [timeline, number] = id;
     if (number < first || TimelineAt(path, number) != timeline || file.archived >= settled) continue;
     if (file.state == SegmentState::kOpaque) ++chain.opaque;
-    if (file.state != SegmentState::kPending || ++chain.pending > 1) continue;
-    const auto& segments = archive.segments.at(timeline);
-    const auto segment = segments.find(number);
-    const auto before = segment == segments.begin() ? std::nullopt : std::optional(std::prev(segment)->second);
-    chain.recoverable_until = std::min(chain.recoverable_until, before);
+    if (file.state == SegmentState::kPending) ++chain.pending;
   }
 }
 
 // No later segment makes a gap of a broken last one. With a server to query, it counts as unarchived instead.
-void FindBrokenEnd(const Span& last, const WalArchive& archive, double settled, WalChain& chain) {
+void FindBrokenEnd(const WalSpan& last, const WalArchive& archive, double settled, WalChain& chain) {
   const auto next = archive.doubts.find({last.timeline, last.last + 1});
   if (archive.has_server || next == archive.doubts.end() || next->second.archived >= settled) return;
   chain.missing = 1;
@@ -155,6 +120,25 @@ void FindBrokenEnd(const Span& last, const WalArchive& archive, double settled, 
 }
 
 }  // namespace
+
+std::uint32_t TimelineAt(const WalPath& path, std::uint64_t number) {
+  for (const WalSpan& span : path)
+    if (number <= span.last) return span.timeline;
+  return 0;
+}
+
+std::uint32_t LastTimelineWithHistory(const BaseBackup& base, const WalArchive& archive, std::uint32_t newest) {
+  std::uint32_t reached = base.timeline;
+  while (reached < newest && (archive.branches.contains(reached + 1) || archive.opaque_histories.contains(reached + 1)))
+    ++reached;
+  return reached;
+}
+
+bool IsAfterStrayBranch(const BaseBackup& base, const WalArchive& archive, std::uint32_t newest) {
+  const auto next = archive.branches.find(newest + 1);
+  if (next == archive.branches.end() || archive.segments.rbegin()->first > newest) return false;
+  return next->second.parent == base.timeline && next->second.position / archive.segment_bytes < base.number;
+}
 
 void WalArchive::Add(const SegmentId& id, const SegmentFile& file) {
   const auto doubt = doubts.find(id);
@@ -182,13 +166,13 @@ WalLoss LossBetween(const WalArchive& before, const WalArchive& after) {
 std::optional<WalChain> FollowWal(const WalArchive& archive, const std::vector<BaseBackup>& backups, double grace,
                                   double now) {
   if (archive.segments.empty()) return std::nullopt;
-  const std::vector<Span> path = PathTo(archive, NewestTimeline(archive));
+  const WalPath path = PathTo(archive, NewestTimeline(archive));
   const std::vector<Gap> gaps = GapsOn(path, archive, now - grace);
 
   WalChain chain;
+  chain.path = path;
   chain.timeline = path.back().timeline;
   for (auto& [number, time] : archive.segments.at(chain.timeline)) chain.newest = std::max(chain.newest, time);
-  chain.recoverable_until = chain.newest;
   if (archive.written) {
     const std::uint64_t next = path.back().last + 1;
     chain.unarchived = *archive.written - std::min(*archive.written, next);
@@ -217,13 +201,10 @@ std::optional<WalChain> FollowWal(const WalArchive& archive, const std::vector<B
   for (const Gap& gap : gaps) {
     // Segments before the oldest one are missing only if a base backup needs them.
     const std::uint64_t first = start != nullptr ? std::max(gap.first, start->number)
-                                : gap.before     ? gap.first
+                                : gap.first > 0  ? gap.first
                                                  : gap.end;
     if (first >= gap.end) continue;
-    if (chain.missing == 0) {
-      chain.first_missing = WalName(TimelineAt(path, first), first, archive.segment_bytes);
-      chain.recoverable_until = gap.before;
-    }
+    if (chain.missing == 0) chain.first_missing = WalName(TimelineAt(path, first), first, archive.segment_bytes);
     chain.missing += gap.end - first;
   }
   // Nothing connects the only base backups with the newest segment. Or the highest timeline is a dead end, as a test
@@ -237,8 +218,9 @@ std::optional<WalChain> FollowWal(const WalArchive& archive, const std::vector<B
       chain.stranded = *stranded;
     chain.missing = std::max<std::uint64_t>(chain.missing, 1);
     chain.first_missing = WalName(stranded->timeline, stranded->number, archive.segment_bytes);
+    if (is_dead_end) chain.overtaking = stranded->timeline;
   }
-  if (base != nullptr && chain.missing == 0) FindMissingHistory(*base, path, archive, now - grace, chain);
+  if (base != nullptr && chain.missing == 0) FindMissingHistory(*base, archive, now - grace, chain);
   if (base != nullptr) FindStrayHistory(*base, archive, chain);
   FindOvertakingTimeline(path, archive, now - grace, chain);
   if (chain.missing == 0 && !any_is_ahead) FindBrokenEnd(path.back(), archive, now - grace, chain);

@@ -52,6 +52,9 @@ struct WalArchive {
   bool has_server = false;                // One is configured, even if it does not respond.
   // The segments that are not known to be whole. The broken ones are not in `segments`.
   std::map<SegmentId, SegmentFile> doubts;
+  // For some segments that have no successor: when the last transaction up to their end was committed.
+  std::map<SegmentId, double> last_commits;
+  std::set<std::uint64_t> checked_groups;  // What a restart need not check again. See eyes/wal_eye.h.
 
   // Of several files with the same segment, the best one counts.
   void Add(const SegmentId& id, const SegmentFile& file);
@@ -63,7 +66,18 @@ struct WalArchive {
   }
 };
 
+// The segments of one timeline on the path to the newest segment. Numbers only grow along that path.
+struct WalSpan {
+  std::uint32_t timeline;
+  std::uint64_t first;
+  std::uint64_t last;
+};
+using WalPath = std::vector<WalSpan>;  // Oldest first.
+// Returns 0 for a number beyond the path.
+std::uint32_t TimelineAt(const WalPath& path, std::uint64_t number);
+
 struct WalChain {
+  WalPath path;
   std::uint32_t timeline = 0;               // Of the newest segment.
   double newest = 0;                        // When the newest segment was archived.
   std::optional<std::uint64_t> unarchived;  // Segments that the server has filled since.
@@ -72,18 +86,18 @@ struct WalChain {
   // The segments that are missing after the start of the newest base backup or, without one, of the archive.
   std::uint64_t missing = 0;
   std::string first_missing;
-  std::optional<double> recoverable_until;  // When the last segment before them was archived.
-  bool has_base = false;                    // A restorable base backup leads to the newest segment's timeline.
+  bool has_base = false;  // A restorable base backup leads to the newest segment's timeline.
   // When the oldest base backup was complete from which a recovery reaches the newest segment.
   std::optional<double> window_start;
   // Set if segments count as missing only because this base backup, the newest, does not lead to the newest segment.
   std::optional<BaseBackup> stranded;
   // Set if a recovery would follow this timeline, although later segments or backups are on an earlier one.
   std::optional<std::uint32_t> dead_end;
+  std::optional<std::uint32_t> overtaking;  // That earlier timeline, if the path leaves it.
   // `first_missing` is a history file, without which a recovery stays on an earlier timeline.
   bool lacks_history = false;
   bool is_first_missing_broken = false;  // Its file exists.
-  // The segments that a recovery needs, and that have not been checked. `recoverable_until` ends before a pending one.
+  // The segments that a recovery needs, and that have not been checked.
   std::uint64_t pending = 0;
   std::uint64_t opaque = 0;
 };
@@ -96,6 +110,13 @@ WalLoss LossBetween(const WalArchive& before, const WalArchive& after);
 // segment after it is `grace` seconds old. Returns nothing for an empty archive.
 std::optional<WalChain> FollowWal(const WalArchive& archive, const std::vector<BaseBackup>& backups, double grace,
                                   double now);
+
+// PostgreSQL requests the history files after the backup's timeline in turn, and stops at the first that is absent.
+// Returns the timeline that it then follows, which is at most `newest`.
+std::uint32_t LastTimelineWithHistory(const BaseBackup& base, const WalArchive& archive, std::uint32_t newest);
+
+// A history file alone is enough to fail the recovery of a backup that was made after the branch.
+bool IsAfterStrayBranch(const BaseBackup& base, const WalArchive& archive, std::uint32_t newest);
 
 // Whether a segment from `first` to `last` is missing, although the backup was `complete`, or the archive had moved
 // past them, before `settled`.

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <numeric>
 #include <utility>
 
 #include "common/system/errors.h"
@@ -43,13 +44,24 @@ std::size_t FingerprintOf(const BackupFile& file) {
 
 bool IsPlainName(std::string_view name) { return BaseName(name).find('.') == name.npos; }
 
-struct ArchivedFile {
-  WalFile wal;
-  double modified;
-  std::uint64_t bytes;
-  bool is_plain;  // Its name has no ending.
-  std::size_t fingerprint;
+struct SegmentGroup {
+  std::vector<std::size_t> fingerprints;
+
+  // The order of a listing does not matter.
+  std::uint64_t DigestWith(SegmentState state) const {
+    return std::accumulate(fingerprints.begin(), fingerprints.end(), static_cast<std::uint64_t>(state));
+  }
 };
+
+// The names of a group differ only in their last two digits.
+std::map<std::string_view, SegmentGroup> GroupsOf(const std::vector<ArchivedFile>& files) {
+  constexpr std::size_t kSharedDigits = 22;
+  std::map<std::string_view, SegmentGroup> groups;
+  for (const ArchivedFile& file : files)
+    if (file.bytes > 0 && file.wal.kind == WalFile::kSegment)
+      groups[BaseName(file.name).substr(0, kSharedDigits)].fingerprints.push_back(file.fingerprint);
+  return groups;
+}
 
 // The archived files of one cluster.
 struct Cluster {
@@ -82,8 +94,34 @@ std::uint64_t Cluster::SegmentBytes(std::uint64_t configured) const {
 
 }  // namespace
 
-WalEye::WalEye(std::shared_ptr<EyeBoard<BackupEvidence>> board, const WalOptions& options)
-    : board_(std::move(board)), options_(options), source_(OpenSource(options.source, *FileNames::Parse("**"))) {}
+WalEye::WalEye(std::shared_ptr<EyeBoard<BackupEvidence>> board, const WalOptions& options, SavedGroups saved)
+    : board_(std::move(board)),
+      options_(options),
+      source_(OpenSource(options.source, *FileNames::Parse("**"))),
+      saved_groups_(std::move(saved)),
+      last_commits_(*source_, options.source.s3.has_value()) {}
+
+void WalEye::AdoptCheckedGroups(const std::vector<ArchivedFile>& files, const std::set<std::uint64_t>& saved) {
+  for (const auto& [name, group] : GroupsOf(files))
+    for (const SegmentState state : {SegmentState::kWhole, SegmentState::kOpaque})
+      if (saved.contains(group.DigestWith(state)))
+        for (const std::size_t fingerprint : group.fingerprints) checks_[fingerprint] = {state};
+}
+
+std::set<std::uint64_t> WalEye::CheckedGroups(const std::vector<ArchivedFile>& files) const {
+  constexpr std::size_t kMaxGroups = 2000;  // This keeps the state file small.
+  std::set<std::uint64_t> digests;
+  for (const auto& [name, group] : GroupsOf(files)) {
+    const SegmentState state = checks_.at(group.fingerprints.front()).state;
+    const auto is_alike = [&](std::size_t each) {
+      return checks_.at(each).state == state && !checks_.at(each).is_due();
+    };
+    if (state != SegmentState::kBroken && digests.size() < kMaxGroups &&
+        std::ranges::all_of(group.fingerprints, is_alike))
+      digests.insert(group.DigestWith(state));
+  }
+  return digests;
+}
 
 SegmentHeader WalEye::HeaderOf(const BackupFile& segment, const Deadline& deadline) {
   for (auto& [file, known] : headers_)
@@ -99,8 +137,9 @@ void WalEye::CheckSegments(std::vector<BackupFile> segments, std::uint64_t segme
   // The size suffices for a plain segment.
   std::erase_if(segments, [&](const BackupFile& segment) {
     const bool is_whole = IsPlainName(segment.name) && std::cmp_equal(segment.bytes, segment_bytes);
-    if (is_whole) checks_[FingerprintOf(segment)] = {SegmentState::kWhole};
-    return is_whole;
+    SegmentCheck& check = checks_[FingerprintOf(segment)];
+    if (is_whole) check = {SegmentState::kWhole};
+    return !check.is_due();
   });
   // A segment that cannot be read goes to the back, so that it keeps no other from being checked.
   std::vector<std::pair<SegmentCheck*, const BackupFile*>> queue;
@@ -152,7 +191,7 @@ absl::StatusOr<WalArchive> WalEye::Read(const Deadline& deadline) {
         const auto bytes = static_cast<std::uint64_t>(file->bytes);
         const bool is_plain = IsPlainName(file->name);
         const std::size_t fingerprint = FingerprintOf(*file);
-        cluster.found.push_back({*wal, file->modified, bytes, is_plain, fingerprint});
+        cluster.found.push_back({*wal, file->name, file->version, file->modified, bytes, is_plain, fingerprint});
         if (bytes > 0 && wal->kind == WalFile::kSegment) {
           SegmentCheck& check = checks[fingerprint];
           if (const auto known = checks_.find(fingerprint); known != checks_.end()) check = known->second;
@@ -189,7 +228,9 @@ absl::StatusOr<WalArchive> WalEye::Read(const Deadline& deadline) {
   const std::uint64_t highest_id = HeaderOf(cluster.highest, deadline).system_id;
   const bool is_mixed = archive.system_id != 0 && highest_id != 0 && highest_id != archive.system_id;
   checks_ = std::move(checks);
+  if (const SavedGroups saved = std::exchange(saved_groups_, nullptr)) AdoptCheckedGroups(cluster.found, saved());
   CheckSegments(std::move(cluster.unchecked), archive.segment_bytes, deadline);
+  if (options_.source.s3) archive.checked_groups = CheckedGroups(cluster.found);
   const bool is_closed = IsClosedByDesign(read_status_);
   const auto state_of = [&](const ArchivedFile& file) {
     // An archive command that runs into a full disk can leave an empty or short file.
@@ -198,14 +239,17 @@ absl::StatusOr<WalArchive> WalEye::Read(const Deadline& deadline) {
     const SegmentState state = checks_.at(file.fingerprint).state;
     return state == SegmentState::kPending && is_closed ? SegmentState::kOpaque : state;
   };
+  std::vector<const ArchivedFile*> whole;
   for (const ArchivedFile& file : cluster.found) {
     if (is_mixed && file.modified <= cluster.highest.modified && file.modified < archive.newest) continue;
     const SegmentId id = {file.wal.timeline, file.wal.Number(archive.segment_bytes)};
     if (file.wal.kind == WalFile::kSegment) archive.Add(id, {state_of(file), file.modified});
+    if (file.wal.kind == WalFile::kSegment && state_of(file) == SegmentState::kWhole) whole.push_back(&file);
     if (file.wal.kind == WalFile::kBackup && file.bytes > 0)
       archive.backups.push_back({id.first, id.second, file.modified});
   }
   if (archive.segments.empty()) return absl::NotFoundError("the archive holds no complete WAL segment");
+  if (!is_closed) archive.last_commits = last_commits_.Of(archive, whole, deadline);
   if (std::exchange(cluster_, newest) != newest) branches_.clear();
   for (auto& [of, file] : histories) {
     const std::uint32_t timeline = ParseWalName(file.name)->timeline;

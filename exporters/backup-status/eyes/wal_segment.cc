@@ -1,7 +1,9 @@
 #include "exporters/backup-status/eyes/wal_segment.h"
 
 #include <algorithm>
+#include <utility>
 
+#include "exporters/backup-status/eyes/commit_scanner.h"
 #include "exporters/backup-status/eyes/decoder.h"
 #include "exporters/backup-status/eyes/little_endian.h"
 
@@ -156,6 +158,25 @@ absl::StatusOr<SegmentHeader> ReadSegmentHeader(Source& source, const BackupFile
     if (!header.empty() || start->size() < bytes) break;
   }
   return ParseSegmentHeader(header);
+}
+
+absl::StatusOr<std::optional<double>> ReadLastCommit(Source& source, const BackupFile& segment,
+                                                     const Deadline& deadline) {
+  // Small pieces spare decompressing the zeros behind the last record.
+  constexpr std::size_t kPieceBytes = 2048;
+  CommitScanner scanner;
+  const Decoder::Out scan = [&](std::string_view bytes) { scanner.Add(bytes); };
+  std::unique_ptr<Decoder> decoder;
+  bool is_first = true;
+  const auto take = [&](std::string_view bytes) {
+    if (std::exchange(is_first, false)) decoder = DecoderFor(segment.name, bytes);
+    if (!decoder) scan(bytes);
+    for (std::size_t at = 0; decoder && at < bytes.size() && !scanner.has_ended(); at += kPieceBytes)
+      if (decoder->Add(bytes.substr(at, kPieceBytes), scan) != FileState::kValid) return false;
+    return !scanner.has_ended();
+  };
+  if (auto status = ReadSegmentFrom(source, segment, 0, deadline, take); !status.ok()) return status;
+  return scanner.last_commit();
 }
 
 absl::StatusOr<SegmentState> CheckSegment(Source& source, const BackupFile& segment, std::uint64_t segment_bytes,

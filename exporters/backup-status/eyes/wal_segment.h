@@ -1,5 +1,6 @@
 #pragma once
 #include <cstdint>
+#include <optional>
 
 #include "exporters/backup-status/eyes/source.h"
 #include "exporters/backup-status/wal_chain.h"
@@ -12,6 +13,10 @@ struct SegmentHeader {
   std::uint64_t segment_bytes = 0;
 };
 absl::StatusOr<SegmentHeader> ReadSegmentHeader(Source& source, const BackupFile& segment, const Deadline& deadline);
+
+// Returns when the last transaction in a whole segment ended, or nothing if there is none.
+absl::StatusOr<std::optional<double>> ReadLastCommit(Source& source, const BackupFile& segment,
+                                                     const Deadline& deadline);
 
 // Decides whether a segment is cut off or corrupt. A gzip file that ends with the right size is whole. With
 // `spares_downloads`, so is another compressed file with the proper end of its format. All others are decompressed.

@@ -55,11 +55,6 @@ void AddUncheckedWal(const BackupSnapshot& backup, std::vector<Caveat>& caveats)
                                           " yet to be read, so the recovery point may be later than stated."});
 }
 
-bool NeedsUnwatchedWal(const BackupSnapshot& backup) {
-  const bool has_metadata = backup.last_valid && IsMetadataFile(backup.last_valid->file.name);
-  return !backup.options.wal && (backup.options.pgbackrest || has_metadata);
-}
-
 // Returns a clause with the reason, followed by the remedy, or "".
 std::string WhyArchivingMayStopUnnoticed(const BackupSnapshot& backup) {
   constexpr double kSoonSeconds = 1800;
@@ -88,6 +83,11 @@ std::string WhyArchivingMayStopUnnoticed(const BackupSnapshot& backup) {
 
 bool HasUncheckedWal(const BackupSnapshot& backup) {
   return backup.wal && backup.wal->pending + backup.wal->opaque > 0;
+}
+
+bool NeedsUnwatchedWal(const BackupSnapshot& backup) {
+  const bool has_metadata = backup.last_valid && IsMetadataFile(backup.last_valid->file.name);
+  return !backup.options.wal && (backup.options.pgbackrest || has_metadata);
 }
 
 std::string ArchivingNoticeOf(const BackupSnapshot& backup) {

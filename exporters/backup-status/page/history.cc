@@ -19,7 +19,8 @@ std::vector<Story> EventsOf(const BackupHistory& history) {
   std::vector<Story> events;
   if (auto& run = history.finished_report; run && run->failed()) {
     const std::string duration = run->died ? "" : " after " + InWords(run->finished - run->started);
-    events.push_back({run->ended(), history.name + ": the run failed" + duration + ": " + FailureInWords(*run)});
+    events.push_back({run->ended(), history.name + ": the run failed" + duration + ": " + FailureInWords(*run),
+                      std::string(cause::kRunFailed.runbook)});
   }
   for (const FileRecord& record : history.files) {
     if (events.size() == BackupHistory::kMinFiles) break;
@@ -30,7 +31,8 @@ std::vector<Story> EventsOf(const BackupHistory& history) {
                                  : file.name + size + " is " + FileStateWords(record.state) +
                                        (NoteOf(record).empty() ? "" : ": " + NoteOf(record));
     const std::string damage = file.name + size + " is damaged: " + record.damage;
-    events.push_back({file.modified, history.name + ": " + (record.damage.empty() ? text : damage)});
+    events.push_back({file.modified, history.name + ": " + (record.damage.empty() ? text : damage),
+                      std::string(IsBroken(record.state) ? cause::kRunFailed.runbook : "")});
   }
   return NewestFirst(std::move(events));
 }

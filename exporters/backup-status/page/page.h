@@ -22,13 +22,16 @@ std::shared_ptr<BackupBoard> MakeBoard(Backup backup);
 std::shared_ptr<DrillsBoard> MakeBoard(Drills drills);
 
 void AddMetrics(const std::vector<DrillSnapshot>& drills, const Now& now, Samples& out);
-// Adds the two groups below, the causes and the forecasts.
+// Adds the three groups below, and the forecasts.
 void AddMetrics(const BackupSnapshot& backup, const Now& now, Samples& out);
 
 // Runs, files and recovery points.
 void AddBackupMetrics(const BackupSnapshot& backup, Samples& out);
 // Places, copies, pgBackRest and the WAL archive.
 void AddSourceMetrics(const BackupSnapshot& backup, Samples& out);
+// The causes, and the conditions of their tickets.
+void AddCauses(const BackupSnapshot& backup, const Now& now, Samples& out);
+void AddCauses(const DrillSnapshot& drill, const Now& now, Samples& out);
 
 // Something that the exporter does not check, and that raises no alert.
 struct Caveat {
@@ -39,6 +42,8 @@ struct Caveat {
 std::vector<Caveat> CaveatsOf(const BackupSnapshot& backup);
 // Whether a recovery needs segments that may be cut off. A caveat then says why.
 bool HasUncheckedWal(const BackupSnapshot& backup);
+// Whether the backups restore only with an archive that is not configured.
+bool NeedsUnwatchedWal(const BackupSnapshot& backup);
 // States how much is downloaded from S3, and how to avoid it. It is empty if nothing is.
 std::string DownloadNoticeOf(const BackupSnapshot& backup, const Now& now);
 // States why stopped WAL archiving would not be noticed within minutes, and the remedy. It is empty if it would.
@@ -67,6 +72,8 @@ std::string FailureInWords(const RunReport& run);
 inline constexpr char kReadTheLog[] = "Read the job's log: the journal of its unit, cron's mail, or its log file.";
 // Explains why the last run failed.
 std::string FailureReasonOf(const BackupSnapshot& backup);
+
+RestoreRange RestoreRangeOf(const BackupSnapshot& backup, const Now& now);
 
 std::vector<Story> EventsOf(const BackupHistory& history);
 ReportStrip LastDayOf(const BackupHistory& history, const Now& now);

@@ -12,7 +12,7 @@ const Metric kNewestState("backup_newest_file_state", Type::kStateSet,
                           "backup", "state");
 const Metric kRecovery("backup_recovery_point_timestamp_seconds", Type::kGauge,
                        "The time to which the data can be restored: from a backup alone, from a copy on another site, "
-                       "or from a backup and WAL.",
+                       "or from a base backup and WAL. A dump does not move the last.",
                        "backup", "from");
 
 std::optional<bool> LastRunSucceeded(const BackupSnapshot& backup) {

@@ -306,9 +306,11 @@ Problem WalGapProblem(const BackupSnapshot& backup, const Now& now) {
               "Another server may still accept writes: see PostgresSplitBrain. Then make a new base backup."},
              {"If it is not", StrayTimelineAdvice(highest)}}};
   }
-  const auto& limit = backup.wal_recovery_point;
+  const std::vector<RestorePeriod>& periods = backup.restorable.periods;
+  const bool ends_in_hole = !periods.empty() && LastOf(periods).kind == RestorePeriod::kHole;
+  const std::string limit = ends_in_hole ? " after " + ExactClockText(LastOf(periods).from, now) : "";
   Problem problem{
-      name + " cannot be recovered to a point in time" + (limit ? " after " + ClockText(*limit, now) : ""),
+      name + " cannot be recovered to a point in time" + limit,
       std::to_string(chain.missing) + (chain.missing == 1 ? " segment is" : " segments are") +
           " missing from the WAL archive.",
       {{"First missing", chain.first_missing},

@@ -41,6 +41,12 @@ struct Summary {
     const auto& places = snapshot.options.places;
     return std::ranges::any_of(places, [&](auto& p) { return p.target_site != places.at(0).target_site; });
   }
+  bool HasUnlistedOffsitePlace() const {
+    const auto& places = snapshot.options.places;
+    for (std::size_t i = 0; i < places.size(); ++i)
+      if (places.at(i).target_site != places.at(0).target_site && !snapshot.places.at(i).listing) return true;
+    return false;
+  }
 };
 using Ordered = std::vector<const Summary*>;
 
@@ -114,8 +120,9 @@ std::string RecoveryText(const Summary& backup, const Now& now) {
   const std::string text = "As of " + AgoText(*backup.point(), now) + ".";
   if (!backup.HasOffsitePlace()) return text;
   const auto& offsite = backup.snapshot.offsite_recovery_point;
-  return text +
-         (offsite ? " If its site is lost, as of " + AgoText(*offsite, now) + "." : " The only copy is on this site.");
+  if (offsite) return text + " If its site is lost, as of " + AgoText(*offsite, now) + ".";
+  return text + (backup.HasUnlistedOffsitePlace() ? " The copy on another site is not being checked."
+                                                  : " The only copy is on this site.");
 }
 
 // `others` all have a recovery point, and are ordered by it.
@@ -173,6 +180,7 @@ SurvivalCard NextCardOf(const std::vector<Summary>& backups, const std::vector<D
 ReportCell OffsiteCell(const Summary& backup, const Now& now) {
   if (!backup.HasOffsitePlace()) return {"none configured"};
   if (auto& point = backup.snapshot.offsite_recovery_point) return {"yes, as of " + AgoText(*point, now)};
+  if (backup.HasUnlistedOffsitePlace()) return {"not being checked", true};
   return {backup.IsUnverified() ? "not verified" : "no", true};
 }
 
@@ -185,7 +193,7 @@ ReportTable TableOf(const std::vector<Summary>& backups, const Now& now) {
     const BackupSnapshot& snapshot = backup.snapshot;
     const bool bad = backup.card.grade != Grade::kGood;
     const bool failed = snapshot.last_run && snapshot.last_run->failed();
-    const char* const good = backup.IsUnverified() ? "Made, but not verified" : "Good";
+    const char* const good = backup.IsUnverified() || HasUncheckedWal(snapshot) ? "Made, but not verified" : "Good";
     const std::string state = !bad ? good : failed ? "Failed: " + FailureReasonOf(snapshot) : backup.card.title;
     ReportCell last_good{backup.IsUnverified() ? "unknown" : "never", bad};
     if (snapshot.last_success_at) last_good.text = AgoText(*snapshot.last_success_at, now);
@@ -234,12 +242,16 @@ Report BackupsPage::Describe(const Now& now) {
     report.is_unprotected |= is_in_danger && IsUnprotected(snapshot, *faults.at(0).cause, now);
     for (const std::string& notice : {ArchivingNoticeOf(snapshot), DownloadNoticeOf(snapshot, now)})
       if (!notice.empty()) report.unmet_objectives.push_back(notice);
+    report.restore_ranges.push_back(RestoreRangeOf(snapshot, now));
+    LastOf(report.restore_ranges).needs_attention = grade != Grade::kGood;
+    std::vector<Story> events;
     const auto& failures = report.strips.emplace_back(LastDayOf(history, now)).outages;
     for (Story& event : EventsOf(history)) {
       const bool is_failure =
           std::any_of(failures.begin(), failures.end(), [&](auto& run) { return run.second == event.unix_seconds; });
-      if (is_failure || !only_problems) report.events.push_back(std::move(event));
+      if (is_failure || !only_problems) events.push_back(std::move(event));
     }
+    for (Story& event : board->WithCauses(std::move(events), now)) report.events.push_back(std::move(event));
     std::vector<Forecast>& forecasts = snapshot.places.size() <= 1 ? of_single_places : report.forecasts;
     for (Forecast& forecast : ForecastsOf(snapshot, now)) forecasts.push_back(std::move(forecast));
   }

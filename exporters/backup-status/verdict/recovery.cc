@@ -117,6 +117,76 @@ std::vector<BaseBackup> BaseBackupsOf(const std::vector<Item>& items, const Back
   return backups;
 }
 
+// The archive has a record of each base backup. One counts if the exporter cannot list or identify the backups, or if
+// it fits a file that has not been verified.
+void AddRecordedBackups(const std::vector<Item>& items, const BackupSnapshot& snapshot, const WalArchive& archive,
+                        std::vector<StoredBackup>& backups) {
+  std::set<SegmentId> known;
+  for (const StoredBackup& backup : backups)
+    if (backup.base) known.emplace(backup.base->timeline, backup.base->number);
+  std::map<double, double> unverified;  // The start of each such file, by its end.
+  bool has_known_base = snapshot.options.pgbackrest.has_value();
+  for (const Item& item : items) {
+    const bool is_base = item.finding != nullptr && !item.finding->first_wal.empty();
+    has_known_base |= is_base;
+    const bool is_unverified = IsUnknown(item.state) || item.state == FileState::kUnchecked;
+    if (is_unverified && !is_base && item.places.any()) unverified.emplace(item.file->modified, item.file->start);
+  }
+  const bool all_count = !SeesBackups(snapshot) || (!has_known_base && unverified.empty());
+  const double grace = Seconds(snapshot.options.wal->grace);
+  for (const BaseBackup& record : archive.backups) {
+    const auto file = unverified.lower_bound(record.complete - grace);
+    const bool fits_file = file != unverified.end() && file->second <= record.complete + grace;
+    if ((all_count || fits_file) && !known.contains({record.timeline, record.number}))
+      backups.push_back({.data_at = record.complete, .is_only_recorded = true, .base = record});
+  }
+}
+
+// S3 dates an object by the start of its upload, and the backup may have been streamed there.
+double EndOfStreamedBackup(const BaseBackup& base, const WalArchive& archive) {
+  double end = base.complete;
+  for (const BaseBackup& record : archive.backups)
+    if (record.timeline == base.timeline && record.number == base.number) end = std::max(end, record.complete);
+  return end;
+}
+
+std::vector<StoredBackup> StoredBackupsOf(const std::vector<Item>& items, const BackupSnapshot& snapshot,
+                                          const Sources& sources, const Now& now) {
+  if (snapshot.recovery.has_valid_backup.IsNo()) return {};
+  const BackupOptions& options = snapshot.options;
+  const WalArchive* archive = snapshot.wal ? sources.wal.Last().get() : nullptr;
+  const auto base_of = [&](const std::string& first_wal, double complete,
+                           std::uint64_t system_id) -> std::optional<BaseBackup> {
+    const auto first = archive != nullptr ? ParseWalName(first_wal) : std::nullopt;
+    if (!first) return std::nullopt;
+    return BaseBackup{.timeline = first->timeline,
+                      .number = first->Number(archive->segment_bytes),
+                      .complete = complete,
+                      .is_foreign = IsOtherCluster(system_id, archive->system_id)};
+  };
+  std::vector<StoredBackup> backups;
+  if (snapshot.pgbackrest)
+    for (const PgbackrestBackup& backup : snapshot.pgbackrest->backups)
+      if (const Tri restorable = IsRestorable(backup, options, sources, now); !restorable.IsNo())
+        backups.push_back({.data_at = backup.start,
+                           .is_verified = restorable.IsYes() && options.wal,
+                           .base = base_of(backup.first_wal, backup.stop, backup.system_id)});
+  for (const Item& item : items) {
+    const bool is_useless = item.lacks_wal || item.is_of_earlier_cluster || item.has_lasting_data.IsNo();
+    if (item.places.none() || is_useless || IsBroken(item.state) || item.state == FileState::kWriting) continue;
+    const bool has_wal = options.wal || !item.needs_archive;
+    backups.push_back({.data_at = item.data_at,
+                       .is_verified = item.IsRestorableFrom(~PlaceSet()) && item.has_lasting_data.IsYes() && has_wal,
+                       .is_only_copy = !item.listed && sources.primary() != nullptr});
+    if (item.finding == nullptr) continue;
+    std::optional<BaseBackup>& base = backups.back().base;
+    base = base_of(item.finding->first_wal, item.file->modified, item.finding->system_id);
+    if (base && options.places[0].source.s3 && !item.file->data) base->complete = EndOfStreamedBackup(*base, *archive);
+  }
+  if (archive != nullptr) AddRecordedBackups(items, snapshot, *archive, backups);
+  return backups;
+}
+
 // A gap ends with a later base backup, or when a chain has none. If the backups cannot be listed, or the archive's
 // files can no longer be read, the chain may overlook it. The missing segment itself must then be back.
 std::optional<WalGap> GapOf(const std::vector<Item>& items, const BackupSnapshot& snapshot, const Sources& sources) {
@@ -248,12 +318,8 @@ void EvaluateRecovery(const std::vector<Item>& items, const NewestRun& run, cons
   if (snapshot.wal && snapshot.wal->missing == 0 &&
       sources.wal.HasPassedUnseen(snapshot.wal->newest + Seconds(options.wal->max_age), now))
     snapshot.wal.reset();
-  // The archive's own record of a base backup counts only if the exporter is not told where the backups are.
-  const bool base_is_verified = options.HasOnlyReports() || recovery.has_valid_backup.IsYes();
-  const bool pgbackrest_is_unverified = pgbackrest.has_valid_backup.IsUnknown();
   if (snapshot.wal && recovery.has_valid_backup.IsNo()) snapshot.wal->window_start.reset();
-  if (snapshot.wal && snapshot.wal->has_base && base_is_verified && !pgbackrest_is_unverified)
-    snapshot.wal_recovery_point = std::max(snapshot.wal->recoverable_until, recovery.point);
+  EvaluateRestorable(StoredBackupsOf(items, snapshot, sources, now), items, run, sources, now, snapshot);
 
   if (options.has_retention && watched_since)
     snapshot.retained_seconds =

@@ -160,7 +160,10 @@ Punctuality PunctualityOf(const std::vector<Item>& items, const Sources& sources
   // Before the first poll, a gap may be the work of a clean-up job. That would have kept the newest backup, though.
   const double certain_from = runs.empty() ? watched_since : std::min(watched_since, runs.back().start);
   Punctuality punctuality = JudgePunctuality(options.schedule, runs, from, now, certain_from);
-  if (runs.empty()) punctuality.deadline = DeadlineAfter(options.schedule, std::nullopt, first);
+  if (runs.empty()) {
+    punctuality.due = NextRunAfter(options.schedule, std::nullopt, first);
+    punctuality.deadline = DeadlineAfter(options.schedule, std::nullopt, first);
+  }
   const double latest = punctuality.deadline + MaxOverrunSeconds(options.schedule, punctuality.deadline);
   const bool is_writing = !items.empty() && items.back().state == FileState::kWriting;
   if (is_writing || snapshot.running == true || (snapshot.pgbackrest && snapshot.pgbackrest->running))

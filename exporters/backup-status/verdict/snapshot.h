@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "absl/status/status.h"
+#include "common/verdict/restore_range.h"
 #include "common/verdict/tri.h"
 #include "exporters/backup-status/config.h"
 #include "exporters/backup-status/file_state.h"
@@ -92,6 +93,18 @@ struct Recovery {
   std::optional<double> point{};  // Unknown unless every database of the last run has a valid backup.
 };
 
+// The times to which the data can be restored from any place.
+struct Restorable {
+  std::vector<RestorePeriod> periods;
+  std::vector<RestorePoint> points;
+  std::map<double, std::string> missing_from;       // By the start of a hole: see WalReach::missing.
+  bool has_inexact_end = false;                     // See WalReach::is_exact.
+  std::optional<std::uint32_t> abandoned_timeline;  // It has later WAL, which the periods leave aside.
+  std::vector<double> only_copies;                  // The times of the backups that have left the primary place.
+  std::size_t databases = 0;                        // Those that a restore needs.
+  std::optional<double> all_databases_from;         // Each of them has a valid backup that is at least so old.
+};
+
 // What would remain if a place, an S3 server or a site failed.
 struct LossScenario {
   std::string_view by;  // part, machine or site
@@ -140,7 +153,8 @@ struct BackupSnapshot {
   std::optional<NeededWal> lacked_wal;  // Set if the newest backup is intact, but the archive lacks its WAL.
   bool has_earlier_cluster = false;     // The newest intact backup is of another cluster than the present one.
   std::optional<double> offsite_recovery_point;
-  std::optional<double> wal_recovery_point;
+  std::optional<double> wal_recovery_point;  // From a base backup and the archive. No dump moves it.
+  Restorable restorable;
   std::vector<LossScenario> scenarios;
 
   std::vector<PlaceSnapshot> places;  // In the order of options.places.

@@ -145,6 +145,18 @@ Tri HasValidFile(const std::vector<Item>& items, const std::vector<PlaceSnapshot
 std::vector<LossScenario> ScenariosOf(const std::vector<Item>& items, const NewestRun& run,
                                       const BackupSnapshot& snapshot);
 
+// A backup that exists now, and may restore the present data.
+struct StoredBackup {
+  double data_at = 0;
+  bool is_verified = false;
+  bool is_only_copy = false;
+  bool is_only_recorded = false;     // Only the archive shows it, so it may have been deleted.
+  std::optional<BaseBackup> base{};  // Set if WAL can continue it.
+};
+// Fills in BackupSnapshot::restorable and wal_recovery_point. The WAL chain must be there already.
+void EvaluateRestorable(const std::vector<StoredBackup>& backups, const std::vector<Item>& items, const NewestRun& run,
+                        const Sources& sources, const Now& now, BackupSnapshot& snapshot);
+
 // Fills in the WAL chain, the recovery points, the failure scenarios and the retention. A file counts only if a place
 // holds it now, it has been read, and it is intact.
 void EvaluateRecovery(const std::vector<Item>& items, const NewestRun& run, const Sources& sources,

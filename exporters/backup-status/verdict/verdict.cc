@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "common/system/state_files.h"
+#include "common/text/strings.h"
 #include "exporters/backup-status/verdict/steps.h"
 
 namespace {
@@ -153,6 +154,13 @@ void Backup::RememberUsualSizes(const Now& now) {
 
 // An expire deletes backups together with their WAL. Beside an older list of the backups, that looks like a loss.
 void Backup::ObserveWal(const WalLook& look, const Now& end) {
+  if (look.archive) {
+    // The newest group changes with each segment, which is not worth a save.
+    const std::set<std::uint64_t>& groups = look.archive->checked_groups;
+    const auto is_new = [&](std::uint64_t digest) { return !checked_wal_groups_.contains(digest); };
+    saved_revision_ += groups.size() > checked_wal_groups_.size() || std::ranges::count_if(groups, is_new) > 2;
+    checked_wal_groups_ = groups;
+  }
   const bool has_backup_list = options_.pgbackrest ? sources_.pgbackrest.Current(end) != nullptr
                                                    : !sources_.places.empty() && sources_.places[0].Current(end);
   const auto before = sources_.wal.Last();
@@ -354,6 +362,8 @@ BackupHistory Backup::History() const {
 }
 
 std::string Backup::Save(const Now&) const {
+  JsonArray wal_groups;
+  for (const std::uint64_t digest : checked_wal_groups_) wal_groups.emplace_back(std::to_string(digest));
   const JsonObject json = {{"version", 1},
                            {"reader", KnownFiles::kReaderVersion},
                            {"watched_since", watched_since_},
@@ -366,6 +376,7 @@ std::string Backup::Save(const Now&) const {
                            {"file_sizes", EncodeUsualSizes(file_sizes_)},
                            {"cluster_sizes", EncodeUsualSizes(cluster_sizes_)},
                            {"wal_faults", sources_.wal_faults.Save()},
+                           {"checked_wal_groups", wal_groups},
                            {"files", files_.known().Save()}};
   return JsonValue(json).text() + "\n";
 }
@@ -386,6 +397,8 @@ absl::Status Backup::Restore(const std::string& saved, const Now& now) {
   sources_.finished_report = sources_.saved_failure;
   if (options_.wal) sources_.wal_faults.Restore(json->view()["wal_faults"]);
   if (options_.wal && options_.wal->server.empty()) sources_.wal_faults.ForgetServer();
+  for (const JsonView group : json->view()["checked_wal_groups"].Items())
+    if (const auto digest = ParseExact<std::uint64_t>(group.String().value_or(""))) checked_wal_groups_.insert(*digest);
   const auto since = json->view()["watched_since"].Number();
   if (since && *since > 0 && *since <= now.unix_seconds) watched_since_ = since;
   last_step_ = now;

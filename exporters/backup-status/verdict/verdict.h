@@ -1,5 +1,6 @@
 #pragma once
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -21,6 +22,7 @@
 //   newest_run.cc   groups the files of the newest run
 //   runs.cc         judges the last run and the schedule (schedule.h)
 //   recovery.cc     computes what could be restored, also with the WAL archive (wal_chain.h)
+//   restorable.cc   finds the periods and single points that a restore can reach (wal_reach.h)
 //   locations.cc    computes what remains after the loss of a location, machine or site
 //
 // faults.h then finds the causes in the snapshot.
@@ -38,6 +40,8 @@ class Backup {
   // Returns the file of the primary place that should be read next. New files come first, the newest of them first.
   // From S3 it takes only those that matter (downloads.cc).
   std::optional<BackupFile> NextToRead(const Now& now);
+  // As in the last WalArchive, which may be from before a restart.
+  const std::set<std::uint64_t>& checked_wal_groups() const { return checked_wal_groups_; }
 
   std::string Save(const Now& now) const;
   absl::Status Restore(const std::string& saved, const Now& now);
@@ -77,6 +81,7 @@ class Backup {
   std::vector<const BackupFile*> read_queue_;
   // A listing of the archive after an expire, with its end. It waits for a later listing of the backups.
   std::optional<std::pair<WalLook, Now>> held_wal_;
+  std::set<std::uint64_t> checked_wal_groups_;
   std::optional<double> next_deadline_;  // Infinity if there is none. It is unset when it must be computed anew.
   std::optional<double> deadlines_checked_at_;
   std::optional<double> unchecked_since_;

@@ -70,6 +70,15 @@ std::string SurvivalText(const Report& service) {
   return title + kIndent + "If " + PartInWords(unknown.gone) + " fails: " + WhyAndRemedy(unknown) + "\n";
 }
 
+std::string RestoreRangesText(const Report& service) {
+  std::string text;
+  for (const RestoreRange& range : service.restore_ranges) {
+    text += kIndent + ("What can be restored of " + range.name) + ":\n";
+    for (const auto& [heading, words] : range.rows) text += kIndent + ("  " + heading) + ": " + words + "\n";
+  }
+  return text;
+}
+
 // Several exporters may monitor one service. Blocks that differ all stay, because either exporter may be right.
 std::string JoinedOnce(const std::vector<std::string>& blocks) {
   std::set<std::string_view> seen;
@@ -93,7 +102,8 @@ std::string StatusText(std::vector<Report> services) {
                    [](auto& a, auto& b) { return MarkOf(a.now.grade) > MarkOf(b.now.grade); });
   std::vector<std::string> blocks;
   blocks.reserve(services.size());
-  for (const Report& service : services) blocks.push_back(CardText(service.now) + SurvivalText(service));
+  for (const Report& service : services)
+    blocks.push_back(CardText(service.now) + SurvivalText(service) + RestoreRangesText(service));
   return JoinedOnce(blocks);
 }
 
@@ -106,7 +116,7 @@ std::string StatusWithSitesText(Snapshot snapshot) {
   for (const Reporter& reporter : topology.reporters)
     for (const Report& report : reporter.reports) {
       if (sites.details.contains(&report))
-        details.push_back("detail   " + report.now.title + "\n" + CardRowsText(report.now));
+        details.push_back("detail   " + report.now.title + "\n" + CardRowsText(report.now) + RestoreRangesText(report));
       else
         (report.now.grade == Grade::kDown ? outages : others).push_back(report);
     }

@@ -7,9 +7,11 @@
 #include "exporters/backup-status/eyes/credential_process.h"
 #include "exporters/backup-status/eyes/place_eye.h"
 #include "exporters/backup-status/eyes/read_whole.h"
+#include "exporters/backup-status/eyes/wal_eye.h"
 #include "exporters/backup-status/page/page.h"
 #include "tests/exporters/backup-status/archives.h"
 #include "tests/exporters/backup-status/dumps.h"
+#include "tests/exporters/backup-status/replay.h"
 #include "tests/support/files.h"
 #include "tests/support/peer.h"
 
@@ -551,6 +553,37 @@ TEST(Bucket, EveryKindOfRequestIsRepeatedAndAListingResumes) {
   EXPECT_TRUE(bucket.ReadSmall("a", deadline).ok());
   char byte = 0;
   EXPECT_TRUE(bucket.Read(listing.files.at(0), 0, &byte, 1, deadline).ok());
+}
+
+TEST(Bucket, ARestartChecksOnlyTheGroupsOfSegmentsThatHaveChanged) {
+  constexpr std::uint64_t kSegmentBytes = 16 << 20;
+  const std::string stored = std::string(300, 'x') + std::string("\0\0\0\1", 4);  // It ends as gzip does.
+  std::vector<std::string> keys;
+  const auto add = [&](std::uint64_t number) { keys.push_back("orders/" + WalName(1, number, kSegmentBytes) + ".gz"); };
+  for (const std::uint64_t number : {253, 254, 255, 256}) add(number);
+  std::atomic<int> checks = 0;
+  std::string saved;
+  const auto checks_after_start = [&] {
+    FakeS3 s3([&, listing = ListingOf(keys, stored.size(), "")](const std::string& request) {
+      checks += Has(request, "Range: bytes=48-");
+      return Has(request, "Range: ") ? RangeReply(request, stored, nullptr) : Reply("200 OK", listing);
+    });
+    Watched watched("backups: [{name: a, wal: {s3: {url: 'https://s3.example', bucket: backups}}}]");
+    EXPECT_TRUE(saved.empty() || watched.backup.Restore(saved, HourNow(1)).ok());
+    WalOptions options = watched.backup.options().wal.value();
+    options.source.s3 = s3.Options();
+    const auto board = std::make_shared<RecordingBoard>();
+    WalEye(board, options, [&] { return watched.backup.checked_wal_groups(); }).Look(Deadline::In(60s));
+    const auto& look = std::get<WalLook>(board->last.value().seen);
+    EXPECT_TRUE(look.archive && look.archive->doubts.empty()) << look.status;
+    watched.Post(1, look);
+    saved = watched.backup.Save(HourNow(1));
+    return checks.exchange(0);
+  };
+  EXPECT_EQ(checks_after_start(), 4);
+  EXPECT_EQ(checks_after_start(), 0);
+  add(257);
+  EXPECT_EQ(checks_after_start(), 2);
 }
 
 }  // namespace bucket_test

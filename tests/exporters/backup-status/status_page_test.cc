@@ -154,7 +154,7 @@ TEST(BackupPage, AFailedRunIsNotDownWhileAGoodBackupIsNotTooOld) {
   };
   const ReportCard soon = failed({FileOf(0)}, 6.5);
   EXPECT_EQ(soon.grade, Grade::kWarn);
-  EXPECT_THAT(soon.rows, testing::Contains(testing::Pair("Needed by", "07:00:00")));
+  EXPECT_THAT(soon.rows, testing::Contains(testing::Pair("Needed by", "07:00:00 UTC")));
   EXPECT_EQ(failed({FileOf(0)}, 7.1).grade, Grade::kWarn);
   EXPECT_EQ(failed({}, 6.5).grade, Grade::kDown);
 }
@@ -243,19 +243,6 @@ TEST(BackupPage, ExplainsWhyThereIsNoBackup) {
   const ReportCard card = BackupsPage({BoardOf(hung)}, nullptr).Describe(HourNow(1)).now;
   EXPECT_EQ(card.title, "The exporter cannot read pgBackRest of orders");
   EXPECT_EQ(card.rows.at(0).second, "pgbackrest: did not finish in time");
-}
-
-TEST(BackupCauses, ADrillIsJudgedByItsObjectives) {
-  const DrillOptions options{.name = "a", .max_age = std::chrono::hours(9), .rto = std::chrono::seconds(60)};
-  auto cause_with = [&](std::optional<double> seconds) {
-    const RunReport report{
-        .started = kMidnight, .finished = kMidnight, .last_success = kMidnight, .restore_seconds = seconds};
-    const auto fault = FaultOf(DrillSnapshot{options, true, report}, HourNow(1));
-    return fault ? fault->cause : nullptr;
-  };
-  EXPECT_EQ(cause_with(60), nullptr);
-  EXPECT_EQ(cause_with(61), &cause::kDrillObjective);
-  EXPECT_EQ(cause_with(std::nullopt), &cause::kDrillUnmeasured);
 }
 
 TEST(BackupCauses, AFileThatIsNeverReadAndSegmentsThatWaitAreShown) {

@@ -8,7 +8,7 @@
 
 #include "exporters/backup-status/eyes/wal_eye.h"
 #include "exporters/backup-status/eyes/wal_server.h"
-#include "exporters/backup-status/wal_chain.h"
+#include "exporters/backup-status/wal_reach.h"
 #include "tests/exporters/backup-status/replay.h"
 #include "tests/exporters/backup-status/wal_server_peer.h"
 #include "tests/support/dump_files.h"
@@ -65,6 +65,10 @@ class WalTest : public testing::Test {
     EXPECT_TRUE(chain);
     return chain.value_or(WalChain());
   }
+  std::optional<double> Until(const BaseBackup& base, const WalChain& chain) const {
+    const std::optional<WalReach> reach = ReachesOf({base}, archive_, chain, 1e6).at(0);
+    return reach ? std::optional(reach->until) : std::nullopt;
+  }
   WalArchive archive_;
 };
 
@@ -74,7 +78,7 @@ TEST_F(WalTest, ACompleteChainHasNoGap) {
   Have(1, 3, 20);
   const WalChain chain = Follow({{1, 5, 1060}, {1, 12, 1130}});
   EXPECT_EQ(chain.missing, 0u);
-  EXPECT_EQ(chain.recoverable_until, 1200);
+  EXPECT_EQ(Until({1, 5}, chain), 1200);
   EXPECT_EQ(chain.window_start, 1060);
 }
 
@@ -84,7 +88,7 @@ TEST_F(WalTest, AGapAfterTheNewestBackupEndsEveryRecovery) {
   const WalChain chain = Follow({{1, 5, 1060}});
   EXPECT_EQ(chain.missing, 4u);
   EXPECT_EQ(chain.first_missing, "00000001000000000000000A");
-  EXPECT_EQ(chain.recoverable_until, 1090);
+  EXPECT_EQ(Until({1, 5}, chain), 1090);
   EXPECT_EQ(chain.window_start, std::nullopt);
 }
 
@@ -101,7 +105,7 @@ TEST_F(WalTest, SegmentsBetweenTheBaseBackupAndTheOldestSegmentAreMissing) {
   const WalChain chain = Follow({{1, 10, 1100}});
   EXPECT_EQ(chain.missing, 8u);
   EXPECT_EQ(chain.first_missing, "00000001000000000000000A");
-  EXPECT_EQ(chain.recoverable_until, std::nullopt);
+  EXPECT_EQ(Until({1, 10}, chain), std::nullopt);
   EXPECT_EQ(chain.window_start, std::nullopt);
   EXPECT_EQ(Follow({{1, 10, 1100}, {1, 18, 1180}}).missing, 0u);
   EXPECT_EQ(Follow({{1, 21, 1210}}).missing, 0u);  // Its first segment is yet to be archived.
@@ -157,7 +161,7 @@ TEST_F(WalTest, ALostHistoryFileEndsTheRecoveryOfEarlierBackups) {
   const WalChain chain = Follow({{1, 5, 1060}});
   EXPECT_EQ(chain.missing, 1u);
   EXPECT_EQ(chain.first_missing, "00000002.history");
-  EXPECT_EQ(chain.recoverable_until, 1090);
+  EXPECT_EQ(Until({1, 5}, chain), 1090);
   EXPECT_EQ(Follow({{1, 5, 1060}}, 1201).missing, 0u) << "it may still arrive";
   EXPECT_EQ(Follow({{1, 5, 1060}, {3, 12, 1130}}).missing, 0u);
 }
@@ -169,7 +173,7 @@ TEST_F(WalTest, ATimelineThatThePrimaryHasOvertakenIsADeadEnd) {
   const WalChain chain = Follow({{1, 5, 1060}});
   EXPECT_EQ(chain.dead_end, 2u);
   EXPECT_EQ(chain.missing, 1u);
-  EXPECT_EQ(chain.recoverable_until, 1090);
+  EXPECT_EQ(Until({1, 5}, chain), 1090);
   EXPECT_EQ(chain.newest, 1200);
   // After a real recovery to an earlier time, the new timeline has the latest segment.
   archive_.segments[2][12] = 1300;
@@ -181,12 +185,14 @@ TEST_F(WalTest, AStrayHistoryFileSpoilsLaterBackups) {
   archive_.branches[2] = {1, 10 * archive_.segment_bytes};
   EXPECT_EQ(Follow({{1, 5, 1060}}).missing, 0u);
   EXPECT_EQ(Follow({{1, 15, 1160}}).dead_end, 2u);
+  EXPECT_EQ(Until({1, 15}, Follow({{1, 15, 1160}})), std::nullopt);
 }
 
 TEST_F(WalTest, SegmentsMayComeInAnyOrderForAWhile) {
   Have(1, 3, 18);
   Have(1, 20, 20);
   EXPECT_EQ(Follow({}, 1210, 600).missing, 0u);
+  EXPECT_EQ(Until({1, 5}, Follow({}, 1210, 600)), 1180) << "a recovery ends there all the same";
   EXPECT_EQ(Follow({}, 1801, 600).missing, 1u);
 }
 
@@ -209,10 +215,10 @@ TEST_F(WalTest, AnUpgradeOnTheSameTimelineNeedsANewBaseBackup) {
   Have(1, 11, 14);  // as pg_upgrade of PostgreSQL 15 left it
   const WalChain before = Follow({{1, 4, 1040}});
   EXPECT_EQ(before.missing, 5u);
-  EXPECT_EQ(before.recoverable_until, 1050);
+  EXPECT_EQ(Until({1, 4}, before), 1050);
   const WalChain after = Follow({{1, 4, 1040}, {1, 12, 1120}});
   EXPECT_EQ(after.missing, 0u);
-  EXPECT_EQ(after.recoverable_until, 1140);
+  EXPECT_EQ(Until({1, 12}, after), 1140);
   EXPECT_EQ(after.window_start, 1120);
 }
 

@@ -1,17 +1,18 @@
-// The manifests, labels and names of physical backups may hold any bytes. A result must not depend on how they are cut
-// into pieces.
+// The manifests, labels, names and WAL of physical backups may hold any bytes. A result must not depend on how they are
+// cut into pieces.
 #include <cstdint>
 #include <cstdlib>
 #include <tuple>
 
 #include "common/dumps/wal_names.h"
+#include "exporters/backup-status/eyes/commit_scanner.h"
 #include "exporters/backup-status/eyes/manifests.h"
 #include "exporters/backup-status/layouts.h"
 #include "exporters/backup-status/zone.h"
 
 namespace {
 
-std::tuple<Finding, Finding, int> ResultsOf(std::string_view text, std::size_t piece) {
+std::tuple<Finding, Finding, int, std::optional<double>> ResultsOf(std::string_view text, std::size_t piece) {
   auto size_of = [](std::string_view name) {
     return name.size() % 2 == 0 ? std::optional<std::int64_t>(8192) : std::nullopt;
   };
@@ -22,12 +23,14 @@ std::tuple<Finding, Finding, int> ResultsOf(std::string_view text, std::size_t p
     if (bytes < 0) std::abort();
     ++files;
   });
+  CommitScanner wal;
   for (std::size_t at = 0; at < text.size(); at += piece) {
     base.Add(text.substr(at, piece));
     pgbackrest.Add(text.substr(at, piece));
     listing.Add(text.substr(at, piece));
+    wal.Add(text.substr(at, piece));
   }
-  return {base.Finish(), pgbackrest.Finish(), files};
+  return {base.Finish(), pgbackrest.Finish(), files, wal.last_commit()};
 }
 
 }  // namespace
