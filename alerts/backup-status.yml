@@ -329,7 +329,10 @@ groups:
     interval: 30s
     rules:
       - alert: BackupDrillFailed
-        expr: min by (namespace, env, environment, team, drill) (backup_drill_success{drill!=""}) == 0
+        expr: >-
+          max by (namespace, env, environment, team, drill) (
+            backup_condition{condition="BackupDrillFailed"} and present_over_time(backup_condition[89s])
+          )
         for: 1m
         keep_firing_for: 2m
         labels:
@@ -356,8 +359,7 @@ groups:
       - alert: BackupDrillObjective
         expr: >-
           max by (namespace, env, environment, team, drill) (
-            backup_drill_restore_seconds > backup_drill_restore_objective_seconds
-            or backup_drill_lost_seconds > backup_drill_lost_objective_seconds
+            backup_condition{condition="BackupDrillObjective"} and present_over_time(backup_condition[89s])
           )
         for: 1m
         keep_firing_for: 2m
@@ -470,10 +472,8 @@ groups:
 
       - alert: BackupCopiesLate
         expr: >-
-          (
-            max by (namespace, env, environment, team, backup, place, target_site) (
-              sum without (state) (backup_copies{state=~"late|different"})
-            ) > 0
+          max by (namespace, env, environment, team, backup, place, target_site) (
+            backup_condition{condition="BackupCopiesLate"}
           )
           unless on (namespace, env, environment, team, target_site) (
             backup:silent_sites
@@ -505,7 +505,7 @@ groups:
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
       - alert: BackupUnreadable
-        expr: max by (namespace, env, environment, team, backup) (backup_newest_file_state{state="unreadable"}) == 1
+        expr: max by (namespace, env, environment, team, backup) (backup_condition{condition="BackupUnreadable"})
         for: 15m
         keep_firing_for: 2m
         labels:
@@ -524,10 +524,7 @@ groups:
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
       - alert: BackupUnchecked
-        expr: >-
-          max by (namespace, env, environment, team, backup) (
-            sum without (state) (backup_newest_file_state{state=~"unchecked|writing"})
-          ) == 1
+        expr: max by (namespace, env, environment, team, backup) (backup_condition{condition="BackupUnchecked"})
         for: 1d
         keep_firing_for: 2m
         labels:
@@ -548,8 +545,7 @@ groups:
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
       - alert: BackupRetention
-        expr: >-
-          min by (namespace, env, environment, team, backup) (backup_retained_seconds < backup_retention_objective_seconds)
+        expr: max by (namespace, env, environment, team, backup) (backup_condition{condition="BackupRetention"})
         for: 1h
         keep_firing_for: 2m
         labels:
@@ -569,37 +565,11 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # The WAL archive, with the labels of a place.
-      - record: backup:wal_archive_state
-        expr: >-
-          min by (namespace, env, environment, team, backup, place, target_site, state) (
-            label_replace(
-              label_replace(backup_wal_state{state=~"ok|not_found"}, "place", "the WAL archive", "", ""),
-              "target_site", "all", "", ""
-            )
-          )
-
       # BackupCopiesLate reports an empty repository of pgBackRest beside others.
       - alert: BackupPlaceUnreadable
         expr: >-
-          (
-            min by (namespace, env, environment, team, backup, place, target_site) (
-              backup_place_state{state="ok"}
-              or label_replace(
-                label_replace(
-                  backup_pgbackrest_state{state="ok"}
-                  unless on (namespace, env, environment, team, backup) (
-                    backup_pgbackrest_state{state="not_found"} == 1
-                    and on (namespace, env, environment, team, backup) (
-                      backup_copies{place=~"pgBackRest repo.+",state="late"} > 0
-                    )
-                  ),
-                  "place", "pgBackRest", "", ""
-                ),
-                "target_site", "all", "", ""
-              )
-              or backup:wal_archive_state{state="ok"}
-            ) == 0
+          max by (namespace, env, environment, team, backup, place, target_site) (
+            backup_condition{condition="BackupPlaceUnreadable"}
           )
           unless on (namespace, env, environment, team, target_site) (
             backup:silent_sites
@@ -618,19 +588,19 @@ groups:
           site: "{{ $labels.target_site }}"
         annotations:
           summary: >-
-            {{ $labels.backup }}: {{ if printf
-            "backup:wal_archive_state{backup=%q,place=%q,state='not_found',namespace=%q,env=%q,environment=%q,team=%q} == 1"
-            $labels.backup $labels.place $labels.namespace $labels.env $labels.environment $labels.team | query }}the WAL
-            archive is empty or does not exist{{ else }}cannot read {{$labels.place}}{{ range printf "max by (state)
+            {{ $labels.backup }}: {{ if and (eq $labels.place "the WAL archive") (printf
+            "backup_wal_state{backup=%q,state='not_found',namespace=%q,env=%q,environment=%q,team=%q} == 1" $labels.backup
+            $labels.namespace $labels.env $labels.environment $labels.team | query) }}the WAL archive is empty or does not
+            exist{{ else }}cannot read {{$labels.place}}{{ range printf "max by (state)
             (backup_place_state{state!='ok',backup=%q,place=%q,namespace=%q,env=%q,environment=%q,team=%q}) == 1"
             $labels.backup $labels.place $labels.namespace $labels.env $labels.environment $labels.team | query }}, {{
             .Labels.state }}{{ end }}{{ end }}
           description: >-
-            {{ if printf
-            "backup:wal_archive_state{backup=%q,place=%q,state='not_found',namespace=%q,env=%q,environment=%q,team=%q} == 1"
-            $labels.backup $labels.place $labels.namespace $labels.env $labels.environment $labels.team | query }}No recovery
-            can go beyond a base backup. The primary does not archive, or writes to another place than the exporter reads.
-            Check pg_stat_archiver.{{ else }}It is unknown which backups exist there. They may be intact.{{ end }}
+            {{ if and (eq $labels.place "the WAL archive") (printf
+            "backup_wal_state{backup=%q,state='not_found',namespace=%q,env=%q,environment=%q,team=%q} == 1" $labels.backup
+            $labels.namespace $labels.env $labels.environment $labels.team | query) }}No recovery can go beyond a base
+            backup. The primary does not archive, or writes to another place than the exporter reads. Check
+            pg_stat_archiver.{{ else }}It is unknown which backups exist there. They may be intact.{{ end }}
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/BackupPlaceUnreadable.md{{ end }}
           dashboard_url: >-
@@ -640,9 +610,9 @@ groups:
 
       - alert: BackupDiskRoom
         expr: >-
-          min by (namespace, env, environment, team, backup, place, target_site) (backup_place_free_bytes)
-          < on (namespace, env, environment, team, backup) group_left ()
-            max by (namespace, env, environment, team, backup) (backup_next_file_bytes)
+          max by (namespace, env, environment, team, backup, place, target_site) (
+            backup_condition{condition="BackupDiskRoom"}
+          )
         for: 15m
         keep_firing_for: 1m
         labels:
@@ -662,11 +632,7 @@ groups:
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
       - alert: BackupDrillOverdue
-        expr: >-
-          max by (namespace, env, environment, team, drill) (
-            time() - backup_drill_last_success_timestamp_seconds > backup_drill_age_objective_seconds
-            or (backup_drill_age_objective_seconds unless backup_drill_last_success_timestamp_seconds)
-          )
+        expr: max by (namespace, env, environment, team, drill) (backup_condition{condition="BackupDrillOverdue"})
         for: 1h
         keep_firing_for: 2m
         labels:
@@ -987,6 +953,7 @@ groups:
             or backup_place_state{exported_target_site!=""}
             or backup_place_state{exported_state!=""}
             or ha_cause_level_info{service="backup",exported_scope!="",exported_service=""}
+            or backup_condition{exported_condition!=""}
             or backup_retention_objective_seconds{exported_backup!=""}
             or backup_drill_age_objective_seconds{exported_drill!=""}
           )

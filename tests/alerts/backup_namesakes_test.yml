@@ -1,4 +1,4 @@
-# Exporters that use one name. The backups and drills of x have a fault, and those of y are healthy.
+# Exporters that use one name. The backups of x have a fault, and those of y are healthy.
 rule_files: [../../alerts/backup-status.yml, addresses.rules]
 evaluation_interval: 15s
 tests:
@@ -45,45 +45,6 @@ tests:
           - {labels: '{alertname="BackupWalOld",backup="e"}', value: 1}
           - {labels: '{alertname="BackupWalOld",backup="f"}', value: 1}
           - {labels: '{alertname="BackupWalOld",backup="g"}', value: 1}
-
-  - name: "The tickets on a backup or drill fire beside a healthy namesake"
-    interval: 15s
-    input_series:
-      - {series: 'backup_newest_file_state{backup="a",state="unreadable",instance="x"}', values: 1x244}
-      - {series: 'backup_newest_file_state{backup="a",state="unreadable",instance="y"}', values: 0x244}
-      - {series: 'backup_retained_seconds{backup="b",instance="x"}', values: 5x244}
-      - {series: 'backup_retained_seconds{backup="b",instance="y"}', values: 90x244}
-      - {series: 'backup_retention_objective_seconds{backup="b",instance="x"}', values: 10x244}
-      - {series: 'backup_retention_objective_seconds{backup="b",instance="y"}', values: 10x244}
-      - {series: 'backup_place_state{backup="c",place="disk",state="ok",instance="x"}', values: 0x244}
-      - {series: 'backup_place_state{backup="c",place="disk",state="ok",instance="y"}', values: 1x244}
-      - {series: 'backup_wal_state{backup="d",state="ok",instance="x"}', values: 0x244}
-      - {series: 'backup_wal_state{backup="d",state="ok",instance="y"}', values: 1x244}
-      - {series: 'backup_drill_success{drill="e",instance="x"}', values: 0x244}
-      - {series: 'backup_drill_success{drill="e",instance="y"}', values: 1x244}
-      - {series: 'backup_drill_restore_seconds{drill="f",instance="x"}', values: 20x244}
-      - {series: 'backup_drill_restore_seconds{drill="f",instance="y"}', values: 20x244}
-      - {series: 'backup_drill_restore_objective_seconds{drill="f",instance="x"}', values: 10x244}
-      - {series: 'backup_drill_restore_objective_seconds{drill="f",instance="y"}', values: 90x244}
-      - {series: 'backup_drill_last_success_timestamp_seconds{drill="g",instance="x"}', values: -99x244}
-      - {series: 'backup_drill_last_success_timestamp_seconds{drill="g",instance="y"}', values: 3600x244}
-      - {series: 'backup_drill_age_objective_seconds{drill="g",instance="x"}', values: 90x244}
-      - {series: 'backup_drill_age_objective_seconds{drill="g",instance="y"}', values: 90x244}
-      - {series: 'backup_drill_last_success_timestamp_seconds{drill="h",instance="y"}', values: 3600x244}
-      - {series: 'backup_drill_age_objective_seconds{drill="h",instance="x"}', values: 90x244}
-      - {series: 'backup_drill_age_objective_seconds{drill="h",instance="y"}', values: 90x244}
-    promql_expr_test:
-      - eval_time: 61m
-        expr: 'count by (alertname, backup, drill) (ALERTS{alertname=~"BackupUnreadable|BackupRetention|BackupPlaceUnreadable|BackupDrillFailed|BackupDrillObjective|BackupDrillOverdue",alertstate="firing"})'
-        exp_samples:
-          - {labels: '{alertname="BackupUnreadable",backup="a"}', value: 1}
-          - {labels: '{alertname="BackupRetention",backup="b"}', value: 1}
-          - {labels: '{alertname="BackupPlaceUnreadable",backup="c"}', value: 1}
-          - {labels: '{alertname="BackupPlaceUnreadable",backup="d"}', value: 1}
-          - {labels: '{alertname="BackupDrillFailed",drill="e"}', value: 1}
-          - {labels: '{alertname="BackupDrillObjective",drill="f"}', value: 1}
-          - {labels: '{alertname="BackupDrillOverdue",drill="g"}', value: 1}
-          - {labels: '{alertname="BackupDrillOverdue",drill="h"}', value: 1}
 
   - name: "BackupFailed: names the exporter that sees the fault"
     interval: 15s

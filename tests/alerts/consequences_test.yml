@@ -222,8 +222,8 @@ tests:
       - {series: 'site_check_failure_info{target_site="t",check="public",reason="connect_timeout",env="b"}', values: 1x70}
       - {series: 'site_check_up{target_site="t",check="public",env="a"}', values: 0x70}
       - {series: 'site_check_up{target_site="t",check="backend",env="b"}', values: 1x70}
-      - {series: 'backup_copies{backup="d",place="nas",target_site="t",state="late",env="a"}', values: 1x70}
-      - {series: 'backup_copies{backup="d",place="nas",target_site="t",state="late",env="b"}', values: 1x70}
+      - {series: 'backup_condition{condition="BackupCopiesLate",backup="d",place="nas",target_site="t",env="a"}', values: 1x70}
+      - {series: 'backup_condition{condition="BackupCopiesLate",backup="d",place="nas",target_site="t",env="b"}', values: 1x70}
     promql_expr_test:
       - eval_time: 6m
         expr: 'count by (env) (ALERTS{alertname="BackupCopiesLate",alertstate="firing"})'
@@ -236,8 +236,8 @@ tests:
       - {series: 'site_check_failure_info{target_site="t",check="public",reason="connect_timeout",env="b"}', values: 1x70}
       - {series: 'site_check_up{target_site="t",check="public",env="a"}', values: 0x70}
       - {series: 'site_check_up{target_site="t",check="backend",env="b"}', values: 1x70}
-      - {series: 'backup_place_state{backup="d",place="nas",target_site="t",state="ok",env="a"}', values: 0x70}
-      - {series: 'backup_place_state{backup="d",place="nas",target_site="t",state="ok",env="b"}', values: 0x70}
+      - {series: 'backup_condition{condition="BackupPlaceUnreadable",backup="d",place="nas",target_site="t",env="a"}', values: 0x70}
+      - {series: 'backup_condition{condition="BackupPlaceUnreadable",backup="d",place="nas",target_site="t",env="b"}', values: 0x70}
     promql_expr_test:
       - eval_time: 16m
         expr: 'count by (env) (ALERTS{alertname="BackupPlaceUnreadable",alertstate="firing"})'

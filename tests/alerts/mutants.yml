@@ -733,12 +733,6 @@
 - {rule: "backup:first_overdue_seconds", alert: BackupNoneLeft, name: not where there never was one, old: "> 0", new: "!= 0"}
 - {rule: "backup:first_overdue_seconds", alert: BackupNoneLeft, name: not those that nobody could check, old: " or backup_last_run_timestamp_seconds", new: ""}
 - {rule: BackupMissed, name: also one that left nothing, old: "unless on (backup) backup_restorable == 0", new: ""}
-- {rule: BackupUnreadable, name: a healthy namesake hides it, old: max by, new: min by}
-- {rule: BackupUnreadable, name: for too short, old: "for: 15m", new: "for: 10m"}
-- {rule: BackupUnchecked, name: for too short, old: "for: 1d", new: "for: 20h"}
-- {rule: BackupUnchecked, name: not one that is written, old: "unchecked|writing", new: "unchecked"}
-- {rule: BackupRetention, name: boundary, old: " < ", new: " <= "}
-- {rule: BackupDrillObjective, name: boundary, old: " > ", new: " >= "}
 - {rule: BackupMissed, name: a healthy namesake hides it, old: min by, new: max by}
 - {rule: BackupMissed, name: boundary, old: "> 0", new: ">= 0"}
 - {rule: BackupMissed, name: also one that never worked,
@@ -755,25 +749,6 @@
    old: "> backup_wal_age_objective_seconds", new: "> 0 * backup_wal_age_objective_seconds + 400"}
 - {rule: BackupWalOld, name: boundary, old: "> backup_wal_age", new: ">= backup_wal_age"}
 - {rule: BackupWalOld, name: for too short, old: "for: 2m", new: "for: 1m"}
-- {rule: BackupCopiesLate, name: those of both observers added,
-   old: "sum without (state)", new: "sum by (backup, place, target_site)"}
-- {rule: BackupCopiesLate, name: those on their way count, old: "late|different", new: "late|different|missing"}
-- {rule: BackupCopiesLate, name: only missing ones, old: "late|different", new: late}
-- {rule: BackupCopiesLate, name: for too short, old: "for: 5m", new: "for: 4m"}
-- {rule: BackupPlaceUnreadable, name: a healthy namesake hides it, old: min by, new: max by}
-- {rule: BackupPlaceUnreadable, name: the states that it is not in, old: "'})==1\"", new: "'})==0\""}
-- {rule: BackupPlaceUnreadable, name: places alone, old: "or label_replace(label_replace(backup_pgbackrest", new: "unless label_replace(label_replace(backup_pgbackrest"}
-- {rule: BackupPlaceUnreadable, name: every place is the empty archive, old: "place='%s',state=", new: "place!='%s',state="}
-- {rule: "backup:wal_archive_state", alert: BackupPlaceUnreadable, name: never empty, old: "ok|not_found", new: ok}
-- {rule: BackupPlaceUnreadable, name: for too short, old: "for: 15m", new: "for: 14m"}
-- {rule: BackupDiskRoom, name: boundary, old: "< on", new: "<= on"}
-- {rule: BackupDiskRoom, name: the smallest that an observer expects, old: max by (backup) (backup_next, new: min by (backup) (backup_next}
-- {rule: BackupDiskRoom, name: for too short, old: "for: 15m", new: "for: 14m"}
-- {rule: BackupDrillFailed, name: a healthy namesake hides it, old: min by, new: max by}
-- {rule: BackupDrillOverdue, name: boundary, old: " > ", new: " >= "}
-- {rule: BackupDrillOverdue, name: silent if none ever worked,
-   old: "or backup_drill_age_objective_seconds", new: "or backup_drill_age_objective_seconds < 0"}
-- {rule: BackupDrillOverdue, name: for too short, old: "for: 1h", new: "for: 55m"}
 - {rule: BackupNoExporter, name: all must answer,
    old: "} == 1 or", new: "} or"}
 - {rule: BackupNoExporter, name: any job, old: 'job="backup-status"', new: 'job=~".*"'}

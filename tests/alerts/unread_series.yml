@@ -15,6 +15,8 @@ explained:
   backup_recovery_point_timestamp_seconds: >-
     BackupMissed, BackupWalOld and BackupCopiesLate report what makes it old. Without `wal` or `max_data_age`, only the status
     page reports a standby's old checkpoint, because a quiet primary looks the same.
+  backup_{copies,next_file_bytes,place_free_bytes,retained_seconds,pgbackrest_state}: The exporter judges them in backup_condition.
+  backup_drill_{success,last_success_timestamp_seconds,*_objective_seconds,restore_seconds,lost_seconds}: The same.
   backup_runs_{late,missed}: >-
     They summarise the retention. BackupMissed or BackupFailed reports a run at the time, if it is more than a minute late.
   backup_wal_window_start_timestamp_seconds: >-

@@ -1,8 +1,12 @@
 """The rules of alerts/backup-status.yml."""
+import dataclasses
+import functools
+
 from rule_compiler.rule import HEALTH, OVERVIEW, P1, P2, TARGET_SITE, Rule, RuleFile, Together, alert, define, record, threshold
 from rule_sources.between_sites import SILENT_SITES, cut_off
 from rule_sources.common import (WHO_IS, causes, certificate_expiring, declared, exporter_faults, freshness, labels_renamed,
                                  name_conflict, no_exporter, one_cause, same_event)
+from rule_sources.judged import Example, Judged, judged
 from rule_sources.namesakes import seen_by
 from rule_sources.undiagnosed import needs_attention
 
@@ -21,8 +25,8 @@ MARKER = "backup_retention_objective_seconds or backup_drill_age_objective_secon
 OUT_OF_REACH = {"SiteLost|SiteLinkDown": "target_site"}
 SEEN_BY = seen_by("ha_cause_level_info{service='backup',scope=%q,cause_level=~'danger|outage'}",
                   "count(backup_retention_objective_seconds{backup=%q}) > 1", "$labels.backup")
-IF_ARCHIVE_IS_EMPTY = """{{ if printf "backup:wal_archive_state{backup='%s',place='%s',state='not_found'} == 1"
-    $labels.backup $labels.place | query }}"""
+IF_ARCHIVE_IS_EMPTY = """{{ if and (eq $labels.place "the WAL archive")
+    (printf "backup_wal_state{backup='%s',state='not_found'} == 1" $labels.backup | query) }}"""
 
 
 def failure_of(label: str, matchers: str) -> str:
@@ -30,6 +34,89 @@ def failure_of(label: str, matchers: str) -> str:
     return f"""{{{{ range printf "topk(1, ha_cause_level_info{{scope=%q,who=%q,{matchers}}})" $labels.{label} $labels.who | query
         }}}}{WHO_IS}{{{{ end }}}}"""
 
+
+def unless_site_is_silent(of_place: Judged) -> Judged:
+    return dataclasses.replace(of_place, expr=f"{of_place.expr} unless on (target_site) backup:silent_sites")
+
+
+ticket = functools.partial(judged, "backup_condition", dashboard=HEALTH)
+BACKUP, DRILL = {"backup": "a"}, {"drill": "a"}
+PLACE = {"backup": "a", "place": "disk", "target_site": "cloud"}
+EMPTY_ARCHIVE = """No recovery can go beyond a base backup. The primary does not archive, or writes to another place than the \
+exporter reads. Check pg_stat_archiver."""
+UNREADABLE_PLACE = "It is unknown which backups exist there. They may be intact."
+JUDGED = [
+    unless_site_is_silent(ticket(
+        "BackupCopiesLate", for_="5m", site=TARGET_SITE, covered_by=OUT_OF_REACH,
+        summary="""
+            {{ $labels.backup }}: {{ $value }} {{ if eq $value 1.0 }}backup is{{ else }}backups are{{ end }}
+            missing or different in {{ $labels.place }}""",
+        description="""
+            Backups have not been copied for longer than max_lag, or the copy has another size. If the original is lost,
+            no backup of that time is left.""",
+        examples=[Example(PLACE, 1, "a: 1 backup is missing or different in disk"),
+                  Example(PLACE, 3, "a: 3 backups are missing or different in disk")])),
+    ticket(
+        "BackupUnreadable", for_="15m",
+        summary="{{ $labels.backup }}: the exporter cannot read the newest backup",
+        description="The file exists but has not been verified. The exporter's status page shows the cause.",
+        examples=[Example(BACKUP, 1, "a: the exporter cannot read the newest backup")]),
+    ticket(
+        "BackupUnchecked", for_="1d",
+        summary="{{ $labels.backup }}: no backup has been verified for a day",
+        description="""
+            The newest file is still being written, or is waiting to be read. Possible causes are a read that hangs, a
+            `max_read_rate` that is too low, and a file that is written continuously.""",
+        examples=[Example(BACKUP, 1, "a: no backup has been verified for a day")]),
+    ticket(
+        "BackupRetention", for_="1h",
+        summary="{{ $labels.backup }}: the backups reach back only {{ $value | humanizeDuration }}",
+        description="""
+            They should reach back as far as `retention` specifies. A clean-up deletes them too early, or older backups
+            were broken.""",
+        examples=[Example(BACKUP, 86400, "a: the backups reach back only 1d 0h 0m 0s")]),
+    unless_site_is_silent(ticket(
+        "BackupPlaceUnreadable", for_="15m", site=TARGET_SITE, covered_by=OUT_OF_REACH,
+        why="BackupCopiesLate reports an empty repository of pgBackRest beside others.",
+        summary="""
+            {{ $labels.backup }}: """ + IF_ARCHIVE_IS_EMPTY + """the WAL archive is empty or does not exist{{ else
+            }}cannot read {{$labels.place}}{{ range printf "max
+            by(state)(backup_place_state{state!='ok',backup='%s',place='%s'})==1" $labels.backup $labels.place | query }}, {{
+            .Labels.state }}{{ end }}{{ end }}""",
+        description=IF_ARCHIVE_IS_EMPTY + EMPTY_ARCHIVE + "{{ else }}" + UNREADABLE_PLACE + "{{ end }}",
+        examples=[Example(PLACE, 0, "a: cannot read disk, denied", description=UNREADABLE_PLACE, quoted=[
+                      'backup_place_state{backup="a",place="disk",state="denied"}', 'backup_wal_state{backup="a",state="not_found"}']),
+                  Example(PLACE | {"place": "the WAL archive"}, 0, "a: cannot read the WAL archive", description=UNREADABLE_PLACE),
+                  Example(PLACE | {"place": "the WAL archive"}, 0, "a: the WAL archive is empty or does not exist",
+                          ['backup_wal_state{backup="a",state="not_found"}'], EMPTY_ARCHIVE)])),
+    ticket(
+        "BackupDiskRoom", for_="15m", site=TARGET_SITE,
+        summary="""
+            {{ $labels.backup }}: only {{ $value | humanize1024 }}B free in {{ $labels.place }}, the next backup
+            needs more""",
+        description="The next run will probably fail for lack of space.",
+        examples=[Example(PLACE, 1024, "a: only 1kiB free in disk, the next backup needs more")]),
+    ticket(
+        "BackupDrillFailed", for_="1m",
+        summary="{{ $labels.drill }}: the last drill failed" + failure_of("drill", "cause='drill_failed'"),
+        description="""
+            The restore or failover that it tests would not have worked in an emergency, either. The exporter's
+            status page shows the drill's reason.""",
+        examples=[Example(DRILL, 0, "a: the last drill failed; the job was killed",
+                          ['ha_cause_level_info{scope="a",cause="drill_failed",is="the job was killed"}'])]),
+    ticket(
+        "BackupDrillObjective", for_="1m",
+        summary="{{ $labels.drill }}: the last drill exceeded its RTO or RPO, with {{ $value | humanizeDuration }}",
+        description="""
+            The drill succeeded, but in an emergency the data might be restored too late, or be too old. See `rto`
+            and `rpo` of the drill.""",
+        examples=[Example(DRILL, 3600, "a: the last drill exceeded its RTO or RPO, with 1h 0m 0s")]),
+    ticket(
+        "BackupDrillOverdue", for_="1h",
+        summary="{{ $labels.drill }}: no successful drill for {{ $value | humanizeDuration }}",
+        description="The last successful drill is older than the objective allows. Run the drill.",
+        examples=[Example(DRILL, 7500, "a: no successful drill for 2h 5m 0s")]),
+]
 
 RULES: list[Rule] = [
     threshold("backup:wal_wait_seconds", 900, """
@@ -163,114 +250,7 @@ RULES: list[Rule] = [
                     Together(age="time() - min by (backup) (backup_wal_newest_timestamp_seconds)", age_by="backup")}),
 
     record("backup:silent_sites", f"group by (target_site) {SILENT_SITES}"),
-    alert(
-        "BackupCopiesLate", P2, for_="5m", site=TARGET_SITE,
-        expr="""
-            max by (backup, place, target_site) (sum without (state) (backup_copies{state=~"late|different"})) > 0
-            unless on (target_site) backup:silent_sites""",
-        summary="""
-            {{ $labels.backup }}: {{ $value }} {{ if eq $value 1.0 }}backup is{{ else }}backups are{{ end }}
-            missing or different in {{ $labels.place }}""",
-        description="""
-            Backups have not been copied for longer than max_lag, or the copy has another size. If the original is lost,
-            no backup of that time is left.""",
-        dashboard=HEALTH, covered_by=OUT_OF_REACH),
-
-    alert(
-        "BackupUnreadable", P2, for_="15m",
-        expr="""
-            max by (backup) (backup_newest_file_state{state="unreadable"}) == 1""",
-        summary="{{ $labels.backup }}: the exporter cannot read the newest backup",
-        description="The file exists but has not been verified. The exporter's status page shows the cause.",
-        dashboard=HEALTH),
-
-    alert(
-        "BackupUnchecked", P2, for_="1d",
-        expr="""
-            max by (backup) (sum without (state) (backup_newest_file_state{state=~"unchecked|writing"})) == 1""",
-        summary="{{ $labels.backup }}: no backup has been verified for a day",
-        description="""
-            The newest file is still being written, or is waiting to be read. Possible causes are a read that hangs, a
-            `max_read_rate` that is too low, and a file that is written continuously.""",
-        dashboard=HEALTH),
-
-    alert(
-        "BackupRetention", P2, for_="1h",
-        expr="min by (backup) (backup_retained_seconds < backup_retention_objective_seconds)",
-        summary="{{ $labels.backup }}: the backups reach back only {{ $value | humanizeDuration }}",
-        description="""
-            They should reach back as far as `retention` specifies. A clean-up deletes them too early, or older backups
-            were broken.""",
-        dashboard=HEALTH),
-
-    record(
-        "backup:wal_archive_state",
-        why="The WAL archive, with the labels of a place.",
-        expr="""
-            min by (backup, place, target_site, state) (label_replace(label_replace(
-              backup_wal_state{state=~"ok|not_found"}, "place", "the WAL archive", "", ""), "target_site", "all", "", ""))"""),
-    alert(
-        "BackupPlaceUnreadable", P2, for_="15m", site=TARGET_SITE,
-        why="BackupCopiesLate reports an empty repository of pgBackRest beside others.",
-        expr="""
-            min by (backup, place, target_site) (backup_place_state{state="ok"}
-            or label_replace(label_replace(backup_pgbackrest_state{state="ok"}
-              unless on (backup) (backup_pgbackrest_state{state="not_found"} == 1
-                and on (backup) backup_copies{place=~"pgBackRest repo.+",state="late"} > 0),
-              "place", "pgBackRest", "", ""), "target_site", "all", "", "")
-            or backup:wal_archive_state{state="ok"}) == 0
-            unless on (target_site) backup:silent_sites""",
-        summary="""
-            {{ $labels.backup }}: """ + IF_ARCHIVE_IS_EMPTY + """the WAL archive is empty or does not exist{{ else
-            }}cannot read {{$labels.place}}{{ range printf "max
-            by(state)(backup_place_state{state!='ok',backup='%s',place='%s'})==1" $labels.backup $labels.place | query }}, {{
-            .Labels.state }}{{ end }}{{ end }}""",
-        description=IF_ARCHIVE_IS_EMPTY + """No recovery can go beyond a base backup. The primary does not archive, or
-            writes to another place than the exporter reads. Check pg_stat_archiver.{{ else
-            }}It is unknown which backups exist there. They may be intact.{{ end }}""",
-        dashboard=HEALTH, covered_by=OUT_OF_REACH),
-
-    alert(
-        "BackupDiskRoom", P2, for_="15m", site=TARGET_SITE,
-        expr="""
-            min by (backup, place, target_site) (backup_place_free_bytes)
-            < on (backup) group_left () max by (backup) (backup_next_file_bytes)""",
-        summary="""
-            {{ $labels.backup }}: only {{ $value | humanize1024 }}B free in {{ $labels.place }}, the next backup
-            needs more""",
-        description="The next run will probably fail for lack of space.",
-        dashboard=HEALTH),
-
-    alert(
-        "BackupDrillFailed", P2, for_="1m",
-        expr='min by (drill) (backup_drill_success{drill!=""}) == 0',
-        summary="{{ $labels.drill }}: the last drill failed" + failure_of("drill", "cause='drill_failed'"),
-        description="""
-            The restore or failover that it tests would not have worked in an emergency, either. The exporter's
-            status page shows the drill's reason.""",
-        dashboard=HEALTH),
-
-    alert(
-        "BackupDrillObjective", P2, for_="1m",
-        expr="""
-            max by (drill) (
-              backup_drill_restore_seconds > backup_drill_restore_objective_seconds
-              or backup_drill_lost_seconds > backup_drill_lost_objective_seconds)""",
-        summary="{{ $labels.drill }}: the last drill exceeded its RTO or RPO, with {{ $value | humanizeDuration }}",
-        description="""
-            The drill succeeded, but in an emergency the data might be restored too late, or be too old. See `rto`
-            and `rpo` of the drill.""",
-        dashboard=HEALTH),
-
-    alert(
-        "BackupDrillOverdue", P2, for_="1h",
-        expr="""
-            max by (drill) (
-              time() - backup_drill_last_success_timestamp_seconds > backup_drill_age_objective_seconds
-              or backup_drill_age_objective_seconds unless backup_drill_last_success_timestamp_seconds)""",
-        summary="{{ $labels.drill }}: no successful drill for {{ $value | humanizeDuration }}",
-        description="The last successful drill is older than the objective allows. Run the drill.",
-        dashboard=HEALTH),
+    *JUDGED,
 
     *no_exporter("Backup", "backup-status", MARKER, "The backups are", P2, for_="15m"),
 
@@ -285,7 +265,7 @@ RULES: list[Rule] = [
 
     labels_renamed(FILE, {
         **dict.fromkeys(("place", "target_site", "state"), "backup_place_state"),
-        "scope": 'ha_cause_level_info{service="backup"}',
+        "scope": 'ha_cause_level_info{service="backup"}', "condition": "backup_condition",
         "backup": "backup_retention_objective_seconds", "drill": "backup_drill_age_objective_seconds"}),
 
     define("backup:watched_for_a_day", "backup_place_bytes and backup_place_bytes offset 1d"),

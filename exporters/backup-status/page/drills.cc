@@ -47,10 +47,7 @@ void AddMetrics(const std::vector<DrillSnapshot>& drills, const Now& now, Sample
   for (const DrillSnapshot& drill : drills) {
     const std::string& name = drill.options.name;
     kOfDrillOptions.Add(out, {name}, drill.options);
-    if (const auto fault = FaultOf(drill, now)) {
-      const std::string wording = fault->cause == &cause::kDrillFailed ? FailureInWords(drill.report.value()) : "";
-      ShowCauses("backup", name, {{.cause = fault->cause, .wording = wording}}, out);
-    }
+    AddCauses(drill, now, out);
     if (!drill.report) continue;
     if (drill.report->last_success > 0) out.Add(kLastWorked, {name}, drill.report->last_success);
     if (drill.report->started != 0) kOfFinishedDrill.Add(out, {name}, *drill.report);

@@ -25,9 +25,7 @@ void LogNewCaveats(const BackupSnapshot& backup, std::set<std::string>& logged) 
 void AddMetrics(const BackupSnapshot& backup, const Now& now, Samples& out) {
   AddBackupMetrics(backup, out);
   AddSourceMetrics(backup, out);
-  for (const BackupFault& fault : FaultsOf(backup, now))
-    ShowCauses("backup", backup.options.name, {{.cause = fault.cause, .wording = WordingOf(backup, fault)}}, out);
-  ShowCauses("backup", backup.options.name, EmptiedDatabasesOf(backup), out);
+  AddCauses(backup, now, out);
   ShowForecasts(ForecastsOf(backup, now), out);
 }
 

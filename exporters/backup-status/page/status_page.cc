@@ -99,12 +99,12 @@ bool HasFailed(const DrillSnapshot& drill) { return drill.report && drill.report
 ReportCard WithDrills(ReportCard card, std::vector<DrillSnapshot> drills, const Now& now) {
   std::stable_partition(drills.begin(), drills.end(), HasFailed);
   for (const DrillSnapshot& drill : drills) {
-    const std::optional<DrillFault> fault = FaultOf(drill, now);
-    if (!fault) continue;
-    Problem problem = ProblemOf(drill, *fault, now);
+    const std::vector<DrillFault> faults = FaultsOf(drill, now);
+    if (faults.empty()) continue;
+    Problem problem = ProblemOf(drill, faults.at(0), now);
     if (card.grade == Grade::kGood) {
       problem.rows.insert(problem.rows.end(), card.rows.begin(), card.rows.end());
-      card = problem.Card(*fault->cause);
+      card = problem.Card(*faults.at(0).cause);
     } else {
       card.rows.emplace_back("Drill", problem.title + ".");
     }

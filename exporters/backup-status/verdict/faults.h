@@ -24,10 +24,13 @@ struct BackupFault {
   SourceHealth health = {};
   CopyCounts copies = {};
   double free_bytes = 0;
+  std::optional<TicketCondition> condition = {};
 };
 
 // The most urgent comes first.
 std::vector<BackupFault> FaultsOf(const BackupSnapshot& backup, const Now& now);
+// Whether the newest file has been unchecked for longer than after an ordinary run.
+bool AwaitsCheckUnusuallyLong(const BackupSnapshot& backup, const Now& now);
 bool IsPastDeadline(const BackupSnapshot& backup, const Now& now);
 // Whether a restore would lack data that should be safe by now.
 bool IsUnprotected(const BackupSnapshot& backup, const Cause& worst, const Now& now);
@@ -37,9 +40,10 @@ struct DrillFault {
   std::string_view objective = {};  // The key "rto" or "rpo", if it concerns one.
   double objective_seconds = 0;
   double measured_seconds = 0;
+  std::optional<TicketCondition> condition = {};
 };
 
-// Returns nothing if the drill has succeeded recently enough, and within its objectives.
-std::optional<DrillFault> FaultOf(const DrillSnapshot& drill, const Now& now);
+// The most urgent comes first. There is none if the drill has succeeded recently enough, and within its objectives.
+std::vector<DrillFault> FaultsOf(const DrillSnapshot& drill, const Now& now);
 // How old the newest restored data was.
 std::optional<double> LostSeconds(const RunReport& report);

@@ -324,8 +324,8 @@ TICKET_FAULTS: dict[str, Fault] = {
     "SiteCheckFailsOften": becomes("site_check_failure_low_ratio" + CHECK, 0, 0.2) + often_down("site_check", "SiteCheckFailsOften", "@/$"),
     "SiteVpnDown": becomes('site_wireguard_up{peer="@"}', 1, 0) + becomes('site_wireguard_handshake_timestamp_seconds{peer="@"}', clock, beginning),
     "SiteAnchorDown": becomes('site_anchor_up{anchor="@"}', 1, 0),
-    "BackupCopiesLate": appears(f'backup_copies{{{PLACE},state="late"}}'),
-    "BackupPlaceUnreadable": becomes(f'backup_place_state{{{PLACE},state="ok"}}', 1, 0),
+    "BackupCopiesLate": appears(f'backup_condition{{{PLACE},condition="BackupCopiesLate"}}'),
+    "BackupPlaceUnreadable": appears(f'backup_condition{{{PLACE},condition="BackupPlaceUnreadable"}}'),
     "BackupNoExporter": exporter_down("backup-status"),
     "backup:all_exporters_out_of_reach": TAKEOVER + exporter_down("backup-status"),
     "MonthBudgetBurning": outage("redis") + becomes(

@@ -263,6 +263,8 @@ TEST(Pgbackrest, EachRepositoryNeedsACurrentBackup) {
     Watched w(kStanza);
     w.Pgbackrest(721, {{}, {second, BackupAt(720)}, false, {{1, true}, {2, true}}});
     EXPECT_TRUE(w.Show(721).Is("backup_copies", {{"place", "pgBackRest repo2"}, {"state", state}}, 1)) << state;
+    const Labels ticket = {{"condition", "BackupCopiesLate"}, {"place", "pgBackRest repo2"}, {"target_site", "all"}};
+    EXPECT_EQ(w.Show(721).Is("backup_condition", ticket, 1), state != "present") << state;
     return w.Card(721).runbook;
   };
   PgbackrestBackup weekly = BackupAt(720 - 7 * 24, 2);
