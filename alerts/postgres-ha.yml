@@ -2211,6 +2211,17 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
+      # The runbook of PostgresConnectionsNearLimit reads it. Only superusers can use the reserved connections.
+      - record: postgres:connections:ratio
+        expr: >-
+          sum by (namespace, env, environment, team, pg_cluster, target_site, member) (
+            max by (namespace, env, environment, team, pg_cluster, target_site, member, state) (postgres_ha_connections)
+          )
+          / (
+            max by (namespace, env, environment, team, pg_cluster, target_site, member) (postgres_ha_max_connections)
+            - max by (namespace, env, environment, team, pg_cluster, target_site, member) (postgres_ha_reserved_connections)
+          )
+
   - name: postgres-ha-normal-3
     interval: 15s
     rules:
@@ -3431,9 +3442,9 @@ groups:
 
       - alert: PostgresHaproxyMismatch
         expr: >-
-          max by (namespace, env, environment, team, pg_cluster, target_site, haproxy, proxy, server, member) (
-            postgres_ha_haproxy_routing_mismatch and present_over_time(postgres_ha_haproxy_routing_mismatch[89s])
-          ) == 1
+          max by (namespace, env, environment, team, pg_cluster, target_site, member, haproxy, proxy, server) (
+            postgres_ha_condition{condition="PostgresHaproxyMismatch"} and present_over_time(postgres_ha_condition[89s])
+          )
         for: 90s
         keep_firing_for: 1m
         labels:
@@ -3694,131 +3705,6 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # Only superusers can use the reserved connections.
-      - record: postgres:connections:ratio
-        expr: >-
-          sum by (namespace, env, environment, team, pg_cluster, target_site, member) (
-            max by (namespace, env, environment, team, pg_cluster, target_site, member, state) (postgres_ha_connections)
-          )
-          / (
-            max by (namespace, env, environment, team, pg_cluster, target_site, member) (postgres_ha_max_connections)
-            - max by (namespace, env, environment, team, pg_cluster, target_site, member) (postgres_ha_reserved_connections)
-          )
-
-      - alert: PostgresConnectionsNearLimit
-        expr: >-
-          (
-            postgres:connections:ratio
-            > on (namespace, env, environment, team, pg_cluster) group_left ()
-              max by (namespace, env, environment, team, pg_cluster) (postgres_ha_connections_objective_ratio)
-          )
-          or (
-            (
-              postgres:connections:ratio
-              > on (namespace, env, environment, team, pg_cluster) group_left () (
-                max by (namespace, env, environment, team, pg_cluster) (postgres_ha_connections_objective_ratio) * 0.9
-              )
-            )
-            and on (namespace, env, environment, team, pg_cluster, member)
-              ALERTS{alertname="PostgresConnectionsNearLimit",alertstate="firing"}
-            and (
-              max_over_time(postgres:connections:ratio[5m])
-              > on (namespace, env, environment, team, pg_cluster) group_left ()
-                max by (namespace, env, environment, team, pg_cluster) (postgres_ha_connections_objective_ratio)
-            )
-          )
-          or (
-            postgres:connections:ratio
-            and on (namespace, env, environment, team, pg_cluster, target_site, member) postgres_ha_member_writable == 1
-            and on (namespace, env, environment, team, pg_cluster) label_replace(
-              ha_cause_info{service="postgres",cause="logins_refused",exported_service=""}
-              unless on (namespace, env, environment, team, scope, who)
-                ha_cause_level_info{cause="logins_refused",cause_alert="PostgresNeedsAttention",exported_service=""},
-              "pg_cluster", "$1", "scope", "(.+)"
-            )
-          )
-        for: 5m
-        keep_firing_for: 1m
-        labels:
-          severity: warning
-          priority: P2
-          component: postgres
-          site: "{{ $labels.target_site }}"
-        annotations:
-          summary: >-
-            {{ $labels.pg_cluster }}/{{ $labels.member }}: {{ $value | humanizePercentage }} of the connections are in use{{
-            with printf "group by (cause, who, is)
-            (ha_cause_level_info{service='postgres',scope=%q,cause_alert=~'PostgresConnectionsNearLimit',cause!='many_connections',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}
-            or on ()
-            ha_cause_info{service='postgres',scope=%q,cause=~'logins_refused',cause!='many_connections',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
-            $labels.pg_cluster $labels.namespace $labels.env $labels.environment $labels.team $labels.pg_cluster
-            $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" | sortByLabel "cause"
-            }}{{ with first . }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}{{ end }}
-          description: >-
-            Reserved connections do not count. At 100 % clients get "too many clients". Find out which application holds
-            them, and in which state.
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresConnectionsNearLimit.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health?var-scope={{ $labels.pg_cluster }}{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
-      # Sessions without an application name may belong to many pools.
-      - record: postgres:pool_connections
-        expr: >-
-          max by (namespace, env, environment, team, pg_cluster, target_site, member, application) (
-            postgres_ha_application_connections{application!~"|unnamed|other"}
-          )
-
-      - alert: PostgresPoolNearLimit
-        expr: >-
-          (
-            postgres:pool_connections
-            > on (namespace, env, environment, team, pg_cluster) group_left () (
-              max by (namespace, env, environment, team, pg_cluster) (postgres_ha_application_connection_limit)
-              * max by (namespace, env, environment, team, pg_cluster) (postgres_ha_connections_objective_ratio)
-            )
-          )
-          or (
-            (
-              postgres:pool_connections
-              > on (namespace, env, environment, team, pg_cluster) group_left () (
-                max by (namespace, env, environment, team, pg_cluster) (postgres_ha_application_connection_limit)
-                * max by (namespace, env, environment, team, pg_cluster) (postgres_ha_connections_objective_ratio) * 0.9
-              )
-            )
-            and on (namespace, env, environment, team, pg_cluster, member, application)
-              ALERTS{alertname="PostgresPoolNearLimit",alertstate="firing"}
-            and (
-              max_over_time(postgres:pool_connections[5m])
-              > on (namespace, env, environment, team, pg_cluster) group_left () (
-                max by (namespace, env, environment, team, pg_cluster) (postgres_ha_application_connection_limit)
-                * max by (namespace, env, environment, team, pg_cluster) (postgres_ha_connections_objective_ratio)
-              )
-            )
-          )
-        for: 5m
-        keep_firing_for: 1m
-        labels:
-          severity: warning
-          priority: P2
-          component: postgres
-          site: "{{ $labels.target_site }}"
-        annotations:
-          summary: >-
-            {{ $labels.pg_cluster }}/{{ $labels.member }}: {{ $labels.application }} has {{ $value }} sessions, close to the
-            limit of its pool
-          description: >-
-            When the pool is full, requests wait for a session. Look for sessions that are idle in transaction or wait for a
-            lock before you enlarge the pool.
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresPoolNearLimit.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health?var-scope={{ $labels.pg_cluster }}{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
       # max_slot_wal_keep_size may be below the objective, so a share of that limit counts as well. Thresholds:
       # postgres:slot_limit_ratio = 0.8.
       - alert: PostgresSlotRetention
@@ -3849,54 +3735,6 @@ groups:
             reaches its limit and is dropped; its standby must then be rebuilt.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresSlotRetention.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health?var-scope={{ $labels.pg_cluster }}{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
-      - alert: PostgresFailoverPaused
-        expr: max by (namespace, env, environment, team, pg_cluster, target_site) (postgres_ha_patroni_paused) == 1
-        for: 1h
-        keep_firing_for: 1m
-        labels:
-          severity: warning
-          priority: P2
-          component: postgres
-          site: "{{ $labels.target_site }}"
-        annotations:
-          summary: >-
-            {{ $labels.pg_cluster }}: Patroni{{ if ne $labels.target_site "local" }} on site {{ $labels.target_site }}{{ end
-            }} has been paused for an hour
-          description: >-
-            While Patroni is paused, it promotes no standby if the leader fails. It may not have been resumed after
-            maintenance. The runbook says what to check first, because resuming rewinds a member that has diverged.
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresFailoverPaused.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health?var-scope={{ $labels.pg_cluster }}{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
-      # The minimum, because an exporter with a wrong clock reports an offset for every member.
-      - alert: PostgresClockOffset
-        expr: >-
-          min by (namespace, env, environment, team, pg_cluster, target_site, member) (abs(postgres_ha_clock_offset_seconds))
-          > on (namespace, env, environment, team, pg_cluster) group_left ()
-            max by (namespace, env, environment, team, pg_cluster) (postgres_ha_clock_offset_objective_seconds)
-        for: 5m
-        keep_firing_for: 1m
-        labels:
-          severity: warning
-          priority: P2
-          component: postgres
-          site: "{{ $labels.target_site }}"
-        annotations:
-          summary: "{{ $labels.pg_cluster }}/{{ $labels.member }}: its clock is off by {{ $value | humanizeDuration }}"
-          description: >-
-            Timestamps of this server are wrong, which breaks schedules, token lifetimes and comparisons of logs. Check its
-            time synchronisation. If all members are off, check the exporter's.
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresClockOffset.md{{ end }}
           dashboard_url: >-
             {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health?var-scope={{ $labels.pg_cluster }}{{ end }}
           status_url: >-
@@ -4037,6 +3875,173 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
+      - alert: PostgresConnectionsNearLimit
+        expr: >-
+          max by (namespace, env, environment, team, pg_cluster, target_site, member) (
+            postgres_ha_condition{condition="PostgresConnectionsNearLimit"}
+          )
+        for: 5m
+        keep_firing_for: 1m
+        labels:
+          severity: warning
+          priority: P2
+          component: postgres
+          site: "{{ $labels.target_site }}"
+        annotations:
+          summary: >-
+            {{ $labels.pg_cluster }}/{{ $labels.member }}: {{ $value | humanizePercentage }} of the connections are in use{{
+            with printf "group by (cause, who, is)
+            (ha_cause_level_info{service='postgres',scope=%q,cause_alert=~'PostgresConnectionsNearLimit',cause!='many_connections',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}
+            or on ()
+            ha_cause_info{service='postgres',scope=%q,cause=~'logins_refused',cause!='many_connections',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            $labels.pg_cluster $labels.namespace $labels.env $labels.environment $labels.team $labels.pg_cluster
+            $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" | sortByLabel "cause"
+            }}{{ with first . }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}{{ end }}
+          description: >-
+            Reserved connections do not count. At 100 % clients get "too many clients". Find out which application holds
+            them, and in which state.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresConnectionsNearLimit.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health?var-scope={{ $labels.pg_cluster }}{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      - alert: PostgresPoolNearLimit
+        expr: >-
+          max by (namespace, env, environment, team, pg_cluster, target_site, member, application) (
+            postgres_ha_condition{condition="PostgresPoolNearLimit"}
+          )
+        for: 5m
+        keep_firing_for: 1m
+        labels:
+          severity: warning
+          priority: P2
+          component: postgres
+          site: "{{ $labels.target_site }}"
+        annotations:
+          summary: >-
+            {{ $labels.pg_cluster }}/{{ $labels.member }}: {{ $labels.application }} has {{ $value }} sessions, close to the
+            limit of its pool
+          description: >-
+            When the pool is full, requests wait for a session. Look for sessions that are idle in transaction or wait for a
+            lock before you enlarge the pool.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresPoolNearLimit.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health?var-scope={{ $labels.pg_cluster }}{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      - alert: PostgresFailoverPaused
+        expr: >-
+          max by (namespace, env, environment, team, pg_cluster, target_site) (
+            postgres_ha_condition{condition="PostgresFailoverPaused"}
+          )
+        for: 1h
+        keep_firing_for: 1m
+        labels:
+          severity: warning
+          priority: P2
+          component: postgres
+          site: "{{ $labels.target_site }}"
+        annotations:
+          summary: >-
+            {{ $labels.pg_cluster }}: Patroni{{ if ne $labels.target_site "local" }} on site {{ $labels.target_site }}{{ end
+            }} has been paused for an hour
+          description: >-
+            While Patroni is paused, it promotes no standby if the leader fails. It may not have been resumed after
+            maintenance. The runbook says what to check first, because resuming rewinds a member that has diverged.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresFailoverPaused.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health?var-scope={{ $labels.pg_cluster }}{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      # An exporter with a wrong clock reports an offset for every member, so another one may overrule it.
+      - alert: PostgresClockOffset
+        expr: >-
+          min by (namespace, env, environment, team, pg_cluster, target_site, member) (
+            postgres_ha_condition{condition="PostgresClockOffset"}
+          ) >= 0
+        for: 5m
+        keep_firing_for: 1m
+        labels:
+          severity: warning
+          priority: P2
+          component: postgres
+          site: "{{ $labels.target_site }}"
+        annotations:
+          summary: "{{ $labels.pg_cluster }}/{{ $labels.member }}: its clock is off by {{ $value | humanizeDuration }}"
+          description: >-
+            Timestamps of this server are wrong, which breaks schedules, token lifetimes and comparisons of logs. Check its
+            time synchronisation. If all members are off, check the exporter's.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresClockOffset.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health?var-scope={{ $labels.pg_cluster }}{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      # Members, routes and etcd that do not respond have their own alerts, and so has a site without a member.
+      - alert: PostgresTargetSilent
+        expr: >-
+          min by (namespace, env, environment, team, collector, target) (
+            postgres_ha_condition{condition="PostgresTargetSilent"}
+          ) >= 0
+        for: 5m
+        keep_firing_for: 2m
+        labels:
+          severity: warning
+          priority: P2
+          component: postgres
+          site: all
+        annotations:
+          summary: >-
+            {{ $labels.target }}: {{ $labels.collector }} {{ if match "pgbouncer" $labels.collector }}cannot be checked by{{
+            else }}does not respond to{{ end }} any exporter
+          description: >-
+            {{ if match "pgbouncer" $labels.collector }}The exporter's status page shows the error.{{ else if eq
+            $labels.collector "haproxy" }}The state of its servers is unknown.{{ else }}Its data are missing: Patroni's
+            failover candidates and pause, or the phases of failovers. A Patroni that is down also cannot fail over.{{ end }}
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresTargetSilent.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      # Without Patroni, a role that lacks pg_monitor is only a note.
+      - alert: PostgresDetailsHidden
+        expr: >-
+          min by (namespace, env, environment, team, pg_cluster, target_site, member) (
+            postgres_ha_condition{condition="PostgresDetailsHidden"}
+          ) >= 0
+        for: 5m
+        keep_firing_for: 1m
+        labels:
+          severity: warning
+          priority: P2
+          component: postgres
+          site: "{{ $labels.target_site }}"
+        annotations:
+          summary: >-
+            {{ $labels.pg_cluster }}/{{ $labels.member }}: responds, but the exporter cannot read its statistics{{ with
+            printf "group by (cause, who, is)
+            (ha_cause_level_info{service='postgres',scope=%q,cause_alert=~'PostgresDetailsHidden',who=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            $labels.pg_cluster $labels.member $labels.namespace $labels.env $labels.environment $labels.team | query |
+            sortByLabel "who" | sortByLabel "cause" }}{{ with first . }}; {{ .Labels.is }}{{ end }}{{ end }}
+          description: >-
+            Leader, outages and lag are monitored, but some alerts cannot fire for this member. The status page shows the
+            error.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresDetailsHidden.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health?var-scope={{ $labels.pg_cluster }}{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
       # One of several exporters is down. If all are, PostgresNoExporter fires instead. In another job, an exporter is
       # recognised by its series of the last day.
       - alert: PostgresExporterDown
@@ -4077,103 +4082,6 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # Members, routes and etcd that do not respond have their own alerts, unless a member was removed on purpose. A target
-      # that denies the exporter does respond, so only the exporter's cause shows that it cannot be read. A target does not
-      # name its site. It is taken to be on one without a member, unless its kind also fails on another.
-      - alert: PostgresTargetSilent
-        expr: >-
-          (
-            (
-              (
-                min by (namespace, env, environment, team, collector, target) (
-                  sentinel_exporter_collector_doubted{collector=~"patroni|haproxy|etcd_watch"}
-                ) == 1
-              )
-              or (
-                max by (namespace, env, environment, team, collector, target) (sentinel_exporter_collector_success) == 0
-                and on (namespace, env, environment, team, collector, target) (
-                  sentinel_exporter_collector_success
-                  and on (namespace, env, environment, team, job, instance, collector) label_replace(
-                    label_replace(
-                      label_replace(
-                        ha_cause_level_info{service="postgres",cause="target_silent",exported_service=""},
-                        "collector", "patroni", "who", "Patroni .+"
-                      ),
-                      "collector", "haproxy", "who", "HAProxy .+"
-                    ),
-                    "collector", "etcd_watch", "who", "etcd.+"
-                  )
-                )
-              )
-            )
-            unless on (namespace, env, environment, team, collector, target) (
-              label_replace(
-                label_join(
-                  max by (namespace, env, environment, team, pg_cluster, target_site, member) (
-                    postgres_ha_member_up and present_over_time(postgres_ha_member_up[89s])
-                  ) == 0,
-                  "target", "/", "pg_cluster", "member"
-                ),
-                "collector", "patroni", "", ""
-              )
-              or label_replace(
-                label_join(postgres:etcd_healthy:count == 0, "target", "/", "pg_cluster", "target_site"),
-                "collector", "etcd_watch", "", ""
-              )
-              or (
-                label_replace(sentinel_exporter_collector_doubted, "pg_cluster", "$1", "target", "([^/]+)/.*")
-                and on (namespace, env, environment, team, pg_cluster) (
-                  postgres_ha_expected_members > 0
-                  unless on (namespace, env, environment, team, pg_cluster, target_site) postgres_ha_member_up == 1
-                )
-                unless on (namespace, env, environment, team, pg_cluster, collector) (
-                  (
-                    label_replace(postgres_ha_haproxy_up == 0, "collector", "haproxy", "", "")
-                    or label_replace(postgres_ha_patroni_up == 0, "collector", "patroni", "", "")
-                  )
-                  and on (namespace, env, environment, team, pg_cluster, target_site) postgres_ha_member_up == 1
-                )
-              )
-            )
-          )
-          or group by (namespace, env, environment, team, collector, target) (
-            label_replace(
-              label_join(
-                max by (namespace, env, environment, team, pg_cluster, pgbouncer) (postgres_ha_pgbouncer_up) == 0
-                unless on (namespace, env, environment, team, pg_cluster) (
-                  postgres_ha_expected_members > 0
-                  unless on (namespace, env, environment, team, pg_cluster, target_site) postgres_ha_member_up == 1
-                ),
-                "target", "/", "pg_cluster", "pgbouncer"
-              ),
-              "collector", "pgbouncer", "", ""
-            )
-          )
-        for: 5m
-        keep_firing_for: 2m
-        labels:
-          severity: warning
-          priority: P2
-          component: postgres
-          site: all
-        annotations:
-          summary: >-
-            {{ $labels.target }}: {{ $labels.collector }} {{ if match "pgbouncer" $labels.collector }}cannot be checked by{{
-            else }}does not respond to{{ end }} any exporter
-          description: >-
-            {{ if match "pgbouncer" $labels.collector }}The exporter's status page shows the error.{{ else if eq
-            $labels.collector "haproxy" }}The state of its servers is unknown.{{ else }}Its data are missing: Patroni's
-            failover candidates and pause, or the phases of failovers. A Patroni that is down also cannot fail over.{{ end }}
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresTargetSilent.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
-  - name: postgres-ha-slow-2
-    interval: 1m
-    rules:
       # An alert that begins to wait again and again may never fire, so it does not count.
       - record: postgres:active_alerts
         expr: >-
@@ -4350,6 +4258,9 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
+  - name: postgres-ha-slow-2
+    interval: 1m
+    rules:
       # The remaining time is that at the last handshake, so a connection that outlives a renewal raises no alert.
       # Thresholds: postgres:certificate_warning_seconds = 1209600, postgres:certificate_warning_ratio = 0.16.
       - alert: ServerCertificateExpiring
@@ -4389,19 +4300,19 @@ groups:
             or postgres_ha_member_up{exported_pg_cluster!=""}
             or postgres_ha_member_up{exported_target_site!=""}
             or postgres_ha_member_up{exported_member!=""}
-            or postgres_ha_haproxy_routing_mismatch{exported_haproxy!=""}
-            or postgres_ha_haproxy_routing_mismatch{exported_proxy!=""}
-            or postgres_ha_haproxy_routing_mismatch{exported_server!=""}
+            or postgres_ha_condition{exported_condition!=""}
+            or postgres_ha_condition{exported_haproxy!=""}
+            or postgres_ha_condition{exported_proxy!=""}
+            or postgres_ha_condition{exported_server!=""}
+            or postgres_ha_condition{exported_target!=""}
             or postgres_ha_route_state_seconds_total{exported_route!=""}
             or postgres_ha_route_state_seconds_total{exported_session!=""}
-            or sentinel_exporter_collector_doubted{collector=~"patroni|haproxy|etcd_watch",exported_target!=""}
             or postgres_ha_member_state{exported_state!=""}
             or postgres_ha_etcd_up{exported_endpoint!=""}
             or postgres_ha_patroni_role{exported_role!=""}
             or postgres_ha_application_connections{exported_application!=""}
             or postgres_ha_slot_retained_bytes{exported_slot!=""}
             or postgres_ha_incidents_total{exported_kind!=""}
-            or postgres_ha_pgbouncer_up{exported_pgbouncer!=""}
             or postgres_ha_sequence_used_ratio{exported_sequence!=""}
             or ha_failed_machine_info{exported_failed_machine!="",exported_service=""}
           )
@@ -4494,46 +4405,6 @@ groups:
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/ServiceNameConflict.md{{ end }}
           dashboard_url: >-
             {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-ha-overview?var-scope={{ $labels.pg_cluster }}{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
-      # Without Patroni, a role that lacks pg_monitor is only a note.
-      - alert: PostgresDetailsHidden
-        expr: >-
-          (
-            max by (namespace, env, environment, team, pg_cluster, target_site, member) (
-              postgres_ha_member_up and present_over_time(postgres_ha_member_up[89s])
-            ) == 1
-          )
-          unless on (namespace, env, environment, team, pg_cluster, member) label_replace(
-            label_replace(
-              ha_cause_level_info{service="postgres",cause="details_hidden",cause_level="note",exported_service=""},
-              "pg_cluster", "$1", "scope", "(.+)"
-            ),
-            "member", "$1", "who", "(.+)"
-          )
-          unless on (namespace, env, environment, team, pg_cluster, target_site, member) postgres_ha_connections
-        for: 5m
-        keep_firing_for: 1m
-        labels:
-          severity: warning
-          priority: P2
-          component: postgres
-          site: "{{ $labels.target_site }}"
-        annotations:
-          summary: >-
-            {{ $labels.pg_cluster }}/{{ $labels.member }}: responds, but the exporter cannot read its statistics{{ with
-            printf "group by (cause, who, is)
-            (ha_cause_level_info{service='postgres',scope=%q,cause_alert=~'PostgresDetailsHidden',who=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
-            $labels.pg_cluster $labels.member $labels.namespace $labels.env $labels.environment $labels.team | query |
-            sortByLabel "who" | sortByLabel "cause" }}{{ with first . }}; {{ .Labels.is }}{{ end }}{{ end }}
-          description: >-
-            Leader, outages and lag are monitored, but some alerts cannot fire for this member. The status page shows the
-            error.
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresDetailsHidden.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health?var-scope={{ $labels.pg_cluster }}{{ end }}
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 

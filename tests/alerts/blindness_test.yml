@@ -145,35 +145,6 @@ tests:
     alert_rule_test:
       - {eval_time: 10m, alertname: PostgresExporterDown}
 
-  - name: "PostgresTargetSilent: a fires after five minutes; b two observers of which one hears it, c a
-      member, d missing, e of another exporter are quiet; resolves"
-    interval: 15s
-    input_series:
-      - series: 'sentinel_exporter_collector_doubted{job="postgres-ha",instance="x",collector="haproxy",target="a"}'
-        values: 1x22 0x60
-      - series: 'sentinel_exporter_collector_doubted{job="postgres-ha",instance="x",collector="patroni",target="b"}'
-        values: 1x80
-      - series: 'sentinel_exporter_collector_doubted{job="postgres-ha",instance="y",collector="patroni",target="b"}'
-        values: 0x80
-      - series: 'sentinel_exporter_collector_doubted{job="postgres-ha",instance="x",collector="postgres",target="c"}'
-        values: 1x80
-      - series: 'sentinel_exporter_collector_doubted{job="postgres-ha",instance="x",collector="haproxy",target="d"}'
-        values: 1x4 stale
-      - series: 'sentinel_exporter_collector_doubted{job="redis-sentinel",instance="z",collector="sentinel",target="e"}'
-        values: 1x80
-    alert_rule_test:
-      - {eval_time: 285s, alertname: PostgresTargetSilent}
-      - eval_time: 5m
-        alertname: PostgresTargetSilent
-        exp_alerts:
-          - exp_labels: {collector: haproxy, target: a, site: all, severity: warning, priority: P2,
-                         component: postgres}
-            exp_annotations:
-              summary: "a: haproxy does not respond to any exporter"
-              description: >-
-                The state of its servers is unknown.
-      - {eval_time: 8m, alertname: PostgresTargetSilent}
-
   - name: "PostgresReloadFailed: one of two observers, after a minute; of another exporter, and missing,
       are quiet; resolves"
     interval: 15s
@@ -196,31 +167,6 @@ tests:
             exp_annotations:
               summary: "x: the exporter rejected its new configuration"
       - {eval_time: 5m, alertname: PostgresReloadFailed}
-
-  - name: "PostgresDetailsHidden: a fires after five minutes; b two observers of which one may read them,
-      c the member is down, d missing member are quiet; resolves"
-    interval: 15s
-    input_series:
-      - {series: 'postgres_ha_member_up{pg_cluster="p",target_site="s",member="a"}', values: 1x80}
-      - series: 'postgres_ha_connections{pg_cluster="p",target_site="s",member="a",state="idle"}'
-        values: _x22 3x60
-      - series: 'postgres_ha_member_up{pg_cluster="p",target_site="s",member="b",instance="x"}'
-        values: 1x80
-      - series: 'postgres_ha_member_up{pg_cluster="p",target_site="s",member="b",instance="y"}'
-        values: 1x80
-      - series: 'postgres_ha_connections{pg_cluster="p",target_site="s",member="b",state="idle",instance="y"}'
-        values: 3x80
-      - {series: 'postgres_ha_member_up{pg_cluster="p",target_site="s",member="c"}', values: 0x80}
-    alert_rule_test:
-      - {eval_time: 285s, alertname: PostgresDetailsHidden}
-      - eval_time: 5m
-        alertname: PostgresDetailsHidden
-        exp_alerts:
-          - exp_labels: {pg_cluster: p, target_site: s, site: s, member: a, severity: warning,
-                         priority: P2, component: postgres}
-            exp_annotations:
-              summary: "p/a: responds, but the exporter cannot read its statistics"
-      - {eval_time: 8m, alertname: PostgresDetailsHidden}
 
   - name: "PostgresLagUnknown: a fires after five minutes; b lag 0 (boundary), c two observers, d the
       primary, e no leader, f a member that is down are quiet, and missing state is; resolves"

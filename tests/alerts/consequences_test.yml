@@ -161,22 +161,6 @@ tests:
         expr: 'count(ALERTS{alertname="RedisNoSentinelAnswers",alertstate="firing"})'
         exp_samples: [{labels: '{}', value: 1}]
 
-  - name: "PostgresTargetSilent: quiet for the HAProxy of a site without members in a; in b it is on the site that is up"
-    interval: 15s
-    input_series:
-      - {series: 'postgres_ha_expected_members{pg_cluster="p",target_site="t",env="a"}', values: 1x30}
-      - {series: 'postgres_ha_expected_members{pg_cluster="p",target_site="t",env="b"}', values: 1x30}
-      - {series: 'postgres_ha_member_up{pg_cluster="p",target_site="s",member="m",env="a"}', values: 1x30}
-      - {series: 'postgres_ha_member_up{pg_cluster="p",target_site="s",member="m",env="b"}', values: 1x30}
-      - {series: 'sentinel_exporter_collector_doubted{collector="haproxy",target="p/http://h:7000/",env="a"}', values: 1x30}
-      - {series: 'sentinel_exporter_collector_doubted{collector="haproxy",target="p/http://h:7000/",env="b"}', values: 1x30}
-      - {series: 'postgres_ha_haproxy_up{pg_cluster="p",target_site="t",env="a"}', values: 0x30}
-      - {series: 'postgres_ha_haproxy_up{pg_cluster="p",target_site="s",env="b"}', values: 0x30}
-    promql_expr_test:
-      - eval_time: 6m
-        expr: 'count by (env) (ALERTS{alertname="PostgresTargetSilent",alertstate="firing"})'
-        exp_samples: [{labels: '{env="b"}', value: 1}]
-
   - name: "PostgresExporterDown: quiet on the lost standby site of a; in b that site is only unready"
     interval: 15s
     input_series:

@@ -21,8 +21,6 @@ PostgresSplitBrain: >-
   SQL polls prove it: one member accepted writes, then the other, then the first again, in the same cluster. Their
   histories have diverged, and the commits of one side will be lost. The runbook explains which side to fence, and how
   to save its data.
-PostgresTargetSilent: >-
-  The exporter's status page shows the error.
 RedisBacklogTooSmall: >-
   At the current write rate, the master's backlog covers less time than the objective requires. A replica that is
   disconnected for longer needs a full resynchronisation, which puts load on the master.

@@ -80,18 +80,6 @@ tests:
         expr: 'count by (scope) (ALERTS{alertname="PostgresNoLeader",alertstate="firing"})'
         exp_samples: [{labels: '{scope="a"}', value: 1}]
 
-  - name: "PostgresTargetSilent: member pg1 was removed with its Patroni, and pg2 runs without it"
-    interval: 15s
-    input_series:
-      - {series: 'sentinel_exporter_collector_doubted{collector="patroni",target="a/pg1"}', values: 1x30}
-      - {series: 'sentinel_exporter_collector_doubted{collector="patroni",target="a/pg2"}', values: 1x30}
-      - {series: 'postgres_ha_member_up{pg_cluster="a",target_site="s",member="pg1"}', values: 0x30}
-      - {series: 'postgres_ha_member_up{pg_cluster="a",target_site="s",member="pg2"}', values: 1x30}
-    promql_expr_test:
-      - eval_time: 7m
-        expr: 'count by (target) (ALERTS{alertname="PostgresTargetSilent",alertstate="firing"})'
-        exp_samples: [{labels: '{target="a/pg2"}', value: 1}]
-
   - name: "SiteDown: home is restarted while it is active, and rebooted a minute later as the standby"
     interval: 15s
     input_series:

@@ -196,23 +196,6 @@
 - {rule: PostgresDcsWithoutQuorum, name: Patroni knows better than a member that cannot commit,
    old: "max by (pg_cluster, target_site) (postgres_ha_etcd_up) == 0",
    new: "max by (pg_cluster, target_site) (postgres_ha_etcd_up) >= 0"}
-- {rule: PostgresHaproxyMismatch, name: no merging of observers,
-   old: "max by (pg_cluster, target_site, haproxy, proxy, server, member) (", new: "("}
-- {rule: PostgresHaproxyMismatch, name: for shorter than a change of leader, old: "for: 90s", new: "for: 75s"}
-- {rule: "postgres:connections:ratio", alert: PostgresConnectionsNearLimit,
-   name: two observers are twice the sessions,
-   old: "max by (pg_cluster, target_site, member, state) (postgres_ha_connections)", new: postgres_ha_connections}
-- {rule: "postgres:connections:ratio", alert: PostgresConnectionsNearLimit,
-   name: reserved connections forgotten,
-   old: "- max by (pg_cluster, target_site, member) (postgres_ha_reserved_connections)", new: ""}
-- {rule: PostgresConnectionsNearLimit, name: boundary, old: "> on", new: ">= on"}
-- {rule: PostgresConnectionsNearLimit, name: a number instead of the metric,
-   old: "> on (pg_cluster) group_left ()\n          max by (pg_cluster) (postgres_ha_connections_objective_ratio)",
-   new: "> 0.8"}
-- {rule: "postgres:pool_connections", alert: PostgresPoolNearLimit, name: all the rest as one application, old: '|other', new: ""}
-- {rule: "postgres:pool_connections", alert: PostgresPoolNearLimit, name: all without a name as one application, old: '|unnamed', new: ""}
-- {rule: "postgres:pool_connections", alert: PostgresPoolNearLimit, name: sum over observers, old: max by, new: sum by}
-- {rule: PostgresPoolNearLimit, name: boundary, old: "> on", new: ">= on"}
 - {rule: PostgresArchiverFailing, name: standbys too,
    old: "and on (pg_cluster, target_site, member) postgres:member_writable:fresh == 1", new: ""}
 - {rule: PostgresArchiverFailing, name: archiving off,
@@ -226,10 +209,6 @@
 - {rule: PostgresSlotRetention, name: sum over observers, old: "max by (pg_cluster, target_site, member, slot)",
    new: "sum by (pg_cluster, target_site, member, slot)"}
 - {rule: PostgresSlotRetention, name: boundary, old: "> on", new: ">= on"}
-- {rule: PostgresFailoverPaused, name: for shorter than maintenance, old: "for: 1h", new: "for: 59m"}
-- {rule: PostgresClockOffset, name: maximum over observers, old: "min by (", new: "max by ("}
-- {rule: PostgresClockOffset, name: a clock that is behind, old: "(abs(postgres_ha_clock_offset_seconds))",
-   new: (postgres_ha_clock_offset_seconds)}
 - {rule: PostgresOldTransaction, name: an old sample of one observer,
    old: "            max by (pg_cluster, target_site, member) (\n              postgres_ha_oldest_transaction",
    new: "            min by (pg_cluster, target_site, member) (\n              postgres_ha_oldest_transaction"}
@@ -268,17 +247,9 @@
    old: "} == 1 or", new: "} or"}
 - {rule: PostgresNoExporter, name: any exporter of any kind, old: 'up{job="postgres-ha"}', new: up}
 - {rule: PostgresExporterDown, name: also the only one, old: 'and on (job) up{job="postgres-ha"} == 1', new: ""}
-- {rule: PostgresTargetSilent, name: one observer's doubt is enough, old: min by, new: max by}
-- {rule: PostgresTargetSilent, name: members too,
-   old: "=~\"patroni|haproxy|etcd_watch\"", new: "!=\"\""}
 - {rule: PostgresReloadFailed, name: of every exporter,
    old: "and on (job, instance)", new: "unless on (job, instance) 0 >"}
 - {rule: PostgresReloadFailed, name: all of them together, old: "max by (job, instance)", new: "max by (job)"}
-- {rule: PostgresDetailsHidden, name: also of members that are down, old: "postgres:member_up:fresh == 1",
-   new: "postgres:member_up:fresh"}
-- {rule: PostgresDetailsHidden, name: every observer must read them,
-   old: "unless on (pg_cluster, target_site, member) postgres_ha_connections",
-   new: "unless on (pg_cluster, target_site, member) count by (pg_cluster, target_site, member) (postgres_ha_connections) > 1"}
 - {rule: PostgresLagUnknown, name: also without a leader,
    old: "and on (pg_cluster) postgres:leader_up:fresh == 1", new: ""}
 - {rule: PostgresLagUnknown, name: also of primaries, old: ') == 1', new: ') >= 0'}

@@ -44,20 +44,6 @@ tests:
     alert_rule_test:
       - {eval_time: 4m, alertname: PostgresClientsBlocked}
 
-  - name: "PostgresTargetSilent: a PgBouncer cannot be checked"
-    interval: 15s
-    input_series:
-      - series: 'postgres_ha_pgbouncer_up{pg_cluster="a",pgbouncer="m:6432"}'
-        values: 0x80
-    alert_rule_test:
-      - eval_time: 6m
-        alertname: PostgresTargetSilent
-        exp_alerts:
-          - exp_labels: {collector: pgbouncer, target: "a/m:6432", site: all, severity: warning, priority: P2, component: postgres}
-            exp_annotations:
-              summary: >-
-                a/m:6432: pgbouncer cannot be checked by any exporter
-
   - name: "PostgresOldTransaction: a young transaction keeps a session waiting"
     interval: 15s
     input_series:
@@ -74,28 +60,6 @@ tests:
               summary: >-
                 a/m: a transaction has been open for 1m 35s; pid 1234567 of psql, idle in transaction, holds a lock (1m 35s
                 old)
-
-  - name: "PostgresConnectionsNearLimit: a role is at its own limit"
-    interval: 15s
-    input_series:
-      - series: 'postgres_ha_member_writable{pg_cluster="a",target_site="s",member="m"}'
-        values: 1x80
-      - series: 'postgres_ha_connections{pg_cluster="a",target_site="s",member="m"}'
-        values: 10x80
-      - series: 'postgres_ha_max_connections{pg_cluster="a",target_site="s",member="m"}'
-        values: 103x80
-      - series: 'postgres_ha_reserved_connections{pg_cluster="a",target_site="s",member="m"}'
-        values: 3x80
-      - series: 'ha_cause_info{service="postgres",scope="a",who="role shop",cause="logins_refused",is="is at its limit"}'
-        values: 1x80
-    alert_rule_test:
-      - eval_time: 6m
-        alertname: PostgresConnectionsNearLimit
-        exp_alerts:
-          - exp_labels: {pg_cluster: a, target_site: s, member: m, site: s, severity: warning, priority: P2, component: postgres}
-            exp_annotations:
-              summary: >-
-                a/m: 10% of the connections are in use; role shop: is at its limit
 
   - name: "PostgresSlotRetention: a slot near a limit that is below the objective"
     interval: 1m
@@ -301,24 +265,4 @@ tests:
     promql_expr_test:
       - eval_time: 6m
         expr: 'count by (pg_cluster) (ALERTS{alertname="PostgresNobodyLooking",alertstate="firing"})'
-        exp_samples: [{labels: '{pg_cluster="b"}', value: 1}]
-
-  - name: "PostgresConnectionsNearLimit: a role of a has an expired password, and one of b is at its limit"
-    interval: 15s
-    input_series:
-      - series: 'ha_cause_level_info{service="postgres",scope="a",who="role r",cause="logins_refused",cause_level="defect",cause_alert="PostgresNeedsAttention"}'
-        values: 1x40
-      - {series: 'ha_cause_info{service="postgres",scope="a",who="role r",cause="logins_refused"}', values: 1x40}
-      - {series: 'postgres_ha_member_writable{pg_cluster="a",target_site="s",member="m"}', values: 1x40}
-      - {series: 'postgres_ha_connections{pg_cluster="a",target_site="s",member="m"}', values: 2x40}
-      - {series: 'postgres_ha_max_connections{pg_cluster="a",target_site="s",member="m"}', values: 100x40}
-      - {series: 'postgres_ha_reserved_connections{pg_cluster="a",target_site="s",member="m"}', values: 3x40}
-      - {series: 'ha_cause_info{service="postgres",scope="b",who="role r",cause="logins_refused"}', values: 1x40}
-      - {series: 'postgres_ha_member_writable{pg_cluster="b",target_site="s",member="m"}', values: 1x40}
-      - {series: 'postgres_ha_connections{pg_cluster="b",target_site="s",member="m"}', values: 2x40}
-      - {series: 'postgres_ha_max_connections{pg_cluster="b",target_site="s",member="m"}', values: 100x40}
-      - {series: 'postgres_ha_reserved_connections{pg_cluster="b",target_site="s",member="m"}', values: 3x40}
-    promql_expr_test:
-      - eval_time: 6m
-        expr: 'count by (pg_cluster) (ALERTS{alertname="PostgresConnectionsNearLimit",alertstate="firing"})'
         exp_samples: [{labels: '{pg_cluster="b"}', value: 1}]

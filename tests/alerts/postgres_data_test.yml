@@ -102,19 +102,3 @@ tests:
         exp_samples:
           - {labels: '{alertname="PostgresDataLost",pg_cluster="a"}', value: 1}
           - {labels: '{alertname="PostgresNobodyLooking",pg_cluster="b"}', value: 1}
-
-  - name: "PostgresTargetSilent: a and e deny the exporter; b is read by another exporter, c fails without being silent, d works"
-    interval: 1m
-    input_series:
-      - {series: 'ha_cause_level_info{service="postgres",scope="p",who="HAProxy h",cause="target_silent",job="j",instance="x"}', values: 1x10}
-      - {series: 'ha_cause_level_info{service="postgres",scope="p",who="Patroni of m",cause="target_silent",job="j",instance="y"}', values: 1x10}
-      - {series: 'sentinel_exporter_collector_success{job="j",instance="x",collector="haproxy",target="a"}', values: 0x10}
-      - {series: 'sentinel_exporter_collector_success{job="j",instance="x",collector="haproxy",target="b"}', values: 0x10}
-      - {series: 'sentinel_exporter_collector_success{job="j",instance="y",collector="haproxy",target="b"}', values: 1x10}
-      - {series: 'sentinel_exporter_collector_success{job="j",instance="y",collector="haproxy",target="c"}', values: 0x10}
-      - {series: 'sentinel_exporter_collector_success{job="j",instance="x",collector="haproxy",target="d"}', values: 1x10}
-      - {series: 'sentinel_exporter_collector_success{job="j",instance="y",collector="patroni",target="e"}', values: 0x10}
-    promql_expr_test:
-      - eval_time: 6m
-        expr: 'count by (target) (ALERTS{alertname="PostgresTargetSilent",alertstate="firing"})'
-        exp_samples: [{labels: '{target="a"}', value: 1}, {labels: '{target="e"}', value: 1}]

@@ -32,18 +32,6 @@ tests:
         expr: 'count by (member) (ALERTS{alertname="PostgresReplicationLag"})'
         exp_samples: [{labels: '{member="b"}', value: 1}]
 
-  - name: "PostgresDetailsHidden: a missing pg_monitor is quiet where it is a note (a), and not where it is a defect (b)"
-    interval: 15s
-    input_series:
-      - {series: 'postgres_ha_member_up{pg_cluster="a",target_site="s",member="m"}', values: 1x20}
-      - {series: 'ha_cause_level_info{service="postgres",scope="a",who="m",cause="details_hidden",cause_level="note"}', values: 1x20}
-      - {series: 'postgres_ha_member_up{pg_cluster="b",target_site="s",member="m"}', values: 1x20}
-      - {series: 'ha_cause_level_info{service="postgres",scope="b",who="m",cause="details_hidden",cause_level="defect"}', values: 1x20}
-    promql_expr_test:
-      - eval_time: 3m
-        expr: 'count by (pg_cluster) (ALERTS{alertname="PostgresDetailsHidden"})'
-        exp_samples: [{labels: '{pg_cluster="b"}', value: 1}]
-
   - name: "PostgresLagUnknown: quiet for a standby that has an exporter of its own (a), and not for another (b)"
     interval: 15s
     input_series:

@@ -44,6 +44,8 @@ explained:
   postgres_ha_application_check_duration_seconds: A check that exceeds its timeout counts towards PostgresClientsBlocked.
   postgres_ha_{lock_queue_sessions,pgbouncer_waiting_clients,pgbouncer_longest_wait_seconds}: >-
     The verdict adds up the time without progress, which PostgresClientsBlocked reads.
+  postgres_ha_{application_connection_limit,connections_objective_ratio,clock_offset_*}: The verdict compares them, for postgres_ha_condition.
+  postgres_ha_{haproxy_routing_mismatch,haproxy_up,patroni_paused,patroni_up,pgbouncer_up}: Their tickets read postgres_ha_condition.
   postgres_ha_archiver_{failed_total,waiting_files}: PostgresArchiverFailing reads the times of success and failure.
   postgres_ha_etcd_{has_leader,quorum}: The verdict makes them causes, and the health of the members.
   postgres_ha_etcd_apply_lag_entries: A member that falls far behind fails its health check.

@@ -389,53 +389,6 @@ tests:
         expr: 'count by (master_name) (ALERTS_FOR_STATE{alertname="RedisClientsRefused"} <= 60)'
         exp_samples: [{labels: '{master_name="a"}', value: 1}]
 
-  - name: "PostgresConnectionsNearLimit: a swings just below its limit; b stays just below it; c falls to a usual level; d was never above it"
-    interval: 15s
-    input_series:
-      - {series: 'postgres_ha_connections_objective_ratio{pg_cluster="p"}', values: 0.8x71}
-      - {series: 'postgres_ha_connections{pg_cluster="p",member="a"}', values: 85x27 75x11 85x3 75x11 85x3 75x11}
-      - {series: 'postgres_ha_max_connections{pg_cluster="p",member="a"}', values: 103x71}
-      - {series: 'postgres_ha_reserved_connections{pg_cluster="p",member="a"}', values: 3x71}
-      - {series: 'postgres_ha_connections{pg_cluster="p",member="b"}', values: 85x27 75x43}
-      - {series: 'postgres_ha_max_connections{pg_cluster="p",member="b"}', values: 103x71}
-      - {series: 'postgres_ha_reserved_connections{pg_cluster="p",member="b"}', values: 3x71}
-      - {series: 'postgres_ha_connections{pg_cluster="p",member="c"}', values: 85x27 60x43}
-      - {series: 'postgres_ha_max_connections{pg_cluster="p",member="c"}', values: 103x71}
-      - {series: 'postgres_ha_reserved_connections{pg_cluster="p",member="c"}', values: 3x71}
-      - {series: 'postgres_ha_connections{pg_cluster="p",member="d"}', values: 75x71}
-      - {series: 'postgres_ha_max_connections{pg_cluster="p",member="d"}', values: 103x71}
-      - {series: 'postgres_ha_reserved_connections{pg_cluster="p",member="d"}', values: 3x71}
-    promql_expr_test:
-      - eval_time: 6m
-        expr: 'count by (member) (ALERTS{alertname="PostgresConnectionsNearLimit",alertstate="firing"})'
-        exp_samples: [{labels: '{member="a"}', value: 1}, {labels: '{member="b"}', value: 1}, {labels: '{member="c"}', value: 1}]
-      - eval_time: 10m
-        expr: 'count by (member) (ALERTS{alertname="PostgresConnectionsNearLimit",alertstate="firing"})'
-        exp_samples: [{labels: '{member="a"}', value: 1}, {labels: '{member="b"}', value: 1}]
-      - eval_time: 16m
-        expr: 'count by (member) (ALERTS_FOR_STATE{alertname="PostgresConnectionsNearLimit"} <= 60)'
-        exp_samples: [{labels: '{member="a"}', value: 1}]
-
-  - name: "PostgresPoolNearLimit: a swings just below its limit; b stays just below it; c falls to a usual level; d was never above it"
-    interval: 15s
-    input_series:
-      - {series: 'postgres_ha_connections_objective_ratio{pg_cluster="p"}', values: 0.8x71}
-      - {series: 'postgres_ha_application_connection_limit{pg_cluster="p"}', values: 100x71}
-      - {series: 'postgres_ha_application_connections{pg_cluster="p",member="m",application="a"}', values: 85x27 75x11 85x3 75x11 85x3 75x11}
-      - {series: 'postgres_ha_application_connections{pg_cluster="p",member="m",application="b"}', values: 85x27 75x43}
-      - {series: 'postgres_ha_application_connections{pg_cluster="p",member="m",application="c"}', values: 85x27 60x43}
-      - {series: 'postgres_ha_application_connections{pg_cluster="p",member="m",application="d"}', values: 75x71}
-    promql_expr_test:
-      - eval_time: 6m
-        expr: 'count by (application) (ALERTS{alertname="PostgresPoolNearLimit",alertstate="firing"})'
-        exp_samples: [{labels: '{application="a"}', value: 1}, {labels: '{application="b"}', value: 1}, {labels: '{application="c"}', value: 1}]
-      - eval_time: 10m
-        expr: 'count by (application) (ALERTS{alertname="PostgresPoolNearLimit",alertstate="firing"})'
-        exp_samples: [{labels: '{application="a"}', value: 1}, {labels: '{application="b"}', value: 1}]
-      - eval_time: 16m
-        expr: 'count by (application) (ALERTS_FOR_STATE{alertname="PostgresPoolNearLimit"} <= 60)'
-        exp_samples: [{labels: '{application="a"}', value: 1}]
-
   - name: "RedisMemoryNearLimit: a swings just below its limit; b stays just below it; c falls to a usual level; d was never above it"
     interval: 15s
     input_series:

@@ -1,13 +1,16 @@
 """The rules of alerts/postgres-ha.yml."""
+import functools
+
 from rule_compiler.rule import (FAILOVER, HEALTH, ON_SITE, OVERVIEW, P0, P1, P2, P3, TARGET_SITE, Rule, RuleFile, Together, alert, define,
                                 in_words, record, threshold, with_own)
 from rule_sources.between_sites import (LINK_DOWN, SILENT_LEADERS, SITES_WITH_MEMBER, SITES_WITHOUT_MEMBER, behind_link, cut_off,
                                         failover_awaited, page_awaited)
 from rule_sources.common import (AT, IS, about_to_fire, above_objective, all_causes, cause_query, causes, certificate_expiring, declared,
                                  event_window, exporter_down, exporter_faults, freshness, halved_while_firing, labels_renamed, last_outage,
-                                 name_conflict, near_limit, no_exporter, nothing_shared, one_cause, open_outage, rto_missed, same_event,
+                                 name_conflict, no_exporter, nothing_shared, one_cause, open_outage, rto_missed, same_event,
                                  weakened, with_failed_machine, young_exporters)
 from rule_sources.inhibitions import NO_LEADER, POSTGRES_DOWN, POSTGRES_PARTS
+from rule_sources.judged import Example, judged
 from rule_sources.namesakes import overruled_without_proof
 from rule_sources.undiagnosed import failing_again, fails_often, needs_attention, often_down
 
@@ -93,12 +96,6 @@ IF_STANDBYS_ARE_DOWN = """{{ if printf "postgres_ha_leader_elsewhere{pg_cluster=
 
 SUCCESSORS = """printf "topk(1, ha_cause_info{service='postgres',cause='only_by_hand',scope=%q})" $labels.scope | query"""
 
-# The kinds of target that an exporter reports as silent.
-SILENT_COLLECTORS = """label_replace(label_replace(label_replace(
-                ha_cause_level_info{service="postgres",cause="target_silent"},
-                "collector", "patroni", "who", "Patroni .+"), "collector", "haproxy", "who", "HAProxy .+"),
-                "collector", "etcd_watch", "who", "etcd.+")"""
-
 OUTAGES = f"{POSTGRES_DOWN}|PostgresClientsBlocked"
 DURING_OUTAGE = {f"{POSTGRES_DOWN}|PostgresSplitBrain": "pg_cluster"}
 # A write port that fails explains no fault of the members.
@@ -109,6 +106,80 @@ ON_ITS_SITE = "pg_cluster, target_site"
 AWAITED = {"SiteFailoverAwaited": Together(age='min by (scope) (ha_open_outage_seconds{service="postgres_rw"})', age_by="scope")}
 OUT_OF_REACH = {"SiteLost|SiteLinkDown": "target_site"}
 WITHOUT_STANDBY = {"PostgresSiteWithoutStandby": ON_ITS_SITE, "postgres:standby_page_pending": ON_ITS_SITE}
+
+ticket = functools.partial(judged, "postgres_ha_condition", dashboard=HEALTH)
+A_SITE = {"pg_cluster": "shop", "target_site": "north"}
+A_MEMBER = A_SITE | {"member": "pg1"}
+JUDGED = [
+    ticket(
+        "PostgresHaproxyMismatch", for_="90s", site=TARGET_SITE, of="pg_cluster",
+        summary="""
+            {{ $labels.pg_cluster }}: HAProxy's {{ $labels.proxy }}/{{ $labels.server }} disagrees with the role
+            that {{ $labels.member }} reports over SQL""",
+        description="""
+            HAProxy sends sessions to a member with the wrong role, or none to a member with the right one. Its health check has
+            disagreed with SQL for more than a minute.""",
+        examples=[Example(A_MEMBER | {"haproxy": "lb:7000", "proxy": "primary", "server": "a"}, 1,
+                          "shop: HAProxy's primary/a disagrees with the role that pg1 reports over SQL")]),
+    ticket(
+        "PostgresConnectionsNearLimit", for_="5m", site=TARGET_SITE, of="pg_cluster",
+        summary="""
+            {{ $labels.pg_cluster }}/{{ $labels.member }}: {{ $value | humanizePercentage }} of the connections are
+            in use""" + cluster_cause("PostgresConnectionsNearLimit", "cause!='many_connections'", others="logins_refused"),
+        description="""
+            Reserved connections do not count. At 100 % clients get "too many clients". Find out which application
+            holds them, and in which state.""",
+        examples=[Example(A_MEMBER, 0.81, "shop/pg1: 81% of the connections are in use"),
+                  Example(A_MEMBER, 0.1, "shop/pg1: 10% of the connections are in use; role app: is at its limit",
+                          ['ha_cause_info{service="postgres",scope="shop",who="role app",cause="logins_refused",is="is at its limit"}'])]),
+    ticket(
+        "PostgresPoolNearLimit", for_="5m", site=TARGET_SITE, of="pg_cluster",
+        summary="""
+            {{ $labels.pg_cluster }}/{{ $labels.member }}: {{ $labels.application }} has {{ $value }} sessions,
+            close to the limit of its pool""",
+        description="""
+            When the pool is full, requests wait for a session. Look for sessions that are idle in transaction or
+            wait for a lock before you enlarge the pool.""",
+        examples=[Example(A_MEMBER | {"application": "web"}, 17, "shop/pg1: web has 17 sessions, close to the limit of its pool")]),
+    ticket(
+        "PostgresFailoverPaused", for_="1h", site=TARGET_SITE, of="pg_cluster",
+        summary="{{ $labels.pg_cluster }}: Patroni" + ON_SITE + " has been paused for an hour",
+        description="""
+            While Patroni is paused, it promotes no standby if the leader fails. It may not have been resumed after
+            maintenance. The runbook says what to check first, because resuming rewinds a member that has diverged.""",
+        examples=[Example(A_SITE, 1, "shop: Patroni on site north has been paused for an hour")]),
+    ticket(
+        "PostgresClockOffset", for_="5m", has_veto=True, site=TARGET_SITE, of="pg_cluster",
+        why="An exporter with a wrong clock reports an offset for every member, so another one may overrule it.",
+        summary="{{ $labels.pg_cluster }}/{{ $labels.member }}: its clock is off by {{ $value | humanizeDuration }}",
+        description="""
+            Timestamps of this server are wrong, which breaks schedules, token lifetimes and comparisons of logs.
+            Check its time synchronisation. If all members are off, check the exporter's.""",
+        examples=[Example(A_MEMBER, 0.75, "shop/pg1: its clock is off by 750ms")]),
+    ticket(
+        "PostgresTargetSilent", for_="5m", has_veto=True,
+        why="Members, routes and etcd that do not respond have their own alerts, and so has a site without a member.",
+        summary="""
+            {{ $labels.target }}: {{ $labels.collector }} {{ if match "pgbouncer" $labels.collector }}cannot be
+            checked by{{ else }}does not respond to{{ end }} any exporter""",
+        description="""
+            {{ if match "pgbouncer" $labels.collector }}The exporter's status page shows the error.{{ else if eq
+            $labels.collector "haproxy" }}The state of its servers is unknown.{{ else }}Its data are missing: Patroni's failover
+            candidates and pause, or the phases of failovers. A Patroni that is down also cannot fail over.{{ end }}""",
+        examples=[Example({"collector": "haproxy", "target": "shop/lb"}, 1, "shop/lb: haproxy does not respond to any exporter",
+                          description="The state of its servers is unknown."),
+                  Example({"collector": "pgbouncer", "target": "shop/db"}, 1, "shop/db: pgbouncer cannot be checked by any exporter",
+                          description="The exporter's status page shows the error.")]),
+    ticket(
+        "PostgresDetailsHidden", for_="5m", has_veto=True, site=TARGET_SITE, of="pg_cluster",
+        why="Without Patroni, a role that lacks pg_monitor is only a note.",
+        summary="{{ $labels.pg_cluster }}/{{ $labels.member }}: responds, but the exporter cannot read its statistics"
+        + member_cause("PostgresDetailsHidden"),
+        description="""
+            Leader, outages and lag are monitored, but some alerts cannot fire for this member. The status page shows the
+            error.""",
+        examples=[Example(A_MEMBER, 1, "shop/pg1: responds, but the exporter cannot read its statistics")]),
+]
 
 RULES: list[Rule] = [
     freshness("postgres"),
@@ -877,22 +948,9 @@ RULES: list[Rule] = [
             Patroni's leader step down. Bring the member back before you change anything else.""",
         dashboard=HEALTH, of="pg_cluster"),
 
-    alert(
-        "PostgresHaproxyMismatch", P2, for_="90s", site=TARGET_SITE,
-        expr="""
-            max by (pg_cluster, target_site, haproxy, proxy, server, member)
-              (fresh(postgres_ha_haproxy_routing_mismatch)) == 1""",
-        summary="""
-            {{ $labels.pg_cluster }}: HAProxy's {{ $labels.proxy }}/{{ $labels.server }} disagrees with the role
-            that {{ $labels.member }} reports over SQL""",
-        description="""
-            HAProxy sends sessions to a member with the wrong role, or none to a member with the right one. Its health check has
-            disagreed with SQL for more than a minute.""",
-        dashboard=HEALTH, of="pg_cluster"),
-
     record(
         "postgres:connections:ratio",
-        why="Only superusers can use the reserved connections.",
+        why="The runbook of PostgresConnectionsNearLimit reads it. Only superusers can use the reserved connections.",
         expr="""
             sum by (pg_cluster, target_site, member) (
               max by (pg_cluster, target_site, member, state) (postgres_ha_connections)
@@ -901,43 +959,6 @@ RULES: list[Rule] = [
               max by (pg_cluster, target_site, member) (postgres_ha_max_connections)
               - max by (pg_cluster, target_site, member) (postgres_ha_reserved_connections)
             )"""),
-    alert(
-        "PostgresConnectionsNearLimit", P2, for_="5m", site=TARGET_SITE,
-        expr=near_limit("PostgresConnectionsNearLimit", "pg_cluster, member", "postgres:connections:ratio",
-                        "on (pg_cluster) group_left () max by (pg_cluster) (postgres_ha_connections_objective_ratio)") + """
-            or (
-              postgres:connections:ratio
-              and on (pg_cluster, target_site, member) postgres_ha_member_writable == 1
-              and on (pg_cluster) label_replace(
-                ha_cause_info{service="postgres",cause="logins_refused"}
-                unless on (scope, who) ha_cause_level_info{cause="logins_refused",cause_alert="PostgresNeedsAttention"},
-                "pg_cluster", "$1", "scope", "(.+)")
-            )""",
-        summary="""
-            {{ $labels.pg_cluster }}/{{ $labels.member }}: {{ $value | humanizePercentage }} of the connections are
-            in use""" + cluster_cause("PostgresConnectionsNearLimit", "cause!='many_connections'", others="logins_refused"),
-        description="""
-            Reserved connections do not count. At 100 % clients get "too many clients". Find out which application
-            holds them, and in which state.""",
-        dashboard=HEALTH, of="pg_cluster"),
-
-    record(
-        "postgres:pool_connections", why="Sessions without an application name may belong to many pools.",
-        expr='max by (pg_cluster, target_site, member, application) (postgres_ha_application_connections{application!~"|unnamed|other"})'),
-    alert(
-        "PostgresPoolNearLimit", P2, for_="5m", site=TARGET_SITE,
-        expr=near_limit("PostgresPoolNearLimit", "pg_cluster, member, application", "postgres:pool_connections", """
-            on (pg_cluster) group_left () (
-              max by (pg_cluster) (postgres_ha_application_connection_limit)
-              * max by (pg_cluster) (postgres_ha_connections_objective_ratio)
-            )"""),
-        summary="""
-            {{ $labels.pg_cluster }}/{{ $labels.member }}: {{ $labels.application }} has {{ $value }} sessions,
-            close to the limit of its pool""",
-        description="""
-            When the pool is full, requests wait for a session. Look for sessions that are idle in transaction or
-            wait for a lock before you enlarge the pool.""",
-        dashboard=HEALTH, of="pg_cluster"),
 
     record("postgres:slow_archivers", f"""group by (pg_cluster, member) ({members_with('cause="archiving_slow"')})"""),
     record(
@@ -1001,28 +1022,6 @@ RULES: list[Rule] = [
         dashboard=HEALTH, of="pg_cluster"),
 
     alert(
-        "PostgresFailoverPaused", P2, for_="1h", site=TARGET_SITE,
-        expr="max by (pg_cluster, target_site) (postgres_ha_patroni_paused) == 1",
-        summary="{{ $labels.pg_cluster }}: Patroni" + ON_SITE + " has been paused for an hour",
-        description="""
-            While Patroni is paused, it promotes no standby if the leader fails. It may not have been resumed after
-            maintenance. The runbook says what to check first, because resuming rewinds a member that has diverged.""",
-        dashboard=HEALTH, of="pg_cluster"),
-
-    alert(
-        "PostgresClockOffset", P2, for_="5m", site=TARGET_SITE,
-        why="The minimum, because an exporter with a wrong clock reports an offset for every member.",
-        expr="""
-            min by (pg_cluster, target_site, member) (abs(postgres_ha_clock_offset_seconds))
-            > on (pg_cluster) group_left ()
-            max by (pg_cluster) (postgres_ha_clock_offset_objective_seconds)""",
-        summary="{{ $labels.pg_cluster }}/{{ $labels.member }}: its clock is off by {{ $value | humanizeDuration }}",
-        description="""
-            Timestamps of this server are wrong, which breaks schedules, token lifetimes and comparisons of logs.
-            Check its time synchronisation. If all members are off, check the exporter's.""",
-        dashboard=HEALTH, of="pg_cluster"),
-
-    alert(
         "PostgresOldTransaction", P2, for_="5m", site=TARGET_SITE,
         why="A transaction that other sessions keep waiting for counts at any age.",
         expr="""
@@ -1083,6 +1082,8 @@ RULES: list[Rule] = [
             A changed setting takes effect only after a restart, so members may run with different settings.
             The runbook has the order of the restarts.""",
         dashboard=HEALTH, of="pg_cluster"),
+
+    *JUDGED,
 
     # Blindness: the state is unknown.
 
@@ -1160,54 +1161,6 @@ RULES: list[Rule] = [
         its own site. The view of clients on this exporter's site is missing, and so is the state of the
         link from there."""),
 
-    define(
-        "postgres:unreadable_targets",
-        why="A target that denies the exporter does respond, so only the exporter's cause shows that it cannot be read.",
-        expr=f"""
-            max by (collector, target) (sentinel_exporter_collector_success) == 0
-            and on (collector, target) (
-              sentinel_exporter_collector_success and on (job, instance, collector) {SILENT_COLLECTORS})"""),
-    define("postgres:sites_without_member",
-           "postgres_ha_expected_members > 0 unless on (pg_cluster, target_site) postgres_ha_member_up == 1"),
-    define(
-        "postgres:targets_lost_with_site",
-        why="A target does not name its site. It is taken to be on one without a member, unless its kind also fails on another.",
-        expr="""
-            label_replace(sentinel_exporter_collector_doubted, "pg_cluster", "$1", "target", "([^/]+)/.*")
-            and on (pg_cluster) postgres:sites_without_member
-            unless on (pg_cluster, collector) (
-              (
-                label_replace(postgres_ha_haproxy_up == 0, "collector", "haproxy", "", "")
-                or label_replace(postgres_ha_patroni_up == 0, "collector", "patroni", "", "")
-              )
-              and on (pg_cluster, target_site) postgres_ha_member_up == 1)"""),
-    alert(
-        "PostgresTargetSilent", P2, for_="5m",
-        why="Members, routes and etcd that do not respond have their own alerts, unless a member was removed on purpose.",
-        expr="""
-            (
-              min by (collector, target) (sentinel_exporter_collector_doubted{collector=~"patroni|haproxy|etcd_watch"}) == 1
-              or postgres:unreadable_targets
-            )
-            unless on (collector, target) label_replace(
-              label_join(postgres:member_up:fresh == 0, "target", "/", "pg_cluster", "member"), "collector", "patroni", "", "")
-            unless on (collector, target) label_replace(
-              label_join(postgres:etcd_healthy:count == 0, "target", "/", "pg_cluster", "target_site"), "collector", "etcd_watch", "", "")
-            unless on (collector, target) postgres:targets_lost_with_site
-            or group by (collector, target) (
-              label_replace(label_join(
-                max by (pg_cluster, pgbouncer) (postgres_ha_pgbouncer_up) == 0 unless on (pg_cluster) postgres:sites_without_member,
-                "target", "/", "pg_cluster", "pgbouncer"), "collector", "pgbouncer", "", "")
-            )""",
-        summary="""
-            {{ $labels.target }}: {{ $labels.collector }} {{ if match "pgbouncer" $labels.collector }}cannot be
-            checked by{{ else }}does not respond to{{ end }} any exporter""",
-        description="""
-            {{ if match "pgbouncer" $labels.collector }}The exporter's status page shows the error.{{ else if eq
-            $labels.collector "haproxy" }}The state of its servers is unknown.{{ else }}Its data are missing: Patroni's failover
-            candidates and pause, or the phases of failovers. A Patroni that is down also cannot fail over.{{ end }}""",
-        dashboard=HEALTH),
-
     *needs_attention(FILE, "Postgres", "pg_cluster",
                      covered_by="PostgresWeakened|PostgresStandbyMissing|PostgresSiteWithoutStandby|PostgresLeaderCrashing",
                      never_covered="logins_refused|slot_lost|archiving_slow|replay_paused|checksum_failures|size_collapsed|.+_unverified"
@@ -1222,12 +1175,11 @@ RULES: list[Rule] = [
 
     labels_renamed(FILE, {
         **dict.fromkeys(("pg_cluster", "target_site", "member"), "postgres_ha_member_up"),
-        **dict.fromkeys(("haproxy", "proxy", "server"), "postgres_ha_haproxy_routing_mismatch"),
+        **dict.fromkeys(("condition", "haproxy", "proxy", "server", "target"), "postgres_ha_condition"),
         **dict.fromkeys(("route", "session"), "postgres_ha_route_state_seconds_total"),
-        "target": 'sentinel_exporter_collector_doubted{collector=~"patroni|haproxy|etcd_watch"}',
         "state": "postgres_ha_member_state", "endpoint": "postgres_ha_etcd_up", "role": "postgres_ha_patroni_role",
         "application": "postgres_ha_application_connections", "slot": "postgres_ha_slot_retained_bytes",
-        "kind": "postgres_ha_incidents_total", "pgbouncer": "postgres_ha_pgbouncer_up",
+        "kind": "postgres_ha_incidents_total",
         "sequence": "postgres_ha_sequence_used_ratio", "failed_machine": "ha_failed_machine_info"}),
 
     define("postgres:leader_start_seconds", """
@@ -1242,20 +1194,6 @@ RULES: list[Rule] = [
             The members of one cluster have the same system identifier. So has a physical copy, but its leader has started at
             another time. An exporter that sees both leaders reports a split brain instead. A dead server counts if it is on its
             exporter's own machine, or if the alert already fires."""),
-
-    alert(
-        "PostgresDetailsHidden", P2, for_="5m", site=TARGET_SITE,
-        why="Without Patroni, a role that lacks pg_monitor is only a note.",
-        expr=f"""
-            postgres:member_up:fresh == 1
-            unless on (pg_cluster, member) {members_with('cause="details_hidden",cause_level="note"')}
-            unless on (pg_cluster, target_site, member) postgres_ha_connections""",
-        summary="{{ $labels.pg_cluster }}/{{ $labels.member }}: responds, but the exporter cannot read its statistics"
-        + member_cause("PostgresDetailsHidden"),
-        description="""
-            Leader, outages and lag are monitored, but some alerts cannot fire for this member. The status page shows the
-            error.""",
-        dashboard=HEALTH, of="pg_cluster"),
 
     alert(
         "PostgresLagUnknown", P2, for_="5m", site=TARGET_SITE,
