@@ -140,6 +140,16 @@ constexpr char kStyle[] =
     "pre{padding:.6rem .8rem;border-radius:.3rem;background:color-mix(in srgb,var(--dim) "
     "16%,transparent);white-space:pre-wrap}\n"
     "pre code{padding:0;background:none}\n"
+    // Each command is a box, with a bar where it begins and the button from page.js at its side.
+    ".runbook pre,.command{border-left:.2rem solid var(--dim)}\n"
+    ".runbook pre{overflow-wrap:anywhere}\n"
+    ".command{display:inline-flex;align-items:baseline;gap:.3rem;max-width:calc(100% - .5em);margin:.1rem 0;"
+    "border-radius:.3rem;background:color-mix(in srgb,var(--dim) 16%,transparent)}\n"
+    "pre.command{display:flex;max-width:none}\n"
+    ".command code{flex:auto;min-width:0;background:none;overflow-wrap:break-word}\n"
+    ".command button{flex:none;min-width:3.4rem;min-height:1.75rem;padding:0;border:1px solid var(--line);"
+    "border-radius:.3rem;background:var(--bg);color:var(--text);font:.75rem system-ui,sans-serif;cursor:pointer}\n"
+    ".command button::before{content:attr(aria-label)}\n"
     "@media(max-width:44em){.text h1{font-size:1.25rem}.names li{display:block}\n"
     // On a phone, each cell has a line of its own, which begins with the heading of its column.
     ".runbook td code{display:inline-block;max-width:100%;overflow:auto;overflow-wrap:normal;vertical-align:bottom}\n"

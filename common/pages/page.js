@@ -1,6 +1,7 @@
 // Every page of the exporter includes this script, but is complete without it. The script
 // - updates a status page in place, and turns it grey once it is too old,
 // - keeps the reader's place, and the sections expanded or collapsed, when the page updates or reloads,
+// - lets the reader copy each command of a runbook,
 // - adds the reader's local time to each time of day.
 "use strict";
 (() => {
@@ -323,6 +324,40 @@
     showAge();
     document.documentElement.classList.add("scripted");
   };
+
+  /**
+   * Adds a button that copies a command of a runbook. Its label is no text, so a selection does not include it.
+   * @param {Element} command
+   */
+  const offerCopy = (command) => {
+    const box = command.closest("pre") ?? document.createElement("span");
+    if (!box.isConnected) {
+      command.replaceWith(box);
+      box.append(command);
+    }
+    box.classList.add("command");
+    const button = box.appendChild(document.createElement("button"));
+    button.setAttribute("aria-label", "Copy");
+    /** @param {ClipboardEvent} event */
+    const supplyText = (event) => {
+      event.clipboardData?.setData("text/plain", command.textContent ?? "");
+      event.preventDefault();
+    };
+    button.addEventListener("click", () => {
+      // Over plain HTTP, there is no navigator.clipboard. If this fails too, the reader can copy the selection.
+      getSelection()?.selectAllChildren(command);
+      document.addEventListener("copy", supplyText);
+      const isCopied = document.execCommand("copy");
+      document.removeEventListener("copy", supplyText);
+      for (const other of document.querySelectorAll(".command button")) other.setAttribute("aria-label", "Copy");
+      button.setAttribute("aria-label", isCopied ? "Copied" : "Failed");
+    });
+  };
+  // Within a sentence, a single word is the name of a key or a file, unless it is a command of Redis or follows "run".
+  for (const code of document.querySelectorAll(".runbook :not(.names *, a) > code:not(.language-text)")) {
+    const followsRun = /\brun\s$/i.test(code.previousSibling?.textContent ?? "");
+    if (code.closest("pre") || followsRun || / |^[A-Z]+$/.test(code.textContent ?? "")) offerCopy(code);
+  }
 
   prepare(document, new Set());
   reveal();
