@@ -115,6 +115,8 @@ class DnsChecklist {
     }
     if (route.resolves.IsUnknown())
       list.Unknown("route_serves", "It is unknown whether " + route.name + " resolves names.", kSeeStatusPage);
+    else if (!route.filters && !route.passes_ads)
+      list.Unknown("route_serves", "It is unknown whether " + route.name + " blocks ads.", kSeeStatusPage);
     if (holder == nullptr) {
       list.Unknown("route_holder", "It is unknown which Pi-hole holds " + route.name + ".",
                    "Wait for the next poll, and keep intervals.chaos above 0s. A load balancer cannot be forecast.");

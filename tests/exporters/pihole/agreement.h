@@ -4,6 +4,7 @@
 
 #include "absl/strings/match.h"
 #include "tests/exporters/pihole/replay.h"
+#include "tests/support/forecast_card.h"
 
 inline std::string TextOf(const ReportCard& card) {
   std::string text = card.title + ". " + card.lead;
@@ -14,7 +15,9 @@ inline std::string TextOf(const ReportCard& card) {
 // Returns how the status page and the exported causes contradict each other or the polls, or "".
 inline std::string Disagreement(const Piholes& piholes, double at) {
   const PiholesSnapshot snapshot = piholes.Snapshot(NowAt(at));
-  const ReportCard card = StatusReport(snapshot).now;
+  const Report report = StatusReport(snapshot);
+  if (!CardAgreesWithForecasts(report)) return "the card contradicts the forecasts";
+  const ReportCard& card = report.now;
   bool has_fault = false, has_outage = false;
   for (const std::string& line : Lines(piholes, at, "ha_cause_level_info{")) {
     has_fault = has_fault || !absl::StrContains(line, "cause_level=\"note\"");

@@ -507,6 +507,15 @@ TEST_F(PiholeFaults, OnlyAnOutageDatesAHealthyPihole) {
   EXPECT_EQ(since(), recovered) << "the state does not date another fault";
 }
 
+TEST_F(PiholeFaults, NoForecastIsGoodWhileItIsUnknownWhetherTheRouteBlocks) {
+  holder_ = "a";
+  Configure("routes: {vip: 10.0.0.53}");
+  Run(30);
+  EXPECT_EQ(OutcomeWithout(piholes_->Snapshot(NowAt(at_)), "b"), "works");
+  Feed(*piholes_, Dns(at_, "vip", {{"blocked", kNxdomain}, {"blocked_aaaa", kNxdomain}}));
+  EXPECT_EQ(OutcomeWithout(piholes_->Snapshot(NowAt(at_ + 1)), "b"), "unknown route_serves");
+}
+
 TEST_F(PiholeFaults, NoRowOutlivesItsPolls) {
   holder_ = "b";
   Configure("routes: {vip: 10.0.0.53}");

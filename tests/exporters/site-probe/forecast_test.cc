@@ -3,6 +3,7 @@
 
 #include "common/endpoint/machines.h"
 #include "tests/exporters/site-probe/replay.h"
+#include "tests/support/forecast_card.h"
 
 namespace forecast_test {
 
@@ -49,6 +50,7 @@ class SiteForecast : public testing::Test {
   }
 
   Forecast Without(const std::string& gone) {
+    EXPECT_TRUE(CardAgreesWithForecasts(ReportAt(sites_, at_)));
     for (auto& forecast : Forecasts(sites_.Snapshot(NowAt(at_))))
       if (forecast.gone == gone) return forecast;
     ADD_FAILURE() << "no forecast for " << gone;
