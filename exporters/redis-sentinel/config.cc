@@ -251,8 +251,24 @@ CanaryOptions ReadCanary(Fields canary) {
   return o;
 }
 
-DeploymentConfig ReadDeployment(Fields& fields) {
-  DeploymentConfig o;
+// Replaces the objectives that `parent` gives, and keeps the others.
+void ReadObjectives(Fields& parent, DeploymentOptions& o) {
+  Fields fields = parent.Map("objectives");
+  const auto read_time = [&](std::string_view key, double& seconds, Duration min, Duration max) {
+    seconds = Seconds(fields.Time(key, FromSeconds(seconds), min, max));
+  };
+  read_time("rto", o.rto_objective_seconds, 1ms, 24h);
+  if (fields.Has("rto")) o.rto_follows_sentinels = false;
+  read_time("rpo", o.rpo_objective_seconds, 0s, 24h);
+  RedisObjectives& limits = o.objectives;
+  limits.replication_lag_bytes = fields.Size("replication_lag", limits.replication_lag_bytes, 0, 1e15);
+  read_time("replication_backlog", limits.backlog_seconds, 0s, 24h * 365);
+  read_time("failover_test", limits.failover_test_seconds, 1s, 24h * 3650);
+  limits.memory_ratio = fields.Number("memory", limits.memory_ratio, 0, 1);
+  limits.clients_ratio = fields.Number("clients", limits.clients_ratio, 0, 1);
+}
+
+DeploymentConfig ReadDeployment(Fields& fields, DeploymentConfig o) {
   o.name = fields.Required("name");
   o.sentinels = ReadAddresses(fields, "sentinels", kSentinelPort, o.name);
   if (!fields.Has("sentinels") && !fields.Has("servers"))
@@ -295,6 +311,7 @@ DeploymentConfig ReadDeployment(Fields& fields) {
     if (pattern.find_first_not_of("0123456789*?[]!-") != pattern.npos)
       fields.Error("transient", "not the number of a database, or a pattern such as * or [1-3]: '" + pattern + "'");
   o.loss_accepted_unix_seconds = ReadMoment(fields, "accept_data_loss");
+  ReadObjectives(fields, o);
   o.canary = ReadCanary(fields.Map("canary"));
   // A drop-in must work with a slow server as it is.
   o.query_timeout = ReadQueryTimeout(fields, o.drop_in_server ? QueryTimeout{2s} : QueryTimeout{});
@@ -303,42 +320,25 @@ DeploymentConfig ReadDeployment(Fields& fields) {
   return o;
 }
 
-DeploymentConfig LocalDefault() {
-  DeploymentConfig o;
+DeploymentConfig LocalDefault(DeploymentConfig o) {
   o.name = "redis";
   o.sentinels = {{"127.0.0.1", kSentinelPort, false}};
   o.look_deadline = o.query_timeout.limit;
   return o;
 }
 
-RedisObjectives ReadObjectives(Fields& fields) {
-  RedisObjectives o;
-  o.replication_lag_bytes = fields.Size("replication_lag", o.replication_lag_bytes, 0, 1e15);
-  o.backlog_seconds = Seconds(fields.Time("replication_backlog", 0s, 0s, 24h * 365));
-  o.failover_test_seconds = Seconds(fields.Time("failover_test", 24h * 90, 1s, 24h * 3650));
-  o.memory_ratio = fields.Number("memory", o.memory_ratio, 0, 1);
-  o.clients_ratio = fields.Number("clients", o.clients_ratio, 0, 1);
+// What all deployments start from.
+DeploymentConfig ReadCommon(Fields& fields) {
+  DeploymentConfig o;
+  o.look_interval = fields.Map("watch").Time("interval", 1s, 50ms, 1h);
+  o.forget_after = fields.Time("forget_after", 10min, 1s, 24h * 365);
+  // The alert on a pair's lost replica ends when that is forgotten, and must last until an operator has seen it.
+  o.forget_last_replica_after = fields.Has("forget_after") ? o.forget_after : 24h;
+  o.rto_objective_seconds = 10;
+  o.rto_follows_sentinels = true;
+  o.rpo_objective_seconds = 300;
+  ReadObjectives(fields, o);
   return o;
-}
-
-// What holds for all deployments.
-void ReadCommon(Fields& fields, std::vector<DeploymentConfig>& all) {
-  Fields watch = fields.Map("watch"), objectives = fields.Map("objectives");
-  const Duration interval = watch.Time("interval", 1s, 50ms, 1h);
-  const Duration rto = objectives.Time("rto", 10s, 1ms, 24h);
-  const Duration rpo = objectives.Time("rpo", 300s, 0s, 24h);
-  const RedisObjectives thresholds = ReadObjectives(objectives);
-  const Duration forget_after = fields.Time("forget_after", 10min, 1s, 24h * 365);
-  for (auto& o : all) {
-    o.look_interval = interval;
-    o.forget_after = forget_after;
-    // The alert on a pair's lost replica ends when that is forgotten, and must last until an operator has seen it.
-    o.forget_last_replica_after = fields.Has("forget_after") ? forget_after : 24h;
-    o.rto_objective_seconds = Seconds(rto);
-    o.rto_follows_sentinels = !objectives.Has("rto");
-    o.rpo_objective_seconds = Seconds(rpo);
-    o.objectives = thresholds;
-  }
 }
 
 }  // namespace
@@ -351,14 +351,14 @@ const RedisConnectionOptions& NodeLogin(const DeploymentConfig& o, const std::st
 absl::StatusOr<std::vector<DeploymentConfig>> ReadDeployments(Fields& fields) {
   std::vector<DeploymentConfig> all;
   std::set<std::string> names;
+  const DeploymentConfig common = ReadCommon(fields);
   auto items = fields.Maps("deployments");
   for (Fields& item : items) {
-    all.push_back(ReadDeployment(item));
+    all.push_back(ReadDeployment(item, common));
     item.Once(names, "name", all.back().name, "deployment");
   }
   RefuseConfusion(items, all);
-  if (fields.LeftOut("deployments")) all.push_back(LocalDefault());
-  ReadCommon(fields, all);
+  if (fields.LeftOut("deployments")) all.push_back(LocalDefault(common));
   if (all.empty()) fields.Error("deployments", "nothing to watch");
   auto read = fields.Finish();
   if (!read.ok()) return read;

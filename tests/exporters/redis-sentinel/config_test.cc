@@ -27,6 +27,25 @@ std::string PasswordFile() {
   return file;
 }
 
+TEST(RedisConfig, ADeploymentOverridesTheObjectivesKeyByKey) {
+  const auto all = Read(R"(
+objectives: {rpo: 1m, replication_lag: 2MiB, replication_backlog: 5m, memory: 0.8}
+deployments:
+  - {name: a, servers: a, objectives: {rto: 1h, replication_lag: 1GiB, replication_backlog: 0s, clients: 0.5}}
+  - {name: b, servers: b, objectives: {rpo: 0s, failover_test: 1d, memory: 1}}
+  - {name: c, servers: c})");
+  ASSERT_TRUE(all.ok()) << all.status();
+  const auto objectives = [&](std::size_t index) {
+    const DeploymentConfig& o = all->at(index);
+    return std::tuple(o.rto_objective_seconds, o.rto_follows_sentinels, o.rpo_objective_seconds,
+                      o.objectives.replication_lag_bytes, o.objectives.backlog_seconds,
+                      o.objectives.failover_test_seconds / 86400, o.objectives.memory_ratio, o.objectives.clients_ratio);
+  };
+  EXPECT_THAT(objectives(0), testing::FieldsAre(3600, false, 60, 1 << 30, 0, 90, 0.8, 0.5));
+  EXPECT_THAT(objectives(1), testing::FieldsAre(10, true, 0, 2 << 20, 300, 1, 1, 0.9));
+  EXPECT_THAT(objectives(2), testing::FieldsAre(10, true, 60, 2 << 20, 300, 90, 0.8, 0.9));
+}
+
 TEST(RedisConfig, WithoutAFileIsTheLocalSentinel) {
   auto all = Read("");
   ASSERT_TRUE(all.ok()) << all.status();

@@ -65,6 +65,7 @@ TEST(RedisReload, ReplacesTheEyesThatUseAChangedKey) {
           {"read_settings: true", "read_settings: true\n    accept_data_loss: 2026-03-01T12:00:00Z", none},
           {"read_settings: true", "read_settings: true\n    transient: 1", none},
           {"rto: 20s", "rto: 30s", none},
+          {"read_settings: true", "read_settings: true\n    objectives: {rto: 1m}", none},
       },
       Learn);
 }
