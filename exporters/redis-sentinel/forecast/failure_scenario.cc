@@ -1,5 +1,7 @@
 #include "exporters/redis-sentinel/forecast/failure_scenario.h"
 
+#include <algorithm>
+
 bool Scenario::KeepsReplicating(const std::string& node) const {
   const Info* info = set.nodes.Answer(node);
   return info != nullptr && info->role == Role::kReplica && info->link_up == true && !Fails(node) &&
@@ -16,6 +18,10 @@ std::optional<Instant> Scenario::ViewsPolled() const {
   std::optional<Instant> oldest;
   for (auto* view : set.views) oldest = std::min(oldest.value_or(view->end), view->end);
   return oldest;
+}
+
+bool Scenario::HadFailover() const {
+  return std::ranges::any_of(set.views, [](auto* view) { return view->reported.master.config_epoch > 0; });
 }
 
 const Cause* Scenario::NewClientTrouble(const std::string& server) const {

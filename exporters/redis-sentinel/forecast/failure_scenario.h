@@ -1,10 +1,13 @@
 #pragma once
 #include <optional>
+#include <set>
 #include <string>
 
 #include "common/forecast/checklist.h"
 #include "common/forecast/differences.h"
 #include "exporters/redis-sentinel/verdict/diagnosis.h"
+
+using NodeNames = std::set<std::string>;
 
 // One failure that a forecast examines, with the questions that several preconditions share.
 struct Scenario {
@@ -18,6 +21,7 @@ struct Scenario {
   // The views of the responding Sentinels that survive, and the time of the oldest one.
   SentinelViews RemainingViews() const;
   std::optional<Instant> ViewsPolled() const;
+  bool HadFailover() const;
 
   // Why a new client or the application fails on this node or Sentinel now, or null.
   const Cause* NewClientTrouble(const std::string& server) const;
@@ -34,12 +38,21 @@ struct Scenario {
 // The leading Sentinel may learn of the promotion only from its next INFO, a second later.
 inline constexpr Duration kShortestFailoverTimeout = std::chrono::seconds(2);
 
+inline constexpr double kReconnectSeconds = 2;  // Until a reconfigured replica has attached and counts as good.
+
 inline constexpr char kMinReplicasRemedy[] =
     "Set expected.min_replicas_to_write (SENTINEL_EXPECTED_MIN_REPLICAS_TO_WRITE), or grant the exporter +config|get "
     "and set read_settings: true (SENTINEL_READ_SETTINGS).";
 
 // Adds the preconditions for the loss of the master: the failover, and a reboot that preempts it.
 void CheckMasterFailure(const Scenario& scenario, Checklist& list);
+
+struct LossBound {
+  std::optional<double> seconds = {};
+  std::string excess = {};  // If the loss exceeds the objective: a blank, and a sentence that says why.
+};
+// The most that is lost if one of the candidates is promoted, or if the master returns. It must respond now.
+LossBound CheckDataLoss(const Scenario& scenario, const NodeNames& candidates, Checklist& list);
 
 // Both nodes must respond.
 ServerComparison CompareWithMaster(const Scenario& scenario, const std::string& replica);
