@@ -296,6 +296,7 @@ DeploymentConfig ReadDeployment(Fields& fields, DeploymentConfig o) {
   ReadKeys(fields, "keys", "*?[", WatchedKey::kSizeAndStream, o.series.keys);
   if (fields.Has("read_details")) o.read_details = fields.Bool("read_details", false);
   o.application = ReadApplication(fields);
+  o.checks_application = o.application.has_value();
   if (o.application && !o.redis_nodes && o.routes.size() < std::max<std::size_t>(o.masters.size(), 1))
     fields.Error("application", "needs a route for each master, because redis_nodes is false");
   o.sites = ReadSites(fields);

@@ -40,6 +40,7 @@ struct DeploymentOptions {
   std::set<std::string> masters;        // The names to watch. If empty, all that the Sentinels monitor.
   std::string prefix;                   // Precedes the names of masters in labels: "sessions/", or "".
   bool redis_nodes = true;              // If false, only the Sentinels are polled.
+  bool checks_application = false;      // The key `application` is configured.
   AddressMap address_map;
   std::vector<Site> sites;
   QueryTimeout query_timeout;

@@ -11,12 +11,14 @@ constexpr double kSyncedAofLossSeconds = 2;     // With appendfsync everysec, Re
 constexpr double kUnsyncedAofLossSeconds = 30;  // Linux writes dirty pages after 30 s.
 constexpr double kDemotionSeconds = 11;         // Until the Sentinels turn a returning master into a replica.
 
-// The writes that a replica lacks, in seconds.
+// The writes that a replica may lack, in seconds. Commits do not wait for it, so one that had all writes of the
+// master's last poll may still lack those since.
 std::optional<double> LossOf(const Scenario& scenario, const std::string& replica) {
   const auto lag = LagOf(scenario.set.nodes.all.at(replica), scenario.set.nodes);
-  if (!lag) return {};
+  if (!lag || !lag->high_seconds) return {};
   const Info::Seconds& disconnected = scenario.InfoOf(replica).link_down;
-  return std::max(lag->seconds, disconnected ? Seconds(*disconnected) : 0);
+  return std::max(
+      {*lag->high_seconds, Seconds(scenario.set.options.look_interval), disconnected ? Seconds(*disconnected) : 0});
 }
 
 // Sentinel takes the connected replica with the highest offset, unless it prefers a disconnected one.
@@ -102,6 +104,7 @@ std::optional<double> CheckQuickReboot(const Scenario& scenario, Checklist& list
 // announces it at first. Returns the writes that this would lose, in seconds.
 double CheckFormerMaster(const Scenario& scenario, Checklist& list) {
   const std::string& name = scenario.set.nodes.announced;
+  if (scenario.set.options.standalone()) return 0;  // No Sentinel sends clients there.
   // With min-replicas-to-write, it accepts writes only until the Sentinels have reconfigured the other replicas.
   if (scenario.InfoOf(name).good_replicas) return kReconnectSeconds;
   if (scenario.set.durability == Durability::kCache) return 0;
@@ -125,6 +128,7 @@ std::string WhyLossIsLarge(const Scenario& scenario, double reboot_seconds, doub
 }  // namespace
 
 LossBound CheckDataLoss(const Scenario& scenario, const NodeNames& candidates, Checklist& list) {
+  if (scenario.set.nodes.Answer(scenario.set.nodes.announced) == nullptr) return {};
   const std::optional<double> reboot = CheckQuickReboot(scenario, list);
   const std::optional<double> failover = FailoverLoss(scenario, candidates);
   const double former_master = CheckFormerMaster(scenario, list);

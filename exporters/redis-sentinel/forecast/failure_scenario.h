@@ -51,7 +51,7 @@ struct LossBound {
   std::optional<double> seconds = {};
   std::string excess = {};  // If the loss exceeds the objective: a blank, and a sentence that says why.
 };
-// The most that is lost if one of the candidates is promoted, or if the master returns. It must respond now.
+// The most that is lost if one of the candidates is promoted, or if the master returns.
 LossBound CheckDataLoss(const Scenario& scenario, const NodeNames& candidates, Checklist& list);
 
 // Both nodes must respond.

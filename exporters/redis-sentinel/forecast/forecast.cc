@@ -88,7 +88,7 @@ void CheckDiscovery(const Scenario& scenario, Checklist& list) {
         "discovery", "None of the remaining Sentinels responds to the exporter.",
         "Check their connections on the status page, the Sentinels' login, and address_map (SENTINEL_ADDRESS_MAP).");
   else
-    list.Failed("discovery", "No Sentinel remains, so clients cannot find the master.", scenario.ViewsPolled());
+    list.Failed("discovery", "No Sentinel would remain, so clients could not find the master.", scenario.ViewsPolled());
 }
 
 // Only replicas that are attached to the master itself count. A replica of a replica does not.

@@ -29,14 +29,18 @@ NodeNames RemainingReplicas(const Scenario& scenario) {
 
 // Adds a failed precondition `name`. An operator can still restore the service if a replica remains.
 void FailWithoutFailover(const Scenario& scenario, std::string_view name, const std::string& reason, Checklist& list,
-                         std::string_view verdict = "There is no automatic failover") {
+                         std::string_view verdict = "There would be no automatic failover") {
   const NodeNames replicas = RemainingReplicas(scenario);
   const std::string evidence = std::string(verdict) + ": " + reason + ". ";
   if (replicas.empty())
     return list.Failed(name, evidence + "No replica is known to be connected.", scenario.ViewsPolled());
-  list.Failed(name, evidence + "An operator would have to promote a replica, such as " + *replicas.begin() + ".",
-              scenario.ViewsPolled(), After::kByHand);
-  list.ExpectLoss(LossOf(scenario, *replicas.begin()));
+  // The master may return before an operator acts. That decides only the loss, because the outcome is settled.
+  Checklist of_return(scenario.set.nodes.now.at);
+  const LossBound loss = CheckDataLoss(scenario, {*replicas.begin()}, of_return);
+  list.Failed(
+      name, evidence + "An operator would have to promote a replica, such as " + *replicas.begin() + "." + loss.excess,
+      scenario.ViewsPolled(), After::kByHand);
+  list.ExpectLoss(loss.seconds);
 }
 
 // The Sentinels' flags lag by down-after, but their pings show a new partition at once.
@@ -99,12 +103,22 @@ std::optional<std::string> OddSentinelWithoutReplica(const Scenario& scenario) {
   return (*lacking)->sentinel;
 }
 
+std::string RemainingSentinelsText(const QuorumState& quorum) {
+  if (quorum.reachable == 0) return "no Sentinel would remain";
+  return absl::StrFormat("%d of %s would remain, and %s needed", quorum.reachable,
+                         Quantity(quorum.known, "Sentinel", "Sentinels"), Quantity(quorum.needed, "is", "are"));
+}
+
+// The text of a cause is in the present tense, so it stands alone only if the obstacle exists already.
+std::string ObstacleText(const SetSnapshot& set, const QuorumState& remaining) {
+  if (remaining.reachable < remaining.needed) return RemainingSentinelsText(remaining);
+  const bool exists = set.quorum && set.quorum->obstacle == remaining.obstacle;
+  return (exists ? "" : "after that failure, ") + std::string(remaining.obstacle->is);
+}
+
 // Returns whether the remaining Sentinels would promote a replica without delay.
 bool CheckQuorum(const Scenario& scenario, Checklist& list) {
   const QuorumState quorum = QuorumOf(scenario.set, scenario.failed);
-  const std::string counts =
-      absl::StrFormat("%d of %s would remain, and %s needed.", quorum.reachable,
-                      Quantity(quorum.known, "Sentinel", "Sentinels"), Quantity(quorum.needed, "is", "are"));
   if (quorum.failover_possible.IsYes() && !ReachEachOther(scenario, quorum.needed)) {
     list.Unknown("sentinel_quorum", "The remaining Sentinels have just stopped responding to each other.",
                  "Wait 10 s. If that does not help, check the network between them.");
@@ -120,7 +134,7 @@ bool CheckQuorum(const Scenario& scenario, Checklist& list) {
                    "Raise failover-timeout with SENTINEL SET. Its unit is milliseconds.");
   }
   if (quorum.failover_possible.IsYes()) {
-    list.Met("sentinel_quorum", counts, scenario.ViewsPolled());
+    list.Met("sentinel_quorum", RemainingSentinelsText(quorum) + ".", scenario.ViewsPolled());
     return CheckVotingRights(scenario, quorum.needed, list);
   }
   if (scenario.set.views.empty() || (quorum.obstacle == nullptr && quorum.reachable < quorum.needed)) {
@@ -140,7 +154,7 @@ bool CheckQuorum(const Scenario& scenario, Checklist& list) {
     return false;
   }
   const Cause* obstacle = quorum.obstacle;
-  const std::string reason(obstacle->is);
+  const std::string reason = ObstacleText(scenario.set, quorum);
   if (obstacle == &kSentinelsInTilt || obstacle == &kFailoverPaused) {
     list.Unknown("sentinel_quorum", "The failover would be delayed: " + reason + ".", "Wait until that has ended.");
   } else if (obstacle == &kUnsyncedReplica) {
@@ -148,10 +162,9 @@ bool CheckQuorum(const Scenario& scenario, Checklist& list) {
   } else if (const auto sentinel = OddSentinelWithoutReplica(scenario); sentinel && obstacle == &kNoEligibleReplica) {
     FailWithoutFailover(scenario, "candidate",
                         "it has no replica to promote, as for 10 s after SENTINEL RESET or with a wrong auth-pass",
-                        list, "The failover is aborted if Sentinel " + *sentinel + " is elected");
+                        list, "The failover would be aborted if Sentinel " + *sentinel + " is elected");
   } else {
-    FailWithoutFailover(scenario, obstacle == &kNoEligibleReplica ? "candidate" : "sentinel_quorum",
-                        quorum.reachable == 0 ? "no Sentinel remains" : reason, list);
+    FailWithoutFailover(scenario, obstacle == &kNoEligibleReplica ? "candidate" : "sentinel_quorum", reason, list);
   }
   return false;
 }
@@ -384,6 +397,8 @@ void CheckNewClients(const Scenario& scenario, const std::string& name, Checklis
                  "Wait 10 s. If that does not help, check its bind, its port and its firewall.");
   else if (clients.ServesApplication(name, now))
     list.Met("new_clients", "The application's login and command succeed on " + name + ".", now);
+  else if (scenario.set.options.checks_application)
+    list.Assume("The application's login and command would succeed on " + name + ": they are not being checked there.");
 }
 
 void CheckSuccessors(const Scenario& scenario, const NodeNames& candidates, Checklist& list) {

@@ -54,6 +54,9 @@ bool IsEmptied(const WatchedNodes& nodes, const std::string& name);
 // A lower bound of how far a replica is behind the announced master.
 struct ReplicaLag {
   double bytes, seconds;
+  // The upper bound of `seconds` for the writes that the polls have seen. Absent if the replica lacks the oldest of
+  // them.
+  std::optional<double> high_seconds = {};
 };
 // Absent if the lag is unknown.
 std::optional<ReplicaLag> LagOf(const WatchedNode& replica, const WatchedNodes& nodes);

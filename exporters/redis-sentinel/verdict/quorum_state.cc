@@ -131,7 +131,8 @@ int HiddenCandidates(const SetSnapshot& set, const MasterView& view) {
 MasterView CorrectedView(const SetSnapshot& set, const SentinelView& view, const FailedServers& failed) {
   MasterView corrected = view.reported;
   corrected.master.replicas = static_cast<int>(corrected.replicas.size()) + HiddenCandidates(set, view.reported);
-  if (!failed.nodes.empty() || !failed.sentinels.empty()) corrected.quorum.reset();  // It counts the failed servers.
+  // CKQUORUM counts the failed servers, but no failure restores a quorum.
+  if ((!failed.nodes.empty() || !failed.sentinels.empty()) && SeesQuorum(corrected)) corrected.quorum.reset();
   std::erase_if(corrected.sentinels, [&](auto& peer) { return failed.sentinels.contains(ToText(peer.address)); });
   corrected.master.replicas -= static_cast<int>(std::erase_if(corrected.replicas, [&](auto& replica) {
     const std::string name = ToText(replica.address);

@@ -24,8 +24,11 @@ std::optional<ReplicaLag> LagOf(const WatchedNode& replica, const WatchedNodes& 
   auto marks = offset ? WrittenBefore(replica, master->second, nodes.patience) : std::deque<WriteMark>();
   if (marks.empty()) return std::nullopt;
   auto first = std::find_if(marks.begin(), marks.end(), [&](const WriteMark& m) { return m.offset_bytes > *offset; });
-  return ReplicaLag{static_cast<double>(std::max(0LL, marks.back().offset_bytes - *offset)),
-                    first == marks.end() ? 0 : Seconds(replica.begin - first->end)};
+  if (first == marks.end()) return ReplicaLag{.bytes = 0, .seconds = 0, .high_seconds = 0};
+  ReplicaLag lag{.bytes = static_cast<double>(std::max(0LL, marks.back().offset_bytes - *offset)),
+                 .seconds = Seconds(replica.begin - first->end)};
+  if (first != marks.begin()) lag.high_seconds = Seconds(replica.begin - std::prev(first)->begin);
+  return lag;
 }
 
 bool IsCopying(const WatchedNodes& nodes, const std::string& name) {
