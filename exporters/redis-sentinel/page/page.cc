@@ -109,13 +109,16 @@ std::string MonitoredMasters(const DeploymentSnapshot& snapshot) {
   return masters.empty() ? "no master" : Joined(std::vector(masters.begin(), masters.end()));
 }
 
-ReportCard NoMastersCard(const DeploymentSnapshot& snapshot, const std::string& errors) {
-  if (errors.empty() && !snapshot.sentinel_polls.empty())
+ReportCard NoMastersCard(const DeploymentSnapshot& snapshot, const std::string& errors, Instant now) {
+  const auto responds = [&](auto& polls) {
+    return polls.second.At(now) != nullptr && polls.second.At(now)->status.ok();
+  };
+  if (std::ranges::any_of(snapshot.sentinel_polls, responds))
     return {Grade::kWarn, "There is no Redis master to watch", "The Sentinels respond, but monitor no master.", {}, ""};
   return {Grade::kUnknown,
           "It is unknown whether Redis is up",
           "No Sentinel has reported the masters.",
-          {{"Why", errors.empty() ? "None has responded yet." : errors + "."}},
+          {{"Why", errors.empty() ? "None has responded recently." : errors + "."}},
           "RedisNoSentinelAnswers"};
 }
 
@@ -149,7 +152,7 @@ std::vector<Report> DescribeDeployment(const Deployment& deployment, const Now& 
   std::vector<Report> reports;
   if (snapshot.sets.empty()) {
     Report& report = reports.emplace_back();
-    report.now = NoMastersCard(snapshot, errors);
+    report.now = NoMastersCard(snapshot, errors, now.at);
     report.name = snapshot.options.name;
     report.all = "Redis masters";
     return reports;

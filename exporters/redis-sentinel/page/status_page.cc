@@ -48,10 +48,9 @@ std::string AdviceOf(const std::vector<Found>& causes) {
 
 // Adds the error of the last poll of the master, or the field of INFO that could not be interpreted.
 void AddMasterError(const WatchedNodes& nodes, ReportCard& card) {
-  auto master = nodes.all.find(nodes.announced);
-  if (master == nodes.all.end() || !master->second.last) return;
-  const NodeLook& poll = *master->second.last;
-  const std::string& error = master->second.refusal.unfamiliar_error();
+  if (nodes.RecentPoll(nodes.announced) == nullptr) return;
+  const NodeLook& poll = *nodes.RecentPoll(nodes.announced);
+  const std::string& error = nodes.all.at(nodes.announced).refusal.unfamiliar_error();
   if (!poll.info)
     card.rows.emplace_back("Last poll", std::string(poll.status.message()) + ".");
   else if (!poll.info->unclear.empty())
@@ -69,6 +68,12 @@ void AddClientError(const SetSnapshot& set, const std::vector<Found>& causes, Re
       card.rows.emplace_back("New client", trouble.error + ".");
       return;
     }
+}
+
+// What is known about a master that is up.
+std::string MasterIsUpText(const SetSnapshot& set, const std::string& master) {
+  return master + (set.options.redis_nodes ? " is the master and accepts writes"
+                                           : " is the master, and the Sentinels consider it up");
 }
 
 // Unlike the other obstacles, this one stops no Sentinel.
@@ -99,9 +104,10 @@ ReportCard DownCard(const SetSnapshot& set, const std::vector<Found>& causes, co
                 ". Clients on the other side of a broken link may still be served.";
   for (auto& found : causes) card.AddFault("Why", {found.who, InWords(set, found) + "."});
   AddClientError(set, causes, card);
-  auto master = set.nodes.all.find(set.nodes.announced);
-  if (causes.empty() && master != set.nodes.all.end() && master->second.result == Result::kOk) {
-    card.rows.emplace_back("Just now", master->first + " accepts writes. The outage ends if that continues.");
+  const std::string& master = set.nodes.announced;
+  const bool responds = set.nodes.Answer(master) != nullptr;
+  if (causes.empty() && responds && set.nodes.all.at(master).result == Result::kOk) {
+    card.rows.emplace_back("Just now", master + " accepts writes. The outage ends if that continues.");
     return card;
   }
   if (causes.empty())
@@ -118,7 +124,6 @@ ReportCard DownCard(const SetSnapshot& set, const std::vector<Found>& causes, co
       card.rows.emplace_back("No failover", "Because " + std::string(obstacle->is) + ".");
   }
   // The Sentinels do not replace a master that responds but refuses writes.
-  const bool responds = master != set.nodes.all.end() && master->second.info() != nullptr;
   std::string advice = AdviceOf(causes);
   if (obstacle != nullptr && !obstacle->do_now.empty() && !responds) {
     advice = obstacle->do_now;
@@ -172,7 +177,7 @@ std::optional<ReportCard> RouteCard(const SetSnapshot& set) {
   const Headline route = set.route->service().Summary(set.nodes.now);
   if (!set.headline.up && !route.up) return {};
   const std::string lead =
-      (set.headline.up ? set.nodes.announced + " is the master and accepts writes" : "The master may be up") +
+      (set.headline.up ? MasterIsUpText(set, set.nodes.announced) : "The master may be up") +
       (route.up ? ", but clients have not reached it " + ForSince(route.down_unix_seconds, set.nodes.now) : "") + ".";
   ReportCard card =
       CardOf("the address of Redis " + set.nodes.master_name, Tri(route.up), lead, causes, "RedisWriteRouteDown");
@@ -213,7 +218,7 @@ std::string_view Reservation(const SetSnapshot& set, const std::vector<Found>& f
 ReportCard UpCard(const SetSnapshot& set, std::vector<Found> causes, const std::string& holder) {
   ReportCard card{GradeOf(true, WorstLevel(causes)),
                   "Redis " + set.nodes.master_name + " is up",
-                  holder + " is the master and accepts writes.",
+                  MasterIsUpText(set, holder) + ".",
                   {},
                   ""};
   auto is_note = [](const Found& found) { return found.fault().level == FaultLevel::kNote; };
@@ -235,7 +240,7 @@ ReportCard UpCard(const SetSnapshot& set, std::vector<Found> causes, const std::
   if (const Cause* worst = causes.at(0).cause; worst == &kOftenDown || worst == &kRouteOftenDown) {
     card.title = (worst == &kOftenDown ? "Redis " : "The address of Redis ") + set.nodes.master_name +
                  " is down again and again";
-    card.lead = holder + " is the master and accepts writes at the moment.";
+    card.lead = MasterIsUpText(set, holder) + " at the moment.";
   } else {
     card.title += ", but " + std::string(Reservation(set, causes));
   }
@@ -272,61 +277,49 @@ ReportCard NowCard(const SetSnapshot& set, const std::string& sentinel_errors) {
 
 std::string ExpectedLoss(const Forecast& forecast) {
   if (!forecast.lost_seconds) return "The data loss is unknown.";
-  // Redis replicates asynchronously, so a loss is always possible.
-  if (*forecast.lost_seconds < 1) return "Only the newest writes could be lost.";
-  return "About " + RoundedUpInWords(*forecast.lost_seconds) + " of writes could be lost.";
+  return "Up to " + RoundedUpInWords(*forecast.lost_seconds) + " of writes could be lost.";
 }
 
-// A replica that a Sentinel would promote, and whose polls fail.
-std::optional<std::string> UnpolledSuccessor(const SetSnapshot& set) {
+// Whether a replica could end the present outage. Empty if the card on the outage says why none would be promoted.
+std::string SuccessorText(const SetSnapshot& set) {
+  if (set.quorum && set.quorum->obstacle != nullptr) return "";
+  if (!set.quorum || set.quorum->failover_possible.IsUnknown())
+    return "It is unknown whether the Sentinels can promote a replica.";
   for (auto* view : set.views) {
+    if (const auto unfit = UnfitSuccessor(set.nodes, view->reported))
+      return "The Sentinels may promote " + unfit->who +
+             ", which would refuse writes, too: " + std::string(unfit->cause->is) + ".";
     const MonitoredReplica* chosen = ToBePromoted(view->reported.replicas, view->reported.master);
-    const auto node = set.nodes.all.find(chosen != nullptr ? ToText(chosen->address) : "");
-    if (node != set.nodes.all.end() && node->second.last && set.nodes.Answer(node->first) == nullptr)
-      return node->first;
+    if (chosen != nullptr && set.nodes.Answer(ToText(chosen->address)) == nullptr)
+      return "The Sentinels may promote " + ToText(chosen->address) +
+             ", but it is unknown whether that would accept writes.";
   }
-  return {};
+  return "The Sentinels can promote a replica.";
 }
 
-// Summarizes the forecasts while the service is up. During an outage, states whether a replica could take over.
+std::string_view WithoutOneSentinelText(const SetSnapshot& set) {
+  Tri is_possible = true;
+  for (auto* view : set.views)
+    is_possible = Both(is_possible, QuorumOf(set, {.nodes = {}, .sentinels = {view->sentinel}}).failover_possible);
+  if (is_possible.IsUnknown()) return "It is unknown whether the others could fail over.";
+  return is_possible.IsYes() ? "The others could still fail over." : "A failover might be impossible after that.";
+}
+
+// The answer comes from the forecasts alone, so that it agrees with the map and with whatif.
 SurvivalCard NextCard(const SetSnapshot& set, const std::vector<Forecast>& forecasts) {
   if (set.headline.split_brain) return {};  // The split brain has to be resolved first.
   if (set.options.standalone()) return {};  // No redundancy is intended, so its absence is not a warning.
-  const auto& quorum = set.quorum;
-  if (!quorum || quorum->failover_possible.IsUnknown()) {
-    SurvivalCard card = CardFor(Survival::kUnknown);
-    if (!quorum)
-      card.rows.emplace_back("Why", "No Sentinel reports on this master.");
-    else if (quorum->reachable < quorum->needed)
-      card.rows.emplace_back("Why", "The Sentinels reach each other, but only " + std::to_string(quorum->reachable) +
-                                        " of " + std::to_string(quorum->known) + " respond to the exporter.");
-    else if (!quorum->renamed.empty())
-      card.rows.emplace_back("Why", RenamedCommandsText(*quorum));
-    else
-      card.rows.emplace_back("Why", "The Sentinels hide some replicas, or report unknown flags.");
-    return card;
-  }
-  if (quorum->obstacle == &kUnsyncedReplica)
-    return CardFor(Survival::kNo, {{"Why", UnsyncedSuccessorText(set)}}, std::string(kUnsyncedReplica.runbook));
-  if (const Cause* obstacle = quorum->obstacle)
-    return CardFor(Survival::kNo, {{"Why", "No failover is possible: " + std::string(obstacle->is) + "."}},
-                   std::string(obstacle->runbook));
-  if (set.headline.up == false)
-    for (auto* view : set.views)
-      if (auto unfit = UnfitSuccessor(set.nodes, view->reported))
-        return CardTitled(Survival::kNo, "The next master would refuse writes, too",
-                          {{unfit->who, Capitalised(std::string(unfit->cause->is)) + "."}},
-                          std::string(unfit->cause->runbook));
-  if (const auto successor = set.headline.up == false ? UnpolledSuccessor(set) : std::nullopt)
-    return CardFor(Survival::kUnknown, {{"Why", "The Sentinels may promote " + *successor +
-                                                    ", but it is unknown whether that would accept writes."}});
-  if (set.headline.up == false)
-    return CardTitled(Survival::kYes, "A replica can be promoted",
-                      {{"Failover", "The Sentinels can promote a replica."}});
-  SurvivalCard card = NextFailure(forecasts, set.nodes.announced, "the master", ExpectedLoss);
-  const bool has_spare = quorum->reachable > quorum->needed;
-  card.rows.emplace_back("If a Sentinel fails",
-                         has_spare ? "The others can still fail over." : "No failover is possible after that.");
+  const auto of_master = std::ranges::find(forecasts, set.nodes.announced, &Forecast::gone);
+  if (of_master == forecasts.end())
+    return CardFor(Survival::kUnknown, {{"Why", "No Sentinel reports on this master."}});
+  // The first precondition is the present state. If that is not met, all forecasts are the same.
+  SurvivalCard card = of_master->preconditions.at(0).met.IsYes()
+                          ? NextFailure(forecasts, set.nodes.announced, "the master", ExpectedLoss)
+                          : CardFor(SurvivalAfter(of_master->after), {{"Why", of_master->why}});
+  if (set.quorum && set.quorum->obstacle != nullptr) card.runbook = set.quorum->obstacle->runbook;
+  if (of_master->after == After::kTakesOver) card.rows.emplace_back("If a Sentinel fails", WithoutOneSentinelText(set));
+  if (const std::string successor = set.headline.up == false ? SuccessorText(set) : ""; !successor.empty())
+    card.rows.emplace_back("Failover", successor);
   return card;
 }
 
@@ -334,7 +327,7 @@ SurvivalCard NextCard(const SetSnapshot& set, const std::vector<Forecast>& forec
 ReportCell EligibilityCell(const SetSnapshot& set, const std::string& name) {
   if (IsForeign(set.nodes.all, name)) return {"no: it has the data of another master", true};
   if (IsEmptied(set.nodes, name)) return {"no: it lacks most of the keys", true};
-  if (set.options.standalone()) return {"only manually"};
+  if (set.options.standalone()) return {set.nodes.Answer(name) != nullptr ? "only manually" : "unknown"};
   ReportCell could{"unknown"};
   if (set.nodes.all.at(name).renames) return could;
   for (auto* view : set.views)
@@ -350,26 +343,47 @@ ReportCell EligibilityCell(const SetSnapshot& set, const std::string& name) {
   return could;
 }
 
-std::vector<ReportCell> RowOf(const SetSnapshot& set, const std::string& name) {
+// For a node that reports the role master.
+ReportCell MasterCell(const SetSnapshot& set, const std::string& name) {
   const WatchedNode& node = set.nodes.all.at(name);
+  const bool is_announced = name == set.nodes.announced;
+  if (!is_announced && IsSame(set.nodes.all, name, set.nodes.announced)) return {"The master, at another address"};
+  const Cause* refusal = is_announced ? WhyDown(set.nodes) : node.refusal.reason();
+  if (refusal != nullptr) return {"Master, refuses writes: " + std::string(refusal->is), true};
+  if (!is_announced) return {"Second master beside " + set.nodes.announced, true};
+  if (const auto blocked = std::ranges::find(set.blocking_clients, name, &Found::who);
+      blocked != set.blocking_clients.end())
+    return {"Master, fails new clients: " + std::string(blocked->is()), true};
+  if (set.headline.up != true && node.result != Result::kOk) return {"Master, not known to accept writes", true};
+  return {"Master, writable"};
+}
+
+ReportCell LagCell(const SetSnapshot& set, const std::string& name) {
+  const auto lag = LagOf(set.nodes.all.at(name), set.nodes);
+  if (!lag) return {"unknown"};
+  return {(lag->high_seconds ? "" : "at least ") + RoundedInWords(lag->seconds)};
+}
+
+ReportCell SentinelsCell(const SetSnapshot& set) {
+  if (!set.quorum || set.quorum->reachable == 0) return {"None reports on this master", true};
+  const int reachable = set.quorum->reachable, known = std::max(set.quorum->known, reachable);
+  return {std::to_string(reachable) + " of " + std::to_string(known) + " respond", reachable < known};
+}
+
+std::vector<ReportCell> RowOf(const SetSnapshot& set, const std::string& name) {
   const Info* info = set.nodes.Answer(name);
   const bool is_master = name == set.nodes.announced;
   if (IsRetired(set, name)) return {{name}, {"Removed: no Sentinel lists it any more"}};
   if (set.stale_entries.contains(name)) return {{name}, {"Replaced, but still listed by the Sentinels", true}};
   if (IsVouchedFor(set, name)) return {{name}, {"Replica, connected according to the master"}, {""}, {"unknown"}};
   if (info == nullptr || !info->role) {
-    const std::string error = node.last ? std::string(node.last->status.message()) : "";
+    const NodeLook* poll = set.nodes.RecentPoll(name);
+    const std::string error = poll != nullptr ? std::string(poll->status.message()) : "";
     const ReportCell state = error.empty() ? ReportCell{is_master ? "Master, not polled" : "Replica, not polled"}
                                            : ReportCell{"No data: " + error, true};
     return {{name}, state, {""}, is_master ? ReportCell{""} : EligibilityCell(set, name)};
   }
-  if (info->role == Role::kMaster) {
-    const Cause* refusal = node.refusal.reason();
-    if (refusal != nullptr) return {{name}, {"Master, refuses writes: " + std::string(refusal->is), true}};
-    return {
-        {name},
-        is_master ? ReportCell{"Master, writable"} : ReportCell{"Second master beside " + set.nodes.announced, true}};
-  }
+  if (info->role == Role::kMaster) return {{name}, MasterCell(set, name)};
   if (const Cause* unfit = WhyUnfit(*info))
     return {{name}, {"Replica: " + std::string(unfit->is), true}, {""}, {"no: it would refuse writes", true}};
   if (IsForeign(set.nodes.all, name))
@@ -377,12 +391,11 @@ std::vector<ReportCell> RowOf(const SetSnapshot& set, const std::string& name) {
         {name}, {"Replica of another master, " + ToText(info->master.value()), true}, {""}, EligibilityCell(set, name)};
   if (const auto master = UnknownMasterOf(set.nodes, name); master && (is_master || info->link_up != true))
     return {{name}, {"Replica of an unknown host, " + *master, true}, {""}, EligibilityCell(set, name)};
-  const auto lag = LagOf(node, set.nodes);
   return {{name},
           !info->link_up   ? ReportCell{"Replica"}
           : *info->link_up ? ReportCell{"Replica, connected"}
                            : ReportCell{"Replica, not connected to its master", true},
-          {lag ? RoundedInWords(lag->seconds) : ""},
+          LagCell(set, name),
           EligibilityCell(set, name)};
 }
 
@@ -426,12 +439,7 @@ Report DescribeMaster(const SetSnapshot& set, const std::string& sentinel_errors
                     {},
                     ""};
   for (auto& name : set.node_names) table.rows.push_back(RowOf(set, name));
-  if (const auto& quorum = set.quorum) {
-    const int known = std::max(quorum->known, quorum->reachable);
-    table.rows.push_back({{"Sentinels"},
-                          {std::to_string(quorum->reachable) + " of " + std::to_string(known) + " respond",
-                           quorum->reachable < known || known == 0}});
-  }
+  if (!set.options.standalone()) table.rows.push_back({{"Sentinels"}, SentinelsCell(set)});
   std::vector<ReportStrip> strips = {set.service.Day("Writes", set.nodes.now)};
   if (set.route != nullptr)
     strips.push_back(set.route->service().Day("Through " + set.route->address(), set.nodes.now));

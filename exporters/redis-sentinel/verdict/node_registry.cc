@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 #include <tuple>
+#include <utility>
 
 #include "common/system/errors.h"
 
@@ -73,6 +74,14 @@ void NodeRegistry::Configure(const DeploymentOptions& options) {
   has_sentinels_ = !options.standalone();
   // The canary increments its key, and renews its expiry.
   canary_writes_per_second_ = options.canary.interval > Duration::zero() ? 2 / Seconds(options.canary.interval) : 0;
+  if (options.redis_nodes) return;
+  // No later poll would correct the last one.
+  for (auto& [name, node] : nodes_) {
+    WatchedNode polled = std::exchange(node, {});
+    node.listed = polled.listed;
+    node.reported_run_id = std::move(polled.reported_run_id);
+    node.lineage = std::move(polled.lineage);
+  }
 }
 
 void NodeRegistry::ForgetReached() {

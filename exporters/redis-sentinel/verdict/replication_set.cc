@@ -60,6 +60,7 @@ void ReplicationSet::Configure(const DeploymentOptions& options) {
     members_ = {};
     split_brain_ = {};
   }
+  if (options_.redis_nodes && !options.redis_nodes) split_brain_ = {};  // Only polls of the nodes would end its proof.
   options_ = options;
   if (!HasSameSeeds()) incidents_.ForgetDataset();
   members_.standalone = options.standalone();
@@ -110,7 +111,7 @@ void ReplicationSet::ConfigureRoute() {
 void ReplicationSet::Step(const RedisEvidence& e, const NodeLook& look, const Now& now) {
   members_.hidden.Observe(look, announced(), members_.sentinels, e.end);
   WatchedNode* node = members_.nodes.Find(look.node);
-  if (node == nullptr) return;
+  if (node == nullptr || !options_.redis_nodes) return;  // A poll may end just after a reload.
   const bool is_master = look.node == announced();
   auto pings = [&] { return PingsOf(members_, look.node, e.end); };
   std::optional<int> required_replicas = look.settings ? look.settings->min_replicas_to_write : std::nullopt;

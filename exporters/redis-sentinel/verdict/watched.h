@@ -159,8 +159,12 @@ struct WatchedNodes {
   Now now;
   bool writes_fail = false;  // those of the canary, to the announced one
 
-  const Info* Answer(const std::string& name) const {  // null: it does not answer
+  const NodeLook* RecentPoll(const std::string& name) const {  // Null if the node is not being polled.
     auto node = all.find(name);
-    return node != all.end() && now.at - node->second.end <= patience ? node->second.info() : nullptr;
+    return node != all.end() && node->second.last && now.at - node->second.end <= patience ? &*node->second.last : nullptr;
+  }
+  const Info* Answer(const std::string& name) const {  // null: it does not answer
+    const NodeLook* poll = RecentPoll(name);
+    return poll != nullptr && poll->info ? &*poll->info : nullptr;
   }
 };

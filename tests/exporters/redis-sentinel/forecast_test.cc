@@ -53,7 +53,7 @@ struct Hosts {
   Deployment Polled() const {
     Deployment d(options);
     for (double at = 0; at < 4; ++at) {
-      for (auto& e : AllSentinels(at, k1, 1)) {
+      for (auto& e : options.standalone() ? std::vector<RedisEvidence>() : AllSentinels(at, k1, 1)) {
         auto& poll = std::get<SentinelLook>(e.seen);
         poll.info->tilt = in_tilt.contains(poll.sentinel);
         poll.info->simulated_failures = set_to_crash.contains(poll.sentinel);
@@ -94,7 +94,7 @@ struct Hosts {
   Forecast Without(const std::string& node, std::string_view by = "machine") const {
     const Deployment d = Polled();
     for (auto& forecast : ForecastsOf(d.sets().at("mymaster").Snapshot(NowAt(4)))) {
-      if (forecast.by != by || forecast.gone != (by == "part" ? node : Address(node).host)) continue;
+      if (forecast.by != by || forecast.gone != (by == "machine" ? Address(node).host : node)) continue;
       for (auto& entry : forecast.preconditions) {
         EXPECT_EQ(entry.remedy.empty(), !entry.met.IsUnknown()) << entry.name;
         EXPECT_LT(entry.evidence.size(), 256u);
@@ -303,8 +303,12 @@ TEST(RedisForecast, ASuccessorMustServeNewClients) {
 
 TEST(RedisForecast, ASuccessorMustServeTheApplication) {
   Hosts hosts;
+  const auto is_unchecked = testing::Contains(testing::HasSubstr("they are not being checked there"));
+  hosts.options.checks_application = true;
+  EXPECT_THAT(hosts.Without(k1).assumptions, is_unchecked);
   for (auto& node : kNodes) hosts.applications[node] = absl::OkStatus();
   EXPECT_EQ(hosts.Answer(k1), "yes");
+  EXPECT_THAT(hosts.Without(k1).assumptions, testing::Not(is_unchecked));
   hosts.applications[k3] = ErrorOf("WRONGPASS");
   EXPECT_EQ(hosts.Answer(k1), "new_clients failed");
   EXPECT_EQ(hosts.Answer(k2), "yes");
@@ -546,6 +550,50 @@ TEST(RedisForecast, LossIsThatOfTheReplicaThatSentinelPrefers) {
   EXPECT_EQ(hosts.Answer(k1), "rpo failed");
   EXPECT_EQ(hosts.Without(k1).lost_seconds, 12);
   EXPECT_THAT(hosts.Without(k1).why, testing::HasSubstr("is behind"));
+}
+
+TEST(RedisForecast, AFailureOfTheMasterNeverLosesNothing) {
+  Hosts cache;
+  cache.options.persistence = "none";
+  EXPECT_EQ(cache.Without(k1).lost_seconds, 1);
+  cache.options.look_interval = 5s;
+  EXPECT_EQ(cache.Without(k1).lost_seconds, 5);
+  cache.adjust = [](auto& view) { view.master.quorum = 3; };
+  EXPECT_EQ(cache.Without(k1).after, After::kByHand);
+  EXPECT_EQ(cache.Without(k1).lost_seconds, 5);
+}
+
+TEST(RedisForecast, AManualFailoverRisksTheSameLossAsAnAutomaticOne) {
+  Hosts hosts;
+  hosts.options.sites = {{"north", {*ParseRedisNetwork("10.88.0.11/32"), *ParseRedisNetwork("10.88.0.12/32")}}};
+  EXPECT_EQ(hosts.Without(k1).lost_seconds, 11);
+  EXPECT_EQ(hosts.Without("north", "site").after, After::kByHand);
+  EXPECT_EQ(hosts.Without("north", "site").lost_seconds, 11);
+
+  Hosts pair;
+  pair.options = WithoutSentinel({k1, k2, k3});
+  pair.UseSnapshots(400, 5);
+  EXPECT_EQ(pair.Without(k1).lost_seconds, 400);
+  EXPECT_THAT(pair.Without(k1).why, testing::HasSubstr("since the last snapshot"));
+}
+
+TEST(RedisForecast, AnObstacleThatOnlyTheFailureCausesIsNoPresentFault) {
+  Hosts hosts;
+  hosts.adjust = [](auto& view) { view.master.quorum = 3; };
+  EXPECT_THAT(
+      hosts.Without(k1).why,
+      testing::StartsWith("There would be no automatic failover: 2 of 3 Sentinels would remain, and 3 are needed."));
+  hosts.adjust = [](auto&) {};
+  hosts.in_tilt = {kS2};
+  EXPECT_THAT(hosts.Without(k1).why, testing::HasSubstr(": after that failure, the Sentinels are in TILT"));
+  hosts.in_tilt = {kS2, kS3};
+  EXPECT_THAT(hosts.Without(k1).why, testing::HasSubstr(": the Sentinels are in TILT"));
+}
+
+TEST(RedisForecast, NoFailureRestoresAQuorum) {
+  Hosts hosts;
+  hosts.adjust = [](auto& view) { view.quorum = QuorumCheck{1, false, false}; };
+  EXPECT_EQ(hosts.Without(k1, "part").after, After::kByHand);
 }
 
 TEST(RedisForecast, EveryReplicaThatMayBeChosenMustBeVerified) {

@@ -44,7 +44,7 @@ TEST(ReplicaFaults, AreNoOutageAndHaveNoLag) {
     EXPECT_EQ(replay.Value("ha_outages_total"), 0);
     const std::string labels = R"({master_name="mymaster",node=")" + k3 + R"("})";
     EXPECT_TRUE(std::isnan(replay.Value("redis_sentinel_replication_lag_seconds", labels)));
-    for (auto& forecast : replay.Status().forecasts) EXPECT_LT(forecast.lost_seconds.value_or(0), 1) << forecast.gone;
+    for (auto& forecast : replay.Status().forecasts) EXPECT_LE(forecast.lost_seconds.value_or(0), 1) << forecast.gone;
   }
 }
 

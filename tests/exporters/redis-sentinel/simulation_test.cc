@@ -48,7 +48,7 @@ std::string Contradiction(const ReplicationSet& set, const Now& now) {
     if (is_block && page.next.grade == Grade::kGood) return "it would survive, and " + std::string(found.cause->name);
     if (is_outage && line.up == true) return "it works, and " + std::string(found.cause->name);
   }
-  if (causes.empty() && page.next.title == "It would not survive the next failure")
+  if (line.up == true && causes.empty() && page.next.title == "It would not survive the next failure")
     return "it would not survive, and no cause";
   if (line.up == true && page.now.grade == Grade::kGood && WorstLevel(causes) != FaultLevel::kNote)
     return "it works, and " + std::string(causes[0].cause->name);

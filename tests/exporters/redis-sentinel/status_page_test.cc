@@ -4,6 +4,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "exporters/redis-sentinel/answer_error.h"
 #include "tests/exporters/redis-sentinel/course.h"
 #include "tests/support/report.h"
 
@@ -33,7 +34,7 @@ TEST(RedisReport, ShowsAHealthyDeployment) {
   EXPECT_EQ(well.now.lead, k1 + " is the master and accepts writes.");
   EXPECT_EQ(well.next.title, "It would survive the next failure");
   EXPECT_EQ(RowOf(well.next, "If the master fails"),
-            "The Sentinels promote a replica automatically. About 30 s of writes could be lost.");
+            "The Sentinels promote a replica automatically. Up to 30 s of writes could be lost.");
   const auto& rows = well.tables[0].rows;
   ASSERT_EQ(rows.size(), 4u);
   EXPECT_EQ(rows[0][1].text, "Master, writable");
@@ -41,6 +42,110 @@ TEST(RedisReport, ShowsAHealthyDeployment) {
   EXPECT_EQ(rows[1][2].text, "0 s");
   EXPECT_EQ(rows[1][3].text, "yes");
   EXPECT_EQ(rows[3][1].text, "3 of 3 respond");
+}
+
+// The cells of one row of the table, joined by " | ".
+std::string TableRow(const Report& report, const std::string& name) {
+  std::string text;
+  for (auto& row : report.tables.at(0).rows)
+    for (std::size_t i = 1; row.at(0).text == name && i < row.size(); ++i) text += (i > 1 ? " | " : "") + row[i].text;
+  return text;
+}
+
+TEST(RedisReport, CallsAMasterWritableOnlyWhileItsChecksPass) {
+  const auto state_with = [](auto failure) {
+    const Report report = After(
+        [&](double at) {
+          auto polls = Healthy(at);
+          if (at >= 2) failure(Look{"client", At(at + 0.1), At(at + 0.2)}, polls);
+          return polls;
+        },
+        20);
+    EXPECT_NE(report.now.grade, Grade::kGood);
+    return TableRow(report, k1);
+  };
+  EXPECT_EQ(state_with([](Look poll, auto& polls) {
+              polls.push_back({poll, ApplicationLook{"mymaster", k1, ErrorOf("WRONGPASS")}});
+            }),
+            "Master, fails new clients: it rejects the application's user or password");
+  EXPECT_THAT(state_with([](Look poll, auto& polls) {
+                polls.push_back({poll, WriteLook{"mymaster", k1, ErrorOf("OOM")}});
+              }),
+              testing::StartsWith("Master, refuses writes"));
+  EXPECT_EQ(state_with([](Look, auto& polls) { std::get<NodeLook>(polls[0].seen).info->unclear = "loading"; }),
+            "Master, not known to accept writes");
+}
+
+TEST(RedisReport, NoRowOutlivesItsPolls) {
+  Course course;
+  course.Step(NodeFailed(4.6, 4.7, k3));
+  EXPECT_THAT(TableRow(course.Status(), k3), testing::StartsWith("No data: "));
+  course.Fails(5, 6);
+  course.end = 60;
+  const Report report = course.Status();
+  EXPECT_EQ(TableRow(report, k1), "Master, not polled |  | ");
+  for (auto& replica : {k2, k3}) EXPECT_EQ(TableRow(report, replica), "Replica, not polled |  | unknown");
+  EXPECT_EQ(TableRow(report, "Sentinels"), "None reports on this master");
+  EXPECT_EQ(RowOf(report.now, "Last poll"), "");
+}
+
+TEST(RedisReport, ForgetsThePollsOfNodesThatAReloadStopsPolling) {
+  Course course;
+  course.Fails(5, 6, k2);
+  DeploymentOptions options = OneDeployment();
+  options.redis_nodes = false;
+  course.deployment.Configure(options);
+  course.Fails(6, 6.1, k2);
+  for (double at = 7; at < 12; ++at) course.Views(at, k1);
+  const Report report = course.Status();
+  EXPECT_EQ(report.now.lead, k1 + " is the master, and the Sentinels consider it up.");
+  EXPECT_EQ(TableRow(report, k2), "Replica, not polled |  | yes");
+  for (auto& forecast : report.forecasts)
+    if (forecast.gone == k2) {
+      EXPECT_TRUE(forecast.healthy.IsUnknown());
+    }
+}
+
+TEST(RedisReport, ALagThatPredatesThePollsIsOnlyALowerBound) {
+  const Report report = After([](double at) {
+    auto polls = Healthy(at);
+    for (int replica : {1, 2}) std::get<NodeLook>(polls[replica].seen).info->offset_bytes = 500;
+    return polls;
+  });
+  EXPECT_EQ(TableRow(report, k2), "Replica, connected | at least 7 s | yes");
+  EXPECT_THAT(RowOf(report.next, "If the master fails"), HasSubstr("The data loss is unknown"));
+}
+
+TEST(RedisReport, TheCardGivesTheForecastOnceDuringAndAfterAnOutage) {
+  Course course;
+  course.Disconnected(5);
+  course.Fails(5, 9);
+  course.Step(NodeEvidence(9, 9.01, k2, ReplicaInfo()));
+  const Report down = course.Status();
+  EXPECT_THAT(down.forecasts, testing::Each(testing::Field(&Forecast::after, ::After::kDown)));
+  EXPECT_EQ(down.next.survival, Survival::kNo);
+  EXPECT_THAT(down.next.rows, testing::ElementsAre(testing::Pair("Why", "mymaster is already down."),
+                                                   testing::Pair("Failover", "The Sentinels can promote a replica.")));
+  EXPECT_EQ(TableRow(down, k2), "Replica, connected | unknown | yes");
+
+  for (double at = 10; at < 13; ++at) {
+    for (auto& sentinel : {kS1, kS2}) course.Step(SentinelEvidence(at, at + 0.01, sentinel, {ViewOf(sentinel, k2, 1)}));
+    course.Step(SentinelEvidence(at, at + 0.01, kS3, {ViewOf(kS3, k1)}));
+    course.Step(NodeEvidence(at + 0.1, at + 0.11, k2, MasterInfo(1000, "b")));
+  }
+  EXPECT_EQ(course.Status().next.survival, Survival::kUnknown);
+  EXPECT_THAT(course.Status().next.rows, testing::ElementsAre(testing::Pair("Why", HasSubstr("do not agree"))));
+}
+
+TEST(RedisReport, ASentinelInTiltIsNoSpare) {
+  Course course;
+  EXPECT_EQ(RowOf(course.Status().next, "If a Sentinel fails"), "");  // k3 has not been polled.
+  course.Step(Healthy(4.6));
+  EXPECT_EQ(RowOf(course.Status().next, "If a Sentinel fails"), "The others could still fail over.");
+  RedisEvidence poll = SentinelEvidence(4.7, 4.8, kS3, {ViewOf(kS3, k1)});
+  std::get<SentinelLook>(poll.seen).info->tilt = true;
+  course.Step(poll);
+  EXPECT_EQ(RowOf(course.Status().next, "If a Sentinel fails"), "A failover might be impossible after that.");
 }
 
 TEST(RedisReport, ShowsNoForecastDuringASplitBrain) {
@@ -131,7 +236,7 @@ TEST(RedisReport, RenamedCommandsMakeFailoverUnknown) {
   for (double at = 0; at < 8; ++at) look(at, k1);
   const Report before = DescribeDeployment(d, NowAt(8)).at(0);
   EXPECT_EQ(before.next.title, "It is unknown whether it would survive the next failure");
-  EXPECT_THAT(RowOf(before.next, "Why"), HasSubstr(k2 + " and " + k3));
+  EXPECT_THAT(RowOf(before.next, "If the master fails"), HasSubstr(k2 + " and " + k3));
   EXPECT_TRUE(std::isnan(ValueOf(d, 8, "redis_sentinel_failover_possible" + kName)));
   for (double at = 8; at < 20; ++at) look(at, k2);
   EXPECT_EQ(ValueOf(d, 20, "redis_sentinel_failover_possible" + kName), 1);

@@ -10,6 +10,7 @@
 #include "exporters/redis-sentinel/eyes/sentinel_eye.h"
 #include "tests/exporters/redis-sentinel/recorded.h"
 #include "tests/exporters/redis-sentinel/replay.h"
+#include "tests/support/report.h"
 
 namespace words_test {
 
@@ -84,9 +85,11 @@ Claims Judge(const Responses& a) {
   Claims claims;
   if (report.now.title.find("mymaster") != std::string::npos) claims["it works"] = ClaimOf(report.now.grade);
   const std::string& next = report.next.title;
-  const bool survives =
-      next.starts_with("It would survive") || next.starts_with("A replica can") || next.ends_with("machine");
-  if (survives || next.starts_with("It would not")) claims["a replica could take over"] = survives;
+  const bool survives = next.starts_with("It would survive") || next.ends_with("machine") ||
+                        RowOf(report.next, "Failover").starts_with("The Sentinels can");
+  const bool is_ruled_out =
+      report.now.grade == Grade::kDown ? !report.next.runbook.empty() : next.starts_with("It would not");
+  if (survives || is_ruled_out) claims["a replica could take over"] = survives;
   for (auto& table : report.tables)
     for (auto& row : table.rows) {
       if (row.size() < 4 || row[0].text == "Sentinels") continue;
