@@ -195,6 +195,8 @@ const Cause kStaleEntry{"stale_entry",
                         "the Sentinels still list this address, but the replica has moved or was replaced",
                         "Check that this server is gone for good. The runbook then says how to remove its entry.",
                         kReplicaListWrong, FaultLevel::kDefect};
+const Cause kGhostReplica{"stale_entry", "the Sentinels still list this replica, but cannot reach it", "",
+                          kReplicaListWrong, FaultLevel::kDefect};
 constexpr char kCopyDataNow[] =
     "Copy its data directory now, before a snapshot or a rewrite replaces the old files. If the whole server is a "
     "cache, set persistence: none (SENTINEL_PERSISTENCE=none).";

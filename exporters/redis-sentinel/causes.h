@@ -34,7 +34,7 @@ extern const Cause kExporterRejected, kPathBlocked, kUnclear, kUnfamiliarErrors,
 extern const Cause kSecondMaster, kRivalMaster, kUnannouncedMaster;
 // A node is degraded while the master is up.
 extern const Cause kRespondsSlowly, kTooManyClients, kForeignServer, kNodeUnresponsive, kProtectedMode, kNotReplicating,
-    kWritableReplica, kListedTwice, kStaleEntry, kReplicaRejected, kRepeatedFullCopies, kWritesToReplica;
+    kWritableReplica, kListedTwice, kStaleEntry, kGhostReplica, kReplicaRejected, kRepeatedFullCopies, kWritesToReplica;
 // Data has vanished. See durability.h.
 extern const Cause kLostData, kLostAgain, kUndeclaredLoss, kFlushed, kUnclearFlush;
 extern const Cause kWritesLost, kAcceptanceAhead, kEvicted;

@@ -4,6 +4,7 @@
 
 #include "exporters/redis-sentinel/answer_error.h"
 #include "exporters/redis-sentinel/verdict/diagnosis.h"
+#include "exporters/redis-sentinel/verdict/tickets.h"
 
 namespace {
 
@@ -35,6 +36,9 @@ const Metric kSubscribed("redis_sentinel_subscribed", Type::kGauge,
                          "Whether the exporter receives the Sentinel's events. 0: the Sentinel rejects the "
                          "subscription or does not respond, and failovers are measured by polls alone.",
                          "sentinel");
+const Metric kCondition("redis_sentinel_condition", Type::kGauge,
+                        "The value of a ticket whose condition holds, or -1 if the exporter finds the subject healthy.",
+                        "condition", "master_name", "node", "deployment", "sentinel", "kind", "key");
 const Metric kNodeSite("redis_sentinel_node_site_info", Type::kInfo,
                        "The site of a node, by the address that it announces and the keys sites and machines. Absent: "
                        "neither has that address.",
@@ -43,9 +47,6 @@ const Metric kSentinelSite("redis_sentinel_sentinel_site_info", Type::kInfo,
                            "The site of a Sentinel, by the address that it announces and the keys sites and machines. "
                            "Absent: neither has that address.",
                            "sentinel", "target_site");
-
-// How late the collector may be in confirming a subscription.
-constexpr Duration kSubscriptionGrace = std::chrono::seconds(5);
 
 void ExportSentinels(const DeploymentSnapshot& snapshot, Instant now, Samples& out) {
   int polled = 0, responding = 0, unwatched = 0;
@@ -68,8 +69,18 @@ void ExportEvents(const std::string& sentinel, const Heard::Of& received, Instan
   }
   out.Add(kEvents, {sentinel, "other"}, received.other);
   out.Add(kLateEvents, {sentinel}, received.late);
-  if (now <= received.subscription.again + kSubscriptionGrace)
-    out.Add(kSubscribed, {sentinel}, received.subscription.subscribed);
+  if (const auto subscribed = received.IsSubscribed(now)) out.Add(kSubscribed, {sentinel}, *subscribed);
+}
+
+void ExportTickets(const DeploymentSnapshot& snapshot, Samples& out) {
+  const Tickets& of_sentinels = snapshot.sentinel_tickets;
+  ShowConditions(kCondition, {{"deployment", snapshot.options.name}}, of_sentinels.found, of_sentinels.checked, out);
+  for (auto& [name, set] : snapshot.sets) {
+    Tickets tickets = TicketsOf(set);
+    std::ranges::move(set.losses.Causes(set.nodes.announced, set.nodes.now.unix_seconds),
+                      std::back_inserter(tickets.found));
+    ShowConditions(kCondition, {{"master_name", set.nodes.master_name}}, tickets.found, tickets.checked, out);
+  }
 }
 
 void ExportSitesOfNodes(const SetSnapshot& set, Samples& out) {
@@ -127,6 +138,7 @@ ReportCard NoMastersCard(const DeploymentSnapshot& snapshot, const std::string& 
 void ExportDeployment(const Deployment& deployment, const Now& now, Samples& out) {
   const DeploymentSnapshot snapshot = deployment.Snapshot(now);
   ExportSentinels(snapshot, now.at, out);
+  ExportTickets(snapshot, out);
   for (auto& sentinel : snapshot.sentinels) {
     ExportEvents(sentinel, snapshot.events.of(sentinel), now.at, out);
     const std::string site = SiteOfServer(snapshot.options.sites, sentinel);

@@ -1,13 +1,9 @@
 #include "exporters/redis-sentinel/page/show_parts.h"
 
 #include "exporters/redis-sentinel/verdict/diagnosis.h"
-
-using namespace std::chrono_literals;
+#include "exporters/redis-sentinel/verdict/tickets.h"
 
 namespace {
-
-// Sentinels greet each other every 2 s.
-constexpr Duration kNoHello = 30s;
 
 const Metric kGhostSentinels("redis_sentinel_ghost_sentinels", Type::kGauge,
                              "Sentinels that have probably been removed permanently. They do not respond, and the "
@@ -28,38 +24,15 @@ const Metric kLoop("redis_sentinel_replication_loop", Type::kGauge,
                    "master.",
                    "master_name");
 
-// By address, whether all who list it find it gone.
-using Gone = std::map<std::string, bool>;
-void Vote(Gone& all, const Instance& instance, bool gone) {
-  bool& so_far = all.try_emplace(ToText(instance.address), true).first->second;
-  so_far = so_far && gone;
-}
-
 }  // namespace
 
 void ShowLists(const SetSnapshot& set, Samples& out) {
   const WatchedNodes& nodes = set.nodes;
-  const SentinelViews& views = set.views;
-  if (views.empty()) return;
-  Gone sentinels, replicas;
-  for (auto* view : views) {
-    for (auto& s : view->reported.sentinels)
-      Vote(sentinels, s, s.flags.s_down || s.hello_age > kNoHello);
-    for (auto& r : view->reported.replicas)
-      Vote(replicas, r, r.flags.s_down || r.run_id.empty());
-  }
+  if (set.views.empty()) return;
+  const Ghosts ghosts = GhostsOf(set);
+  out.Add(kGhostSentinels, {nodes.master_name}, static_cast<double>(ghosts.sentinels.size()));
+  out.Add(kGhostReplicas, {nodes.master_name}, static_cast<double>(ghosts.replicas.size()));
   const Info* master = nodes.Answer(nodes.announced);
-  if (master != nullptr && master->replicas)
-    for (auto& attached : *master->replicas) replicas.erase(ToText(attached.address));
-  for (auto* view : views) sentinels.erase(view->sentinel);
-  std::erase_if(replicas, [&](auto& r) { return nodes.Answer(r.first) != nullptr; });
-  auto count = [](const Gone& all) {
-    double gone = 0;
-    for (auto& [address, is_gone] : all) gone += is_gone;
-    return gone;
-  };
-  out.Add(kGhostSentinels, {nodes.master_name}, count(sentinels));
-  out.Add(kGhostReplicas, {nodes.master_name}, count(replicas));
   if (master != nullptr && master->replicas)
     out.Add(kUnknownReplicas, {nodes.master_name}, static_cast<double>(UnknownReplicas(set).size()));
 }

@@ -1,13 +1,10 @@
-// The faults of servers that respond and replicate. Each has the same condition as the alert that its cause declares.
+// The faults of servers that respond and replicate.
 #include <algorithm>
 
 #include "exporters/redis-sentinel/verdict/diagnosis.h"
+#include "exporters/redis-sentinel/verdict/tickets.h"
 
 namespace {
-
-bool ExceedsShare(Info::Number used, Info::Number limit, double ratio) {
-  return used && limit > 0 && static_cast<double>(*used) > ratio * static_cast<double>(*limit);
-}
 
 bool LacksPersistence(const Info& info, const std::string& promised) {
   constexpr long long kSnapshotPatienceSeconds = 7200;
@@ -32,27 +29,15 @@ std::vector<const Cause*> FaultsOfMaster(const SetSnapshot& set, const WatchedNo
   if (!rejects_sentinels)
     causes.push_back(CauseOfRejections(node.RejectedClients(set.nodes.now.at), kRejectsManyClients, kRejectsSomeClients,
                                        set.nodes.now.at));
-  if (const std::optional<double> seconds = BacklogSeconds(node)) {
-    if (*seconds < set.options.objectives.backlog_seconds)
-      causes.push_back(&kBacklogBelowObjective);
-    else if (*seconds < kAdvisableBacklogSeconds)
-      causes.push_back(&kShortBacklog);
-  }
+  const std::optional<double> backlog = BacklogSeconds(node);
+  if (backlog && *backlog >= set.options.objectives.backlog_seconds && *backlog < kAdvisableBacklogSeconds)
+    causes.push_back(&kShortBacklog);
   return causes;
-}
-
-// Whether most keys belong to transient databases, and the policy may evict them.
-bool EvictsMostlyTransientKeys(const Info& info, const std::vector<std::string>& transient) {
-  if (!info.databases) return false;
-  const KeyCount all = CountKeys(*info.databases), lasting = CountKeys(WithoutTransient(*info.databases, transient));
-  const double spared = info.memory_policy.starts_with("allkeys-") ? 0 : all.permanent - lasting.permanent;
-  return all.all - lasting.all - spared > all.all / 2;
 }
 
 // Some of the entries may be null.
 std::vector<const Cause*> FaultsOfNode(const SetSnapshot& set, const std::string& name, const Info& info) {
   const WatchedNode& node = set.nodes.all.at(name);
-  const RedisObjectives& objectives = set.options.objectives;
   const Instant now = set.nodes.now.at;
   const bool is_replica = info.role == Role::kReplica;
   std::vector<const Cause*> causes;
@@ -63,17 +48,6 @@ std::vector<const Cause*> FaultsOfNode(const SetSnapshot& set, const std::string
     causes.push_back(node.local_writes.AreHarmful(now) ? &kWritesStayOnReplica : &kWritableReplica);
   if (IsInLoop(set.nodes, name)) causes.push_back(&kReplicationLoop);
   if (LacksPersistence(info, set.options.persistence)) causes.push_back(&kPersistenceOff);
-  if (info.aof_enabled == true && info.aof_rewrite_ok == false) causes.push_back(&kRewriteFailed);
-  if (const auto lag = LagOf(node, set.nodes); lag && lag->bytes > objectives.replication_lag_bytes)
-    causes.push_back(&kReplicaLags);
-  const bool may_evict = EvictsKeys(info) && (CauseOfRemoval(Removal::kEviction, set.durability) == nullptr ||
-                                              EvictsMostlyTransientKeys(info, set.options.transient));
-  if (ExceedsShare(info.memory_used_bytes, info.memory_max_bytes, objectives.memory_ratio) && !may_evict &&
-      WhyUnfit(info) != &kOutOfMemory)
-    causes.push_back(&kMemoryNearLimit);
-  if (ExceedsShare(info.connected_clients, info.max_clients, objectives.clients_ratio) &&
-      CountedClients(info) < info.max_clients)
-    causes.push_back(&kClientsNearLimit);
   return causes;
 }
 
@@ -119,16 +93,12 @@ void AddMissingServers(const SetSnapshot& set, std::vector<Found>& faults) {
 }
 
 void AddFaultsOfSentinels(const SetSnapshot& set, std::vector<Found>& faults) {
-  for (auto* view : set.views) {
-    if (view->tilt) faults.push_back({&kSentinelInTilt, view->sentinel});
-    if (set.unsubscribed_sentinels.contains(view->sentinel)) faults.push_back({&kNoEvents, view->sentinel});
-  }
+  for (auto& found : set.sentinel_faults)
+    if (std::ranges::count(set.views, found.who, &SentinelView::sentinel) > 0) faults.push_back(found);
   for (auto& master : set.announced_masters)
     if (set.announced_masters.size() > 1 && master != set.nodes.announced && !set.rival_masters.contains(master) &&
         LoopbackAnnouncers(set).empty())
       faults.push_back({&kAlsoAnnounced, master});
-  if (std::ranges::any_of(MismatchesOf(set), &Mismatch::differs))
-    faults.push_back({&kSentinelsDiffer, set.nodes.announced});
 }
 
 }  // namespace
@@ -213,6 +183,7 @@ std::vector<Found> DegradationsOf(const SetSnapshot& set) {
         if (cause != nullptr) faults.push_back({cause, name, is_intended ? &kIntended : nullptr});
       }
   if (set.canary_failed_for > std::chrono::minutes(1)) faults.push_back({&kCanaryOftenFails, set.nodes.announced});
+  std::ranges::move(TicketsOf(set).found, std::back_inserter(faults));
   AddMissingServers(set, faults);
   AddFaultsOfSentinels(set, faults);
   return faults;

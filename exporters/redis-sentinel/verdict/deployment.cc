@@ -118,6 +118,7 @@ void Deployment::Step(const RedisEvidence& e, const Now& now) {
   }
   if (auto* event = std::get_if<EventLook>(&e.seen)) {
     heard_.Step(*event);
+    sentinel_faults_.Observe(*event, e.end);
     const bool is_vote = event->event.name == "+vote-for-leader";  // it names no master
     for (auto& [name, set] : sets_)
       if (is_vote || name == event->event.master_name) set.Step(e, *event, now);
@@ -159,6 +160,7 @@ void Deployment::SaveChangedDatasets(Instant now) {
 void Deployment::Step(const RedisEvidence& e, const SentinelLook& look, const Now& now) {
   if (looks_.size() >= kMaxSentinels && !looks_.count(look.sentinel)) return;
   looks_[look.sentinel].See(look, e.end, kViewPatience + options_.look_deadline);
+  sentinel_faults_.Observe(look, e.end);
   if (look.info) answered_ = std::max(answered_, e.end);
   if (!look.views.empty()) recalled_sentinels_.clear();
   std::set<std::string> said;
@@ -314,15 +316,15 @@ void Deployment::Refresh() {
   nodes_ = std::move(nodes);
   sentinels_ = std::move(sentinels);
   heard_.KeepOnly(sentinels_);
+  sentinel_faults_.KeepOnly(sentinels_);
   ++targets_revision_;
 }
 
 DeploymentSnapshot Deployment::Snapshot(const Now& now) const {
   DeploymentSnapshot snapshot{options_, sentinels_, looks_, heard_, {}};
   for (auto& [name, set] : sets_) snapshot.sets.emplace(name, set.Snapshot(now));
-  for (auto& sentinel : sentinels_)
-    if (const SubscriptionLook& last = heard_.of(sentinel).subscription; !last.sentinel.empty() && !last.subscribed)
-      for (auto& [name, set] : snapshot.sets) set.unsubscribed_sentinels.insert(sentinel);
+  snapshot.sentinel_tickets = sentinel_faults_.Judge(snapshot, now.at);
+  for (auto& [name, set] : snapshot.sets) set.sentinel_faults = snapshot.sentinel_tickets.found;
   for (const HostPort& configured : ConfiguredNames(options_))
     if (names_.Of(configured).IsUnresolvable(now.at))
       for (auto& [name, set] : snapshot.sets) set.unresolvable.push_back(ToText(configured));

@@ -8,6 +8,7 @@
 #include "common/verdict/discovered_servers.h"
 #include "common/verdict/service_verdict.h"
 #include "exporters/redis-sentinel/verdict/replication_set.h"
+#include "exporters/redis-sentinel/verdict/sentinel_faults.h"
 
 // The verdict on a deployment: all that its Sentinels monitor. Finds nodes and Sentinels from what
 // any Sentinel says (a Sentinel lists the others, and all replicas), and hands the evidence to the
@@ -79,6 +80,7 @@ class Deployment final : public ServiceVerdict {
   int datasets_revision_ = 0;
   std::optional<Instant> datasets_due_;
   Heard heard_;
+  SentinelFaults sentinel_faults_;
   bool fast_ = false;
   bool curious_ = false;  // an event asks for looks that have not been asked for yet
   Instant curious_at_ = Instant();

@@ -66,10 +66,7 @@ const Cause* WhyDegraded(const SetSnapshot& set, const std::string& name) {
   const Info* info = nodes.Answer(name);
   if (info == nullptr) return nullptr;
   if (const Cause* unfit = WhyUnfit(*info)) return unfit;
-  if (info->role == Role::kReplica && info->link_up == false) return WhyNotReplicating(nodes, name);
-  if (info->max_clients > 0 && CountedClients(*info) >= info->max_clients) return &kTooManyClients;
-  // Short connections fill the table between two polls. Protected mode is counted as a rejection as well.
-  return node.rejected_connections.Rises(nodes.now.at) >= kRepeated ? &kRefusedConnections : nullptr;
+  return info->role == Role::kReplica && info->link_up == false ? WhyNotReplicating(nodes, name) : nullptr;
 }
 
 const Cause* WhyUnknown(const SetSnapshot& set) {
@@ -281,14 +278,15 @@ std::optional<std::string> RememberedMaster(const SetSnapshot& set) {
 std::vector<Found> CausesOf(const SetSnapshot& set) {
   std::vector<Found> causes;
   const Tri up(set.headline.up);
-  auto add = [&](const Cause* cause, const std::string& node, const Cause* judged_as = nullptr) {
+  auto add = [&](const Cause* cause, const std::string& node, const Cause* judged_as = nullptr,
+                 const std::string& wording = "") {
     if (cause == nullptr) return;
     const bool is_blind = cause == &kNewClientUnchecked && node == set.nodes.announced;
     if (judged_as == nullptr && up.IsYes() && !is_blind) judged_as = FaultWhileUp(cause);
     if (judged_as == nullptr && up.IsUnknown()) judged_as = FaultWhileUnknown(cause);
     if (cause == &kNotRunning && IsOnlyServer(set)) cause = &kOnlyServerNotRunning;
     auto is_same = [&](const Found& found) { return found.cause->name == cause->name && found.who == node; };
-    if (std::ranges::none_of(causes, is_same)) causes.push_back({cause, node, judged_as});
+    if (std::ranges::none_of(causes, is_same)) causes.push_back({cause, node, judged_as, wording});
   };
   const auto unannounced = up.IsNo() ? UnannouncedMaster(set.nodes) : std::nullopt;
   if (unannounced) add(&kUnannouncedMaster, *unannounced);
@@ -316,7 +314,7 @@ std::vector<Found> CausesOf(const SetSnapshot& set) {
     for (auto& name : set.stale_entries) add(&kStaleEntry, name);
   if (const auto twice = ListedTwice(set.views)) add(&kListedTwice, *twice);
   if (up.IsYes())
-    for (auto& found : DegradationsOf(set)) add(found.cause, found.who, found.judged_as);
+    for (auto& found : DegradationsOf(set)) add(found.cause, found.who, found.judged_as, found.wording);
   if (up.IsYes()) std::ranges::move(UnwatchedOf(set), std::back_inserter(causes));
   if (const Cause* obstacle = set.quorum ? set.quorum->obstacle : nullptr) {
     const bool is_alone = set.quorum->replicas == 0 && set.options.expected_replicas == 0 && set.node_names.size() == 1;

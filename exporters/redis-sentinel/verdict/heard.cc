@@ -12,6 +12,12 @@ void Heard::Step(const EventLook& look) {
 
 void Heard::Step(const SubscriptionLook& look) { of_[look.sentinel].subscription = look; }
 
+std::optional<bool> Heard::Of::IsSubscribed(Instant now) const {
+  constexpr Duration kGrace = std::chrono::seconds(5);  // How late the collector may be.
+  if (subscription.sentinel.empty() || now > subscription.again + kGrace) return {};
+  return subscription.subscribed;
+}
+
 void Heard::KeepOnly(const std::set<std::string>& sentinels) {
   std::erase_if(of_, [&](auto& item) { return !sentinels.count(item.first); });
 }

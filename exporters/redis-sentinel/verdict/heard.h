@@ -1,5 +1,6 @@
 #pragma once
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 
@@ -22,6 +23,8 @@ class Heard {
     std::map<std::string, double> events;  // by name, the known ones
     double other = 0, late = 0;
     SubscriptionLook subscription;
+
+    std::optional<bool> IsSubscribed(Instant now) const;  // Absent if that has not been confirmed in time.
   };
 
   void Step(const EventLook& look);

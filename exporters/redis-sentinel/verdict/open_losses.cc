@@ -194,6 +194,8 @@ std::vector<Found> OpenLosses::Causes(const std::string& master, double now) con
     // The first loss of a kind names the fault. The advice accepts the later ones too, so it names the last of them.
     auto found = std::ranges::find(causes, cause, &Found::cause);
     if (found == causes.end()) found = causes.insert(found, {.cause = cause, .who = node});
+    if (cause->alert == kEvicted.alert)
+      found->condition = TicketCondition{{{"node", found->who}, {"kind", cause == &kEvicted ? "evicted" : ""}}};
     if (loss.removal == Removal::kStaleMaster)
       found->detail = absl::StrFormat("%s returned as the master without at least %.0f writes", node, loss.writes);
     if (cause == &kEvicted || cause == &kWritesLost) continue;

@@ -6,6 +6,7 @@
 #include "exporters/redis-sentinel/answer_error.h"
 #include "exporters/redis-sentinel/causes.h"
 #include "exporters/redis-sentinel/verdict/diagnosis.h"
+#include "exporters/redis-sentinel/verdict/tickets.h"
 
 namespace {
 
@@ -136,6 +137,7 @@ void ReplicationSet::Step(const RedisEvidence& e, const NodeLook& look, const No
   members_.nodes.Observe(e, look, result, StandingOf(members_, look.node, e.end));
   if (look.info)
     node->local_writes.Observe(*look.info, NodesAt(now).Answer(announced()), members_.nodes.canary_writes_per_second(), e.end);
+  ObserveLimits(NodesAt(now), options_.objectives, *node);
 
   const bool was_split = split_brain_.proven();
   split_brain_.Observe(members_.nodes.all(), look.node, was_frozen, service());

@@ -5,6 +5,7 @@
 #include <string>
 
 #include "common/verdict/cause.h"
+#include "common/verdict/condition.h"
 #include "common/verdict/incidents.h"
 #include "common/verdict/seen.h"
 #include "common/verdict/service.h"
@@ -33,6 +34,17 @@ struct QuorumState {
   std::set<std::string> renamed = {};
 };
 
+// The faults whose tickets fire on this exporter's judgement, and the subjects for which it vetoes another exporter.
+struct Tickets {
+  std::vector<Found> found;
+  std::vector<CheckedSubject> checked;
+
+  void Add(Found fault, TargetLabels labels, double value = 1) {
+    fault.condition = TicketCondition{std::move(labels), value};
+    found.push_back(std::move(fault));
+  }
+};
+
 // The state of one replication set at one moment. Metrics, the status page, causes and forecasts are functions of this
 // struct. Its references are valid until the set receives more evidence.
 struct SetSnapshot {
@@ -58,10 +70,10 @@ struct SetSnapshot {
 
   SentinelViews views;  // Of the Sentinels that respond.
   std::set<std::string> expected_sentinels;
-  std::set<std::string> responding_sentinels = {};    // With a view, or with an error.
-  std::set<std::string> paused_sentinels = {};        // See FailoverPause.
-  std::set<std::string> announced_masters = {};       // More than one if the Sentinels disagree.
-  std::set<std::string> unsubscribed_sentinels = {};  // The exporter does not receive their events.
+  std::set<std::string> responding_sentinels = {};  // With a view, or with an error.
+  std::set<std::string> paused_sentinels = {};      // See FailoverPause.
+  std::set<std::string> announced_masters = {};     // More than one if the Sentinels disagree.
+  std::vector<Found> sentinel_faults = {};          // Those of the whole deployment.
   double disagreement_seconds;
   bool has_foreign_sentinels;
   std::set<std::string> rival_masters;     // See SplitBrainWatch.
@@ -83,4 +95,5 @@ struct DeploymentSnapshot {
   const std::map<std::string, Seen<SentinelLook>>& sentinel_polls;
   const Heard& events;
   std::map<std::string, SetSnapshot> sets;  // By the name that the Sentinels use.
+  Tickets sentinel_tickets = {};
 };

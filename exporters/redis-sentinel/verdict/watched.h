@@ -5,6 +5,7 @@
 #include <string>
 #include <utility>
 
+#include "common/verdict/excess.h"
 #include "common/verdict/outage.h"
 #include "common/verdict/restarts.h"
 #include "common/verdict/seen.h"
@@ -55,6 +56,8 @@ class RisingCounter {
   Instant last_{};
   int rises_ = 0;
 };
+
+inline constexpr Duration kRejectionsRecurWithin = std::chrono::minutes(3);
 
 // How fast a master writes, over the last half minute to minute, however often it is looked at.
 class WritePace {
@@ -111,7 +114,9 @@ struct WatchedNode {
   long long busy_errors = 0;                // likewise
   WritePace pace;                           // while it is a master
   DatasetWatch dataset;
-  RisingCounter rejected_connections{std::chrono::minutes(3)}, rejected_logins{std::chrono::seconds(10)};
+  Excess lag_excess = Excess::OfLag(std::chrono::seconds(90));  // These are the waiting times of their tickets.
+  Excess memory_excess = Excess::OfLimit(std::chrono::minutes(5)), clients_excess = memory_excess;
+  RisingCounter rejected_connections{kRejectionsRecurWithin}, rejected_logins{std::chrono::seconds(10)};
   RisingCounter full_copies{std::chrono::minutes(5)};
   Rejections rejected_clients, rejected_writes;
   Rejections denied_writes;  // A part of rejected_clients that no number of successful reads outweighs.

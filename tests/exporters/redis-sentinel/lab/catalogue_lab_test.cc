@@ -21,7 +21,7 @@ const std::vector<std::string> kSometimes = {
     "ha_cause_", "ha_difference_info", "ha_failed_machine_info", "sentinel_exporter_certificate_",
     "ha_machine_has_server", "ha_unmatched_info",
     "ha_last_", "ha_change_", "ha_open_outage_", "ha_recent_outages", "ha_since_last_", "redis_sentinel_last_failover_",
-    "redis_sentinel_canary_", "redis_sentinel_split_brain_diverged_",
+    "redis_sentinel_canary_", "redis_sentinel_condition", "redis_sentinel_split_brain_diverged_",
     "redis_sentinel_expected_sentinels", "redis_sentinel_expected_replicas",
     "redis_sentinel_node_loading_remaining_seconds", "redis_sentinel_tilt_start_timestamp_seconds",
     "redis_sentinel_replication_link_down_timestamp_seconds", "sentinel_exporter_state_directory",
