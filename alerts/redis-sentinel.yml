@@ -821,15 +821,6 @@ groups:
             ha_rto_objective_seconds{service="redis",exported_service=""}
           )
 
-      # Two sites may each have a Sentinel at one address. Their masters and deployments tell them apart.
-      - record: redis:sets_of_sentinel
-        expr: >-
-          group by (namespace, env, environment, team, job, instance, sentinel, master_name) (
-            last_over_time(redis_sentinel_view_quorum[10m])
-          )
-          * on (namespace, env, environment, team, job, instance, master_name) group_left (deployment)
-            topk by (namespace, env, environment, team, job, instance, master_name) (1, redis_sentinel_deployment_info)
-
       # Clients may write to different masters. One exporter that sees a contradiction proves it.
       - alert: RedisSentinelsDisagree
         expr: >-
@@ -1086,38 +1077,54 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # TILT lasts 30 s, which one scrape a minute may miss, so the event counter is read as well.
-      - alert: RedisSentinelTilt
+      # A node's own series do not name its master, so the rules add that label. Two sites may use one address.
+      - record: redis:aof_off
         expr: >-
-          max by (namespace, env, environment, team, deployment, sentinel) (
-            (
-              max by (namespace, env, environment, team, job, instance, sentinel) (
-                redis_sentinel_tilt_active or increase(redis_sentinel_events_total{event="+tilt"}[3m])
-              )
-              * on (namespace, env, environment, team, job, instance, sentinel) group_right () (
-                redis:sets_of_sentinel and present_over_time(redis:sets_of_sentinel[89s])
-              )
-            )
-            or on (namespace, env, environment, team, job, instance, sentinel) (
-              redis_sentinel_tilt_active or increase(redis_sentinel_events_total{event="+tilt"}[3m])
-            )
-          ) > 0
-        keep_firing_for: 2m
+          max by (namespace, env, environment, team, master_name, node) (
+            redis_sentinel_persistence_aof_enabled
+            * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
+              topk by (namespace, env, environment, team, job, instance, node) (1, redis_sentinel_node_up >= bool 0)
+          ) == 0
+
+      # A master then refuses writes, and a restart loses whatever is not in the file. A node's own series do not name its
+      # master, so the rules add that label. Two sites may use one address.
+      - alert: RedisAofWriteFailing
+        expr: >-
+          (
+            max by (namespace, env, environment, team, master_name, node) (
+              (redis_sentinel_persistence_aof_write_ok and present_over_time(redis_sentinel_persistence_aof_write_ok[89s]))
+              * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
+                topk by (namespace, env, environment, team, job, instance, node) (1, redis_sentinel_node_up >= bool 0)
+            ) == 0
+          )
+          unless redis:aof_off
+          unless on (namespace, env, environment, team, master_name) (
+            ALERTS{alertname=~"Redis(NoMaster|WriteRouteDown|SplitBrain)",alertstate="firing"}
+            unless on (namespace, env, environment, team, master_name)
+              ALERTS{alertname="RedisAofWriteFailing",alertstate="firing"}
+          )
+        for: 90s
+        keep_firing_for: 1m
         labels:
-          severity: warning
-          priority: P2
+          severity: critical
+          priority: P1
           component: redis
           site: all
         annotations:
           summary: >-
-            {{ $labels.sentinel }}: this Sentinel went into TILT{{ with $labels.deployment }} (deployment {{ . }}){{ end }}
+            {{ $labels.master_name }}/{{ $labels.node }}: cannot write its append-only file{{ range printf "group by
+            (deployment)
+            (redis_sentinel_deployment_info{master_name=%q,deployment!=%q,namespace=%q,env=%q,environment=%q,team=%q})"
+            $labels.master_name $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query }}
+            (deployment {{ .Labels.deployment }}){{ end }}
           description: >-
-            Its process was paused for two seconds, or its clock jumped. For 30 s it takes no part in failovers. Its host may
-            be overloaded, may have been suspended, or may set its clock in steps.
+            The node refuses writes and even PING. Usually the disk is full. A replica stops, or loses the newer writes at a
+            restart. Free space on the disk that CONFIG GET dir names, but delete none of its data files.{{ with query
+            "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks" }}runbooks/RedisAofWriteFailing.md{{ end }}
           runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisSentinelTilt.md{{ end }}
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisAofWriteFailing.md{{ end }}
           dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health{{ end }}
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health?var-scope={{ $labels.master_name }}{{ end }}
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
@@ -1353,36 +1360,48 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-  - name: redis-sentinel-normal-2
-    interval: 15s
-    rules:
-      # A node's own series do not name its master, so the rules add that label. Two sites may use one address.
-      - record: redis:aof_off
-        expr: >-
-          max by (namespace, env, environment, team, master_name, node) (
-            redis_sentinel_persistence_aof_enabled
-            * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
-              topk by (namespace, env, environment, team, job, instance, node) (1, redis_sentinel_node_up >= bool 0)
-          ) == 0
-
-      # A master then refuses writes, and a restart loses whatever is not in the file. A node's own series do not name its
-      # master, so the rules add that label. Two sites may use one address.
-      - alert: RedisAofWriteFailing
+      # The nodes that have unsaved changes, and whose next snapshot is overdue. A node's own series do not name its master,
+      # so the rules add that label. Two sites may use one address. Thresholds: redis:snapshot_patience_seconds = 7200.
+      - record: redis:unsaved_changes:stale
         expr: >-
           (
             max by (namespace, env, environment, team, master_name, node) (
-              (redis_sentinel_persistence_aof_write_ok and present_over_time(redis_sentinel_persistence_aof_write_ok[89s]))
+              redis_sentinel_persistence_unsaved_changes
+              * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
+                topk by (namespace, env, environment, team, job, instance, node) (1, redis_sentinel_node_up >= bool 0)
+            ) > 0
+          )
+          and (
+            (
+              time()
+              - max by (namespace, env, environment, team, master_name, node) (
+                redis_sentinel_persistence_rdb_last_save_timestamp_seconds
+                * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
+                  topk by (namespace, env, environment, team, job, instance, node) (1, redis_sentinel_node_up >= bool 0)
+              )
+            ) > 7200
+          )
+
+      # A restart would lose that data. A replica that is never promoted endangers no data. A node's own series do not name
+      # its master, so the rules add that label. Two sites may use one address.
+      - alert: RedisPersistenceOff
+        expr: >-
+          (
+            label_replace(redis:aof_off, "kind", "aof", "", "")
+            or label_replace(redis:unsaved_changes:stale, "kind", "rdb", "", "")
+            or label_replace(redis:unsaved_changes:stale and redis:aof_off, "kind", "any", "", "")
+          )
+          and on (namespace, env, environment, team, master_name, kind) (
+            max by (namespace, env, environment, team, master_name, kind) (redis_sentinel_expected_persistence) == 1
+          )
+          unless on (namespace, env, environment, team, master_name, node) (
+            max by (namespace, env, environment, team, master_name, node) (
+              redis_sentinel_node_replica_priority
               * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
                 topk by (namespace, env, environment, team, job, instance, node) (1, redis_sentinel_node_up >= bool 0)
             ) == 0
           )
-          unless redis:aof_off
-          unless on (namespace, env, environment, team, master_name) (
-            ALERTS{alertname=~"Redis(NoMaster|WriteRouteDown|SplitBrain)",alertstate="firing"}
-            unless on (namespace, env, environment, team, master_name)
-              ALERTS{alertname="RedisAofWriteFailing",alertstate="firing"}
-          )
-        for: 90s
+        for: 5m
         keep_firing_for: 1m
         labels:
           severity: critical
@@ -1391,22 +1410,26 @@ groups:
           site: all
         annotations:
           summary: >-
-            {{ $labels.master_name }}/{{ $labels.node }}: cannot write its append-only file{{ range printf "group by
-            (deployment)
+            {{ $labels.master_name }}/{{ $labels.node }}: does not save its data (expected persistence: {{ $labels.kind }}){{
+            range printf "group by (deployment)
             (redis_sentinel_deployment_info{master_name=%q,deployment!=%q,namespace=%q,env=%q,environment=%q,team=%q})"
             $labels.master_name $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query }}
             (deployment {{ .Labels.deployment }}){{ end }}
           description: >-
-            The node refuses writes and even PING. Usually the disk is full. A replica stops, or loses the newer writes at a
-            restart. Free space on the disk that CONFIG GET dir names, but delete none of its data files.{{ with query
-            "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks" }}runbooks/RedisAofWriteFailing.md{{ end }}
+            The exporter's configuration says that the data must survive a restart. This node writes no append-only file, or
+            has saved no snapshot for hours. If a master restarts empty, its replicas become empty, too. Switch it on with
+            CONFIG SET, without a restart, or for a cache set persistence: none (SENTINEL_PERSISTENCE=none).{{ with query
+            "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks" }}runbooks/RedisPersistenceOff.md{{ end }}
           runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisAofWriteFailing.md{{ end }}
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisPersistenceOff.md{{ end }}
           dashboard_url: >-
             {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health?var-scope={{ $labels.master_name }}{{ end }}
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
+  - name: redis-sentinel-normal-2
+    interval: 15s
+    rules:
       # The time of the last failover, if it lost writes.
       - record: redis:loss_timestamp_seconds
         expr: >-
@@ -1477,117 +1500,6 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # It does not wait, because the next snapshot replaces the last copy.
-      - alert: RedisDataMayBeLost
-        expr: >-
-          max by (namespace, env, environment, team, master_name, node, kind) (
-            label_replace(
-              label_replace(
-                label_replace(
-                  ha_cause_level_info{cause_alert="RedisDataMayBeLost",exported_service=""}
-                  and present_over_time(ha_cause_level_info[89s]),
-                  "node", "$1", "who", "(.+)"
-                ),
-                "master_name", "$1", "scope", "(.+)"
-              ),
-              "kind", "$1", "cause", "(evicted)|.*"
-            )
-          )
-        keep_firing_for: 1m
-        labels:
-          severity: warning
-          priority: P2
-          component: redis
-          site: all
-        annotations:
-          summary: >-
-            {{ $labels.master_name }}/{{ $labels.node }}: lost data{{ if $labels.kind }}: it has evicted keys at maxmemory{{
-            else }} that may have been a cache{{ with printf "group by (cause, who, is)
-            (ha_cause_level_info{scope=%q,who=%q,cause_alert='RedisDataMayBeLost',cause!='evicted',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
-            $labels.master_name $labels.node $labels.namespace $labels.env $labels.environment $labels.team | query |
-            sortByLabel "who" | sortByLabel "cause" }}{{ with first . }}; {{ .Labels.is }}{{ end }}{{ end }}{{ end }}{{ range
-            printf "group by (deployment)
-            (redis_sentinel_deployment_info{master_name=%q,deployment!=%q,namespace=%q,env=%q,environment=%q,team=%q})"
-            $labels.master_name $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query }}
-            (deployment {{ .Labels.deployment }}){{ end }}
-          description: >-
-            Unless that is intended, copy its data directory now, before a snapshot or a rewrite replaces the old files.
-            Otherwise the status page gives accept_data_loss and, unless the database is inferred, transient. If the whole
-            server is a cache, set persistence: none (SENTINEL_PERSISTENCE=none).
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisDataMayBeLost.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover?var-scope={{ $labels.master_name }}{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
-      # The nodes that have unsaved changes, and whose next snapshot is overdue. A node's own series do not name its master,
-      # so the rules add that label. Two sites may use one address. Thresholds: redis:snapshot_patience_seconds = 7200.
-      - record: redis:unsaved_changes:stale
-        expr: >-
-          (
-            max by (namespace, env, environment, team, master_name, node) (
-              redis_sentinel_persistence_unsaved_changes
-              * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
-                topk by (namespace, env, environment, team, job, instance, node) (1, redis_sentinel_node_up >= bool 0)
-            ) > 0
-          )
-          and (
-            (
-              time()
-              - max by (namespace, env, environment, team, master_name, node) (
-                redis_sentinel_persistence_rdb_last_save_timestamp_seconds
-                * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
-                  topk by (namespace, env, environment, team, job, instance, node) (1, redis_sentinel_node_up >= bool 0)
-              )
-            ) > 7200
-          )
-
-      # A restart would lose that data. A replica that is never promoted endangers no data. A node's own series do not name
-      # its master, so the rules add that label. Two sites may use one address.
-      - alert: RedisPersistenceOff
-        expr: >-
-          (
-            label_replace(redis:aof_off, "kind", "aof", "", "")
-            or label_replace(redis:unsaved_changes:stale, "kind", "rdb", "", "")
-            or label_replace(redis:unsaved_changes:stale and redis:aof_off, "kind", "any", "", "")
-          )
-          and on (namespace, env, environment, team, master_name, kind) (
-            max by (namespace, env, environment, team, master_name, kind) (redis_sentinel_expected_persistence) == 1
-          )
-          unless on (namespace, env, environment, team, master_name, node) (
-            max by (namespace, env, environment, team, master_name, node) (
-              redis_sentinel_node_replica_priority
-              * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
-                topk by (namespace, env, environment, team, job, instance, node) (1, redis_sentinel_node_up >= bool 0)
-            ) == 0
-          )
-        for: 5m
-        keep_firing_for: 1m
-        labels:
-          severity: critical
-          priority: P1
-          component: redis
-          site: all
-        annotations:
-          summary: >-
-            {{ $labels.master_name }}/{{ $labels.node }}: does not save its data (expected persistence: {{ $labels.kind }}){{
-            range printf "group by (deployment)
-            (redis_sentinel_deployment_info{master_name=%q,deployment!=%q,namespace=%q,env=%q,environment=%q,team=%q})"
-            $labels.master_name $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query }}
-            (deployment {{ .Labels.deployment }}){{ end }}
-          description: >-
-            The exporter's configuration says that the data must survive a restart. This node writes no append-only file, or
-            has saved no snapshot for hours. If a master restarts empty, its replicas become empty, too. Switch it on with
-            CONFIG SET, without a restart, or for a cache set persistence: none (SENTINEL_PERSISTENCE=none).{{ with query
-            "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks" }}runbooks/RedisPersistenceOff.md{{ end }}
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisPersistenceOff.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health?var-scope={{ $labels.master_name }}{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
       # The clients' writes probably fail, too. The best result of the exporters that see the master up counts, because the
       # others may have a network problem. Outages of the master and missing rights do not count. Thresholds:
       # redis:canary_patience_seconds = 60.
@@ -1649,6 +1561,64 @@ groups:
             label "runbooks" }}runbooks/RedisCanaryFailing.md{{ end }}
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisCanaryFailing.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover?var-scope={{ $labels.master_name }}{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      - alert: RedisSentinelTilt
+        expr: >-
+          max by (namespace, env, environment, team, deployment, sentinel) (
+            redis_sentinel_condition{condition="RedisSentinelTilt"} and present_over_time(redis_sentinel_condition[89s])
+          )
+        keep_firing_for: 2m
+        labels:
+          severity: warning
+          priority: P2
+          component: redis
+          site: all
+        annotations:
+          summary: >-
+            {{ $labels.sentinel }}: this Sentinel went into TILT{{ with $labels.deployment }} (deployment {{ . }}){{ end }}
+          description: >-
+            Its process was paused for two seconds, or its clock jumped. For 30 s it takes no part in failovers. Its host may
+            be overloaded, may have been suspended, or may set its clock in steps.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisSentinelTilt.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      # It does not wait, because the next snapshot replaces the last copy.
+      - alert: RedisDataMayBeLost
+        expr: >-
+          max by (namespace, env, environment, team, master_name, node, kind) (
+            redis_sentinel_condition{condition="RedisDataMayBeLost"} and present_over_time(redis_sentinel_condition[89s])
+          )
+        keep_firing_for: 1m
+        labels:
+          severity: warning
+          priority: P2
+          component: redis
+          site: all
+        annotations:
+          summary: >-
+            {{ $labels.master_name }}/{{ $labels.node }}: lost data{{ if $labels.kind }}: it has evicted keys at maxmemory{{
+            else }} that may have been a cache{{ with printf "group by (cause, who, is)
+            (ha_cause_level_info{scope=%q,who=%q,cause_alert='RedisDataMayBeLost',cause!='evicted',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            $labels.master_name $labels.node $labels.namespace $labels.env $labels.environment $labels.team | query |
+            sortByLabel "who" | sortByLabel "cause" }}{{ with first . }}; {{ .Labels.is }}{{ end }}{{ end }}{{ end }}{{ range
+            printf "group by (deployment)
+            (redis_sentinel_deployment_info{master_name=%q,deployment!=%q,namespace=%q,env=%q,environment=%q,team=%q})"
+            $labels.master_name $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query }}
+            (deployment {{ .Labels.deployment }}){{ end }}
+          description: >-
+            Unless that is intended, copy its data directory now, before a snapshot or a rewrite replaces the old files.
+            Otherwise the status page gives accept_data_loss and, unless the database is inferred, transient. If the whole
+            server is a cache, set persistence: none (SENTINEL_PERSISTENCE=none).
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisDataMayBeLost.md{{ end }}
           dashboard_url: >-
             {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover?var-scope={{ $labels.master_name }}{{ end }}
           status_url: >-
@@ -1787,6 +1757,83 @@ groups:
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisNobodyLooking.md{{ end }}
           dashboard_url: >-
             {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-ha-overview?var-scope={{ $labels.scope }}{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      # When the fault began, also if its alert is held back.
+      - record: redis:since_timestamp_seconds:redis_no_sentinel_answers
+        expr: >-
+          time() + 1e9
+          - (
+            sum without (is_mark) (
+              label_replace(
+                0 * (max by (namespace, env, environment, team, deployment) (redis_sentinel_answering_sentinels) == 0) + 1e9,
+                "is_mark", "yes", "", ""
+              )
+              or time() - last_over_time(redis:since_timestamp_seconds:redis_no_sentinel_answers[2m])
+            ) >= 1e9
+          )
+
+      # After a start this may be the only alert, because the exporter learns the masters from the Sentinels. All exporters
+      # give a deployment the same name.
+      - alert: RedisNoSentinelAnswers
+        expr: >-
+          max by (namespace, env, environment, team, deployment) (redis_sentinel_answering_sentinels) == 0
+          unless (
+            (
+              abs(
+                redis:since_timestamp_seconds:redis_no_sentinel_answers
+                - on (namespace, env, environment, team, deployment) group_left ()
+                  max by (namespace, env, environment, team, deployment) (
+                    (
+                      min_over_time(ALERTS_FOR_STATE{alertname=~"Redis(LostWithSite|BehindLink)"}[10m])
+                      and ignoring (alertstate) ALERTS{alertname=~"Redis(LostWithSite|BehindLink)",alertstate="firing"}
+                    ) - 60
+                  )
+              ) < 240
+            )
+            unless on (namespace, env, environment, team) present_over_time(
+              ((ALERTS_FOR_STATE{alertname=~"Redis(LostWithSite|BehindLink)"} or redis:since_timestamp_seconds:redis_no_sentinel_answers or ha_open_outage_seconds{exported_service=""} or site_check_failure_info) unless on (namespace, env, environment, team) present_over_time(ha_service_up[90s] offset 30s))[10m:15s]
+            )
+            unless on (namespace, env, environment, team, deployment)
+              ALERTS{alertname="RedisNoSentinelAnswers",alertstate="firing"}
+          )
+          unless (
+            (
+              abs(
+                redis:since_timestamp_seconds:redis_no_sentinel_answers
+                - on (namespace, env, environment, team) group_left () max by (namespace, env, environment, team) (
+                  (
+                    time()
+                    - (
+                      ha_open_outage_seconds{service="site",exported_service=""}
+                      < clamp_max(ha_rto_objective_seconds{exported_service=""}, 300) - 30
+                    )
+                  )
+                  and on (namespace, env, environment, team) ALERTS{alertname="SiteFailoverAwaited"}
+                )
+              ) < 240
+            )
+            unless on (namespace, env, environment, team) ALERTS{alertname="RedisNoSentinelAnswers",alertstate="firing"}
+          )
+        for: 90s
+        keep_firing_for: 1m
+        labels:
+          severity: critical
+          priority: P1
+          component: redis
+          site: all
+        annotations:
+          summary: "{{ $labels.deployment }}: no Sentinel responds to any exporter"
+          description: >-
+            The exporter runs, but every Sentinel of this deployment rejects it or does not respond. Masters, their addresses
+            and failovers are unknown. Either all Sentinels are down, or the exporter's password, its rights or the network
+            are wrong. Try a Sentinel from the exporter's host.{{ with query "sentinel:links{runbooks!=''}" }} {{ first . |
+            label "runbooks" }}runbooks/RedisNoSentinelAnswers.md{{ end }}
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisNoSentinelAnswers.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-ha-overview{{ end }}
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
@@ -1984,83 +2031,6 @@ groups:
   - name: redis-sentinel-normal-3
     interval: 15s
     rules:
-      # When the fault began, also if its alert is held back.
-      - record: redis:since_timestamp_seconds:redis_no_sentinel_answers
-        expr: >-
-          time() + 1e9
-          - (
-            sum without (is_mark) (
-              label_replace(
-                0 * (max by (namespace, env, environment, team, deployment) (redis_sentinel_answering_sentinels) == 0) + 1e9,
-                "is_mark", "yes", "", ""
-              )
-              or time() - last_over_time(redis:since_timestamp_seconds:redis_no_sentinel_answers[2m])
-            ) >= 1e9
-          )
-
-      # After a start this may be the only alert, because the exporter learns the masters from the Sentinels. All exporters
-      # give a deployment the same name.
-      - alert: RedisNoSentinelAnswers
-        expr: >-
-          max by (namespace, env, environment, team, deployment) (redis_sentinel_answering_sentinels) == 0
-          unless (
-            (
-              abs(
-                redis:since_timestamp_seconds:redis_no_sentinel_answers
-                - on (namespace, env, environment, team, deployment) group_left ()
-                  max by (namespace, env, environment, team, deployment) (
-                    (
-                      min_over_time(ALERTS_FOR_STATE{alertname=~"Redis(LostWithSite|BehindLink)"}[10m])
-                      and ignoring (alertstate) ALERTS{alertname=~"Redis(LostWithSite|BehindLink)",alertstate="firing"}
-                    ) - 60
-                  )
-              ) < 240
-            )
-            unless on (namespace, env, environment, team) present_over_time(
-              ((ALERTS_FOR_STATE{alertname=~"Redis(LostWithSite|BehindLink)"} or redis:since_timestamp_seconds:redis_no_sentinel_answers or ha_open_outage_seconds{exported_service=""} or site_check_failure_info) unless on (namespace, env, environment, team) present_over_time(ha_service_up[90s] offset 30s))[10m:15s]
-            )
-            unless on (namespace, env, environment, team, deployment)
-              ALERTS{alertname="RedisNoSentinelAnswers",alertstate="firing"}
-          )
-          unless (
-            (
-              abs(
-                redis:since_timestamp_seconds:redis_no_sentinel_answers
-                - on (namespace, env, environment, team) group_left () max by (namespace, env, environment, team) (
-                  (
-                    time()
-                    - (
-                      ha_open_outage_seconds{service="site",exported_service=""}
-                      < clamp_max(ha_rto_objective_seconds{exported_service=""}, 300) - 30
-                    )
-                  )
-                  and on (namespace, env, environment, team) ALERTS{alertname="SiteFailoverAwaited"}
-                )
-              ) < 240
-            )
-            unless on (namespace, env, environment, team) ALERTS{alertname="RedisNoSentinelAnswers",alertstate="firing"}
-          )
-        for: 90s
-        keep_firing_for: 1m
-        labels:
-          severity: critical
-          priority: P1
-          component: redis
-          site: all
-        annotations:
-          summary: "{{ $labels.deployment }}: no Sentinel responds to any exporter"
-          description: >-
-            The exporter runs, but every Sentinel of this deployment rejects it or does not respond. Masters, their addresses
-            and failovers are unknown. Either all Sentinels are down, or the exporter's password, its rights or the network
-            are wrong. Try a Sentinel from the exporter's host.{{ with query "sentinel:links{runbooks!=''}" }} {{ first . |
-            label "runbooks" }}runbooks/RedisNoSentinelAnswers.md{{ end }}
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisNoSentinelAnswers.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-ha-overview{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
       # The exporters on a site that is lost or cut off. The alert on that site covers them for a day.
       - record: redis:exporters_out_of_reach
         expr: >-
@@ -2828,32 +2798,8 @@ groups:
 
       - alert: RedisReplicationLag
         expr: >-
-          (
-            max by (namespace, env, environment, team, master_name, node) (
-              redis_sentinel_replication_lag_bytes and present_over_time(redis_sentinel_replication_lag_bytes[89s])
-            )
-            > on (namespace, env, environment, team, master_name) group_left ()
-              max by (namespace, env, environment, team, master_name) (redis_sentinel_replication_lag_objective_bytes)
-          )
-          or (
-            (
-              max by (namespace, env, environment, team, master_name, node) (
-                redis_sentinel_replication_lag_bytes and present_over_time(redis_sentinel_replication_lag_bytes[89s])
-              )
-              > on (namespace, env, environment, team, master_name) group_left () (
-                max by (namespace, env, environment, team, master_name) (redis_sentinel_replication_lag_objective_bytes)
-                * 0.5
-              )
-            )
-            and on (namespace, env, environment, team, master_name, node)
-              ALERTS{alertname="RedisReplicationLag",alertstate="firing"}
-            and (
-              max by (namespace, env, environment, team, master_name, node) (
-                max_over_time(redis_sentinel_replication_lag_bytes[5m])
-              )
-              > on (namespace, env, environment, team, master_name) group_left ()
-                max by (namespace, env, environment, team, master_name) (redis_sentinel_replication_lag_objective_bytes)
-            )
+          max by (namespace, env, environment, team, master_name, node) (
+            redis_sentinel_condition{condition="RedisReplicationLag"} and present_over_time(redis_sentinel_condition[89s])
           )
         for: 90s
         keep_firing_for: 1m
@@ -3071,158 +3017,6 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # RedisSentinelMissing reports a Sentinel that is still expected. The same holds for replicas.
-      - alert: RedisGhostSentinel
-        expr: >-
-          (
-            max by (namespace, env, environment, team, master_name) (redis_sentinel_ghost_sentinels) > 0
-            unless redis:missing_sentinels:fresh > 0
-          )
-          * on (namespace, env, environment, team, master_name) group_left (failed_machine)
-            topk by (namespace, env, environment, team, master_name) (
-              1,
-              redis:failed_machine:redis_failover_not_possible
-              or on (namespace, env, environment, team, master_name)
-                group by (namespace, env, environment, team, master_name) (redis_sentinel_ghost_sentinels)
-            )
-        for: 10m
-        keep_firing_for: 1m
-        labels:
-          severity: warning
-          priority: P2
-          component: redis
-          site: all
-        annotations:
-          summary: >-
-            {{ $labels.master_name }}: {{ $value }} {{ if eq $value 1.0 }}Sentinel is{{ else }}Sentinels are{{ end }}
-            unreachable, but still listed{{ range printf "group by (deployment)
-            (redis_sentinel_deployment_info{master_name=%q,deployment!=%q,namespace=%q,env=%q,environment=%q,team=%q})"
-            $labels.master_name $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query }}
-            (deployment {{ .Labels.deployment }}){{ end }}
-          description: >-
-            All expected Sentinels respond, but they still list others. Sentinels never forget each other, and each one
-            counts towards the majority that a failover needs.
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisGhostSentinel.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health?var-scope={{ $labels.master_name }}{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
-      - alert: RedisReplicaListWrong
-        expr: >-
-          (
-            (
-              label_replace(
-                max by (namespace, env, environment, team, master_name) (redis_sentinel_ghost_replicas) > 0,
-                "kind", "ghost", "", ""
-              )
-              or label_replace(
-                max by (namespace, env, environment, team, master_name) (redis_sentinel_unknown_replicas) > 0,
-                "kind", "unknown", "", ""
-              )
-            )
-            unless on (namespace, env, environment, team, master_name) redis:missing_replicas > 0
-          )
-          * on (namespace, env, environment, team, master_name) group_left (failed_machine)
-            topk by (namespace, env, environment, team, master_name) (
-              1,
-              redis:failed_machine:redis_failover_not_possible
-              or on (namespace, env, environment, team, master_name)
-                group by (namespace, env, environment, team, master_name) (
-                  redis_sentinel_ghost_replicas or redis_sentinel_unknown_replicas
-                )
-            )
-        for: 10m
-        keep_firing_for: 1m
-        labels:
-          severity: warning
-          priority: P2
-          component: redis
-          site: all
-        annotations:
-          summary: >-
-            {{ $labels.master_name }}: {{ $value }} {{ $labels.kind }} {{ if eq $value 1.0 }}replica{{ else }}replicas{{ end
-            }}{{ range printf "group by (deployment)
-            (redis_sentinel_deployment_info{master_name=%q,deployment!=%q,namespace=%q,env=%q,environment=%q,team=%q})"
-            $labels.master_name $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query }}
-            (deployment {{ .Labels.deployment }}){{ end }}
-          description: >-
-            ghost: the Sentinels list this replica, but cannot reach it. Whatever Redis gets its address next is made a
-            replica and loses its data. unknown: this replica follows the master, but no Sentinel lists it. A failover
-            neither promotes nor reconfigures it, unless it is unlisted because of replica-announced no{{ range printf "group
-            by (cause, who, is) (ha_cause_level_info{service='redis',scope=%q,cause_alert='RedisReplicaListWrong',who!~'|site
-            .+',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''} or
-            ha_cause_info{service='redis',scope=%q,cause=~'foreign|listed_twice',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
-            $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team $labels.master_name
-            $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" }}; {{ with
-            .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}.
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisReplicaListWrong.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health?var-scope={{ $labels.master_name }}{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
-      - alert: RedisBacklogTooSmall
-        expr: >-
-          max by (namespace, env, environment, team, master_name) (redis_sentinel_replication_backlog_headroom_seconds)
-          < max by (namespace, env, environment, team, master_name) (redis_sentinel_replication_backlog_objective_seconds)
-        for: 15m
-        keep_firing_for: 1m
-        labels:
-          severity: warning
-          priority: P2
-          component: redis
-          site: all
-        annotations:
-          summary: >-
-            {{ $labels.master_name }}: a replica can be disconnected for only {{ $value | humanizeDuration }}{{ range printf
-            "group by (deployment)
-            (redis_sentinel_deployment_info{master_name=%q,deployment!=%q,namespace=%q,env=%q,environment=%q,team=%q})"
-            $labels.master_name $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query }}
-            (deployment {{ .Labels.deployment }}){{ end }}
-          description: >-
-            At the current write rate, the master's backlog covers less time than the objective requires. A replica that is
-            disconnected for longer needs a full resynchronisation, which puts load on the master{{ range printf "group by
-            (cause, who, is) (ha_cause_level_info{service='redis',scope=%q,cause_alert='RedisBacklogTooSmall',who!~'|site
-            .+',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})" $labels.master_name $labels.namespace
-            $labels.env $labels.environment $labels.team | query | sortByLabel "who" }}; {{ with .Labels.who }}{{ . }}: {{
-            end }}{{ .Labels.is }}{{ end }}.
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisBacklogTooSmall.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health?var-scope={{ $labels.master_name }}{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
-      - alert: RedisConfigMismatch
-        expr: max by (namespace, env, environment, team, master_name, key) (redis_sentinel_config_mismatch) == 1
-        for: 5m
-        keep_firing_for: 1m
-        labels:
-          severity: warning
-          priority: P2
-          component: redis
-          site: all
-        annotations:
-          summary: >-
-            {{ $labels.master_name }}: the Sentinels have different values for {{ $labels.key }}{{ range printf "group by
-            (deployment)
-            (redis_sentinel_deployment_info{master_name=%q,deployment!=%q,namespace=%q,env=%q,environment=%q,team=%q})"
-            $labels.master_name $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query }}
-            (deployment {{ .Labels.deployment }}){{ end }}
-          description: >-
-            SENTINEL SET changes only one Sentinel. In a failover, the settings of the Sentinel that leads it apply. If the
-            key is epoch, one Sentinel has missed the last failover. If it is deployment, some configured Sentinels know
-            nothing of the others: they started apart, or belong to another deployment.
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisConfigMismatch.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health?var-scope={{ $labels.master_name }}{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
       # Thresholds: redis:failover_steps_seconds = 2.
       - alert: RedisDownAfterTooLong
         expr: >-
@@ -3261,24 +3055,182 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # A node's own series do not name its master, so the rules add that label. Two sites may use one address.
+      - alert: RedisBacklogTooSmall
+        expr: >-
+          min by (namespace, env, environment, team, master_name) (
+            redis_sentinel_condition{condition="RedisBacklogTooSmall"}
+          ) >= 0
+        for: 15m
+        keep_firing_for: 1m
+        labels:
+          severity: warning
+          priority: P2
+          component: redis
+          site: all
+        annotations:
+          summary: >-
+            {{ $labels.master_name }}: a replica can be disconnected for only {{ $value | humanizeDuration }}{{ range printf
+            "group by (deployment)
+            (redis_sentinel_deployment_info{master_name=%q,deployment!=%q,namespace=%q,env=%q,environment=%q,team=%q})"
+            $labels.master_name $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query }}
+            (deployment {{ .Labels.deployment }}){{ end }}
+          description: >-
+            At the current write rate, the master's backlog covers less time than the objective requires. A replica that is
+            disconnected for longer needs a full resynchronisation, which puts load on the master{{ range printf "group by
+            (cause, who, is) (ha_cause_level_info{service='redis',scope=%q,cause_alert='RedisBacklogTooSmall',who!~'|site
+            .+',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})" $labels.master_name $labels.namespace
+            $labels.env $labels.environment $labels.team | query | sortByLabel "who" }}; {{ with .Labels.who }}{{ . }}: {{
+            end }}{{ .Labels.is }}{{ end }}.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisBacklogTooSmall.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health?var-scope={{ $labels.master_name }}{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      - alert: RedisGhostSentinel
+        expr: >-
+          max by (namespace, env, environment, team, master_name) (redis_sentinel_condition{condition="RedisGhostSentinel"})
+          * on (namespace, env, environment, team, master_name) group_left (failed_machine)
+            topk by (namespace, env, environment, team, master_name) (
+              1,
+              redis:failed_machine:redis_failover_not_possible
+              or on (namespace, env, environment, team, master_name)
+                group by (namespace, env, environment, team, master_name) (
+                  redis_sentinel_condition{condition="RedisGhostSentinel"}
+                )
+            )
+        for: 10m
+        keep_firing_for: 1m
+        labels:
+          severity: warning
+          priority: P2
+          component: redis
+          site: all
+        annotations:
+          summary: >-
+            {{ $labels.master_name }}: {{ $value }} {{ if eq $value 1.0 }}Sentinel is{{ else }}Sentinels are{{ end }}
+            unreachable, but still listed{{ range printf "group by (deployment)
+            (redis_sentinel_deployment_info{master_name=%q,deployment!=%q,namespace=%q,env=%q,environment=%q,team=%q})"
+            $labels.master_name $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query }}
+            (deployment {{ .Labels.deployment }}){{ end }}
+          description: >-
+            All expected Sentinels respond, but they still list others. Sentinels never forget each other, and each one
+            counts towards the majority that a failover needs.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisGhostSentinel.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health?var-scope={{ $labels.master_name }}{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      - alert: RedisReplicaListWrong
+        expr: >-
+          max by (namespace, env, environment, team, master_name, kind) (
+            redis_sentinel_condition{condition="RedisReplicaListWrong"}
+          )
+          * on (namespace, env, environment, team, master_name) group_left (failed_machine)
+            topk by (namespace, env, environment, team, master_name) (
+              1,
+              redis:failed_machine:redis_failover_not_possible
+              or on (namespace, env, environment, team, master_name)
+                group by (namespace, env, environment, team, master_name) (
+                  redis_sentinel_condition{condition="RedisReplicaListWrong"}
+                )
+            )
+        for: 10m
+        keep_firing_for: 1m
+        labels:
+          severity: warning
+          priority: P2
+          component: redis
+          site: all
+        annotations:
+          summary: >-
+            {{ $labels.master_name }}: {{ $value }} {{ $labels.kind }} {{ if eq $value 1.0 }}replica{{ else }}replicas{{ end
+            }}{{ range printf "group by (deployment)
+            (redis_sentinel_deployment_info{master_name=%q,deployment!=%q,namespace=%q,env=%q,environment=%q,team=%q})"
+            $labels.master_name $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query }}
+            (deployment {{ .Labels.deployment }}){{ end }}
+          description: >-
+            ghost: the Sentinels list this replica, but cannot reach it. Whatever Redis gets its address next is made a
+            replica and loses its data. unknown: this replica follows the master, but no Sentinel lists it. A failover
+            neither promotes nor reconfigures it, unless it is unlisted because of replica-announced no{{ range printf "group
+            by (cause, who, is) (ha_cause_level_info{service='redis',scope=%q,cause_alert='RedisReplicaListWrong',who!~'|site
+            .+',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''} or
+            ha_cause_info{service='redis',scope=%q,cause=~'foreign|listed_twice',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team $labels.master_name
+            $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" }}; {{ with
+            .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisReplicaListWrong.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health?var-scope={{ $labels.master_name }}{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      - alert: RedisConfigMismatch
+        expr: >-
+          max by (namespace, env, environment, team, master_name, key) (
+            redis_sentinel_condition{condition="RedisConfigMismatch"}
+          )
+        for: 5m
+        keep_firing_for: 1m
+        labels:
+          severity: warning
+          priority: P2
+          component: redis
+          site: all
+        annotations:
+          summary: >-
+            {{ $labels.master_name }}: the Sentinels have different values for {{ $labels.key }}{{ range printf "group by
+            (deployment)
+            (redis_sentinel_deployment_info{master_name=%q,deployment!=%q,namespace=%q,env=%q,environment=%q,team=%q})"
+            $labels.master_name $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query }}
+            (deployment {{ .Labels.deployment }}){{ end }}
+          description: >-
+            SENTINEL SET changes only one Sentinel. In a failover, the settings of the Sentinel that leads it apply. If the
+            key is epoch, one Sentinel has missed the last failover. If it is deployment, some configured Sentinels know
+            nothing of the others: they started apart, or belong to another deployment.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisConfigMismatch.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health?var-scope={{ $labels.master_name }}{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      - alert: RedisEventsUnheard
+        expr: >-
+          min by (namespace, env, environment, team, deployment, sentinel) (
+            redis_sentinel_condition{condition="RedisEventsUnheard"}
+          ) >= 0
+        for: 5m
+        keep_firing_for: 2m
+        labels:
+          severity: warning
+          priority: P2
+          component: redis
+          site: all
+        annotations:
+          summary: >-
+            {{ $labels.sentinel }}: no events received from this Sentinel{{ with $labels.deployment }} (deployment {{ . }}){{
+            end }}
+          description: >-
+            It responds to queries, but the exporter may not subscribe, or its events do not arrive. Without the events of
+            any Sentinel, failovers are timed by polling alone, and a SENTINEL FAILOVER may be reported as a failure.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisEventsUnheard.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
       - alert: RedisRdbFailing
         expr: >-
           (
-            (
-              max by (namespace, env, environment, team, master_name, node) (
-                redis_sentinel_persistence_rdb_ok
-                * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
-                  topk by (namespace, env, environment, team, job, instance, node) (1, redis_sentinel_node_up >= bool 0)
-              ) == 0
-            )
-            or (
-              max by (namespace, env, environment, team, master_name, node) (
-                (redis_sentinel_persistence_aof_rewrite_ok and redis_sentinel_persistence_aof_enabled == 1)
-                * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
-                  topk by (namespace, env, environment, team, job, instance, node) (1, redis_sentinel_node_up >= bool 0)
-              ) == 0
-            )
+            min by (namespace, env, environment, team, master_name, node) (
+              redis_sentinel_condition{condition="RedisRdbFailing"}
+            ) >= 0
           )
           unless on (namespace, env, environment, team, master_name) (
             ALERTS{alertname=~"Redis(NoMaster|WriteRouteDown|SplitBrain)",alertstate="firing"}
@@ -3315,64 +3267,10 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # A node's own series do not name its master, so the rules add that label. Two sites may use one address.
-      - record: redis:memory:ratio
-        expr: >-
-          max by (namespace, env, environment, team, master_name, node) (
-            redis_sentinel_node_memory_used_bytes
-            * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
-              topk by (namespace, env, environment, team, job, instance, node) (1, redis_sentinel_node_up >= bool 0)
-          )
-          / (
-            max by (namespace, env, environment, team, master_name, node) (
-              redis_sentinel_node_memory_max_bytes
-              * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
-                topk by (namespace, env, environment, team, job, instance, node) (1, redis_sentinel_node_up >= bool 0)
-            ) > 0
-          )
-
-      # A cache that evicts keys is meant to be full, and the exporter knows whether a node is one. A node's own series do
-      # not name its master, so the rules add that label. Two sites may use one address.
       - alert: RedisMemoryNearLimit
         expr: >-
-          (
-            (
-              redis:memory:ratio
-              > on (namespace, env, environment, team, master_name) group_left ()
-                max by (namespace, env, environment, team, master_name) (redis_sentinel_memory_objective_ratio)
-            )
-            or (
-              (
-                redis:memory:ratio
-                > on (namespace, env, environment, team, master_name) group_left () (
-                  max by (namespace, env, environment, team, master_name) (redis_sentinel_memory_objective_ratio) * 0.9
-                )
-              )
-              and on (namespace, env, environment, team, master_name, node)
-                ALERTS{alertname="RedisMemoryNearLimit",alertstate="firing"}
-              and (
-                max_over_time(redis:memory:ratio[5m])
-                > on (namespace, env, environment, team, master_name) group_left ()
-                  max by (namespace, env, environment, team, master_name) (redis_sentinel_memory_objective_ratio)
-              )
-            )
-          )
-          unless (
-            (
-              max by (namespace, env, environment, team, master_name, node) (
-                redis_sentinel_node_memory_evicts
-                * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
-                  topk by (namespace, env, environment, team, job, instance, node) (1, redis_sentinel_node_up >= bool 0)
-              ) == 1
-            )
-            unless on (namespace, env, environment, team, master_name, node) label_replace(
-              label_replace(
-                ha_cause_info{service="redis",cause="memory_near_limit",exported_service=""}
-                and present_over_time(ha_cause_info[89s]),
-                "node", "$1", "who", "(.+)"
-              ),
-              "master_name", "$1", "scope", "(.+)"
-            )
+          max by (namespace, env, environment, team, master_name, node) (
+            redis_sentinel_condition{condition="RedisMemoryNearLimit"}
           )
           unless on (namespace, env, environment, team, master_name) (
             ALERTS{alertname=~"Redis(NoMaster|WriteRouteDown|SplitBrain)",alertstate="firing"}
@@ -3409,76 +3307,10 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # A node's own series do not name its master, so the rules add that label. Two sites may use one address.
-      - record: redis:clients:ratio
-        expr: >-
-          max by (namespace, env, environment, team, master_name, node) (
-            redis_sentinel_node_connected_clients
-            * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
-              topk by (namespace, env, environment, team, job, instance, node) (1, redis_sentinel_node_up >= bool 0)
-          )
-          / (
-            max by (namespace, env, environment, team, master_name, node) (
-              redis_sentinel_node_max_clients
-              * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
-                topk by (namespace, env, environment, team, job, instance, node) (1, redis_sentinel_node_up >= bool 0)
-            ) > 0
-          )
-
-      - record: redis:crowded_sentinels
-        expr: >-
-          redis_sentinel_sentinel_connected_clients / redis_sentinel_sentinel_max_clients
-          and (
-            (
-              redis_sentinel_sentinel_connected_clients / redis_sentinel_sentinel_max_clients
-              > on (namespace, env, environment, team, job, instance) group_left ()
-                max by (namespace, env, environment, team, job, instance) (redis_sentinel_clients_objective_ratio)
-            )
-            or increase(redis_sentinel_sentinel_rejected_connections_total[3m]) > 0
-          )
-
-      # Short connections can fill the table between two scrapes, so lasting rejections count as well. A node's own series do
-      # not name its master, so the rules add that label. Two sites may use one address.
       - alert: RedisClientsNearLimit
         expr: >-
-          (
-            (
-              redis:clients:ratio
-              > on (namespace, env, environment, team, master_name) group_left ()
-                max by (namespace, env, environment, team, master_name) (redis_sentinel_clients_objective_ratio)
-            )
-            or (
-              (
-                redis:clients:ratio
-                > on (namespace, env, environment, team, master_name) group_left () (
-                  max by (namespace, env, environment, team, master_name) (redis_sentinel_clients_objective_ratio) * 0.9
-                )
-              )
-              and on (namespace, env, environment, team, master_name, node)
-                ALERTS{alertname="RedisClientsNearLimit",alertstate="firing"}
-              and (
-                max_over_time(redis:clients:ratio[5m])
-                > on (namespace, env, environment, team, master_name) group_left ()
-                  max by (namespace, env, environment, team, master_name) (redis_sentinel_clients_objective_ratio)
-              )
-            )
-            or (
-              redis:clients:ratio
-              and (
-                max by (namespace, env, environment, team, master_name, node) (
-                  increase(redis_sentinel_node_rejected_connections_total[3m])
-                  * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
-                    topk by (namespace, env, environment, team, job, instance, node) (1, redis_sentinel_node_up >= bool 0)
-                ) > 0
-              )
-            )
-            or max by (namespace, env, environment, team, deployment, sentinel) (
-              (
-                max by (namespace, env, environment, team, job, instance, sentinel) (redis:crowded_sentinels)
-                * on (namespace, env, environment, team, job, instance, sentinel) group_right () redis:sets_of_sentinel
-              )
-              or on (namespace, env, environment, team, job, instance, sentinel) redis:crowded_sentinels
-            )
+          max by (namespace, env, environment, team, master_name, node, deployment, sentinel) (
+            redis_sentinel_condition{condition="RedisClientsNearLimit"}
           )
           unless on (namespace, env, environment, team, master_name) (
             ALERTS{alertname=~"Redis(NoMaster|WriteRouteDown|SplitBrain)",alertstate="firing"}
@@ -3557,43 +3389,6 @@ groups:
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisExporterDown.md{{ end }}
           dashboard_url: >-
             {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-ha-overview{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
-      # Nodes and Sentinels that do not respond have their own alerts.
-      - alert: RedisEventsUnheard
-        expr: >-
-          min by (namespace, env, environment, team, deployment, sentinel) (
-            max by (namespace, env, environment, team, deployment, master_name, sentinel) (
-              (
-                max by (namespace, env, environment, team, job, instance, sentinel) (
-                  redis_sentinel_subscribed unless redis_sentinel_sentinel_up == 0
-                )
-                * on (namespace, env, environment, team, job, instance, sentinel) group_right () redis:sets_of_sentinel
-              )
-              or on (namespace, env, environment, team, job, instance, sentinel) (
-                redis_sentinel_subscribed unless redis_sentinel_sentinel_up == 0
-              )
-            )
-          ) == 0
-        for: 5m
-        keep_firing_for: 2m
-        labels:
-          severity: warning
-          priority: P2
-          component: redis
-          site: all
-        annotations:
-          summary: >-
-            {{ $labels.sentinel }}: no events received from this Sentinel{{ with $labels.deployment }} (deployment {{ . }}){{
-            end }}
-          description: >-
-            It responds to queries, but the exporter may not subscribe, or its events do not arrive. Without the events of
-            any Sentinel, failovers are timed by polling alone, and a SENTINEL FAILOVER may be reported as a failure.
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisEventsUnheard.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health{{ end }}
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
@@ -3806,9 +3601,6 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-  - name: redis-sentinel-slow-2
-    interval: 1m
-    rules:
       # Rules that do not find the exporter's labels can miss an outage.
       - alert: ExporterLabelsRenamed
         expr: >-
@@ -3819,8 +3611,8 @@ groups:
             or redis_sentinel_node_up{exported_node!=""}
             or redis_sentinel_answering_sentinels{exported_deployment!=""}
             or redis_sentinel_sentinel_up{exported_sentinel!=""}
-            or redis_sentinel_config_mismatch{exported_key!=""}
-            or redis_sentinel_events_total{exported_event!=""}
+            or redis_sentinel_condition{exported_condition!=""}
+            or redis_sentinel_condition{exported_key!=""}
             or redis_sentinel_incidents_total{exported_kind!=""}
             or redis_sentinel_failover_blocked{exported_reason!=""}
             or redis_sentinel_node_errors_total{exported_error!=""}

@@ -413,42 +413,13 @@
 - {rule: RedisDownAfterTooLong, name: the fastest Sentinel,
    old: "max by (master_name) (redis_sentinel_view_down_after_seconds)",
    new: "min by (master_name) (redis_sentinel_view_down_after_seconds)"}
-- {rule: RedisConfigMismatch, name: minimum over observers, old: max by, new: min by}
-- {rule: RedisConfigMismatch, name: which key is lost, old: "(master_name, key)", new: (master_name)}
-- {rule: RedisConfigMismatch, name: for too short, old: "for: 5m", new: "for: 4m"}
-- {rule: RedisSentinelTilt, name: minimum over observers, old: max by, new: min by}
-- {rule: "redis:tilts", alert: RedisSentinelTilt, name: only what a scrape met,
-   old: "or increase(redis_sentinel_events_total{event=\"+tilt\"}[3m])", new: ""}
-- {rule: "redis:tilts", alert: RedisSentinelTilt, name: every event, old: "{event=\"+tilt\"}", new: ""}
 
 # ---- Redis, evidence: replicas
-- {rule: RedisGhostSentinel, name: beside a missing one, old: "unless on (master_name) redis:missing_sentinels:fresh > 0", new: ""}
-- {rule: RedisGhostSentinel, name: minimum over observers, old: max by, new: min by}
-- {rule: RedisGhostSentinel, name: for too short, old: "for: 10m", new: "for: 9m"}
 - {rule: "redis:missing_replicas", alert: RedisReplicaMissing, name: only if expected,
    old: "or max by (master_name) (redis_sentinel_known_replicas)", new: ""}
-- {rule: "redis:missing_replicas", alert: RedisReplicaListWrong, name: none is ever missing,
-   old: "- redis:following_replicas:count", new: "- 99 * redis:following_replicas:count"}
-- {rule: RedisReplicaListWrong, name: minimum over observers, old: max by, new: min by}
-- {rule: RedisReplicaListWrong, name: beside a missing one, old: "unless on (master_name) redis:missing_replicas > 0", new: ""}
-- {rule: RedisReplicaListWrong, name: ghosts hide unknown ones, old: or label_replace, new: or on (master_name) label_replace}
-- {rule: RedisReplicaListWrong, name: for too short, old: "for: 10m", new: "for: 9m"}
 - {rule: RedisReplicationLoop, name: minimum over observers, old: max by, new: min by}
 - {rule: RedisReplicationLoop, name: no freshness guard,
    old: "fresh(", new: "("}
-- {rule: RedisReplicationLag, name: minimum over observers, old: "max by (master_name, node)", new: "min by (master_name, node)"}
-- {rule: RedisReplicationLag, name: no freshness guard,
-   old: "fresh(", new: "("}
-- {rule: RedisReplicationLag, name: boundary, old: "> on", new: ">= on"}
-- {rule: RedisReplicationLag, name: a number instead of the metric,
-   old: "> on (master_name) group_left ()\n          max by (master_name) (redis_sentinel_replication_lag_objective_bytes)",
-   new: "> 1048576"}
-- {rule: RedisReplicationLag, name: for of one scrape a minute and its delay, old: "for: 90s", new: "for: 75s"}
-- {rule: RedisBacklogTooSmall, name: minimum over observers,
-   old: max by (master_name) (redis_sentinel_replication_backlog_headroom_seconds),
-   new: min by (master_name) (redis_sentinel_replication_backlog_headroom_seconds)}
-- {rule: RedisBacklogTooSmall, name: boundary, old: "< on", new: "<= on"}
-- {rule: RedisBacklogTooSmall, name: for too short, old: "for: 15m", new: "for: 14m"}
 
 # ---- Redis, evidence: nodes
 - {rule: RedisDatasetReset, name: each kind of loss pages, old: '"(lost_again)|.*"', new: '"(.*)"'}
@@ -462,21 +433,12 @@
 - {rule: RedisPersistenceOff, name: any means none,
    old: "\"any\"", new: "\"none\""}
 - {rule: RedisPersistenceOff, name: for too short, old: "for: 5m", new: "for: 4m"}
-- {rule: RedisMemoryNearLimit, name: boundary, old: "> on", new: ">= on"}
-- {rule: "redis:memory:ratio", alert: RedisMemoryNearLimit, name: no limit is a limit of nothing, old: "> 0", new: ""}
-- {rule: RedisMemoryNearLimit, name: a number instead of the metric,
-   old: "> on (master_name) group_left () max by (master_name) (redis_sentinel_memory_objective_ratio)", new: "> 0.8"}
-- {rule: RedisMemoryNearLimit, name: for too short, old: "for: 5m", new: "for: 4m"}
-- {rule: RedisClientsNearLimit, name: boundary, old: "> on", new: ">= on"}
-- {rule: RedisClientsNearLimit, name: for too short, old: "for: 5m", new: "for: 4m"}
 - {rule: RedisAofWriteFailing, name: minimum over observers, old: "(max by", new: "(min by"}
 - {rule: RedisAofWriteFailing, name: no freshness guard,
    old: "fresh(", new: "("}
 - {rule: RedisAofWriteFailing, name: without its replication set, old: "group_left (master_name)", new: "group_left ()"}
 - {rule: "redis:aof_off", alert: RedisAofWriteFailing, name: of an AOF that is off,
    old: "aof_enabled", new: "aof_rewriting"}
-- {rule: RedisRdbFailing, name: minimum over observers, old: "(max by", new: "(min by"}
-- {rule: RedisRdbFailing, name: for too short, old: "for: 5m", new: "for: 4m"}
 - {rule: "redis:node_errors:increase3m", alert: RedisWritesRefused, name: "the counter's value",
    old: "increase(redis_sentinel_node_errors_total{error=~\"MISCONF|NOREPLICAS|OOM|READONLY\"}[3m]) unless redis:errors_stopped", new: "redis_sentinel_node_errors_total{error=~\"MISCONF|NOREPLICAS|OOM|READONLY\"}"}
 - {rule: "redis:node_errors:increase3m", alert: RedisWritesRefused, name: every error,
@@ -514,10 +476,6 @@
 - {rule: RedisNoExporter, name: another job, old: 'up{job="redis-sentinel"} == 1', new: "up == 1"}
 - {rule: RedisExporterDown, name: also when all are, old: 'and on (job) up{job="redis-sentinel"} == 1', new: ""}
 - {rule: RedisExporterDown, name: for too short, old: "for: 5m", new: "for: 4m"}
-- {rule: RedisEventsUnheard, name: minimum over observers, old: max by, new: min by}
-- {rule: RedisEventsUnheard, name: of a Sentinel that is silent altogether,
-   old: unless redis_sentinel_sentinel_up == 0, new: ""}
-- {rule: RedisEventsUnheard, name: for too short, old: "for: 5m", new: "for: 4m"}
 - {rule: RedisNeedsAttention, name: no freshness guard, old: "fresh(", new: "("}
 - {rule: "redis:alternating_faults", alert: RedisNeedsAttention, name: a single change counts, old: "[8m]", new: "[15m]"}
 - {rule: "redis:alternating_faults", alert: RedisNeedsAttention, name: notes count, old: ',cause_level!="note"', new: ""}

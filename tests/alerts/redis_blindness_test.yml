@@ -107,32 +107,6 @@ tests:
       - {eval_time: 9m, alertname: RedisExporterDown}
       - {eval_time: 17m, alertname: RedisExporterDown}
 
-  - name: "RedisEventsUnheard: fires after 5 min, if no observer hears it; b another observer does,
-      c the Sentinel is silent altogether, d for less, e missing are quiet; resolves"
-    interval: 15s
-    input_series:
-      - {series: 'redis_sentinel_sentinel_up{sentinel="a",instance="x"}', values: 1x60}
-      - {series: 'redis_sentinel_sentinel_up{sentinel="b",instance="x"}', values: 1x60}
-      - {series: 'redis_sentinel_sentinel_up{sentinel="c",instance="x"}', values: 0x60}
-      - {series: 'redis_sentinel_sentinel_up{sentinel="d",instance="x"}', values: 1x60}
-      - {series: 'redis_sentinel_sentinel_up{sentinel="e",instance="x"}', values: 1x60}
-      - {series: 'redis_sentinel_subscribed{sentinel="a",instance="x"}', values: 0x25 1x35}
-      - {series: 'redis_sentinel_subscribed{sentinel="a",instance="y"}', values: 0x25 1x35}
-      - {series: 'redis_sentinel_subscribed{sentinel="b",instance="x"}', values: 0x60}
-      - {series: 'redis_sentinel_subscribed{sentinel="b",instance="y"}', values: 1x60}
-      - {series: 'redis_sentinel_subscribed{sentinel="c",instance="x"}', values: 0x60}
-      - {series: 'redis_sentinel_subscribed{sentinel="d",instance="x"}', values: 0x19 1x40}
-    alert_rule_test:
-      - {eval_time: 285s, alertname: RedisEventsUnheard}
-      - eval_time: 300s
-        alertname: RedisEventsUnheard
-        exp_alerts:
-          - exp_labels: {sentinel: a, severity: warning, priority: P2, component: redis,
-                         site: all}
-            exp_annotations:
-              summary: "a: no events received from this Sentinel"
-      - {eval_time: 9m, alertname: RedisEventsUnheard}
-
   - name: "RedisReloadFailed: fires after a minute, for the observer that it is; b taken, c
       missing, d another job are quiet; resolves"
     interval: 15s
@@ -157,34 +131,6 @@ tests:
             exp_annotations:
               summary: "a: the exporter rejected its new configuration"
       - {eval_time: 5m, alertname: RedisReloadFailed}
-
-  - name: "RedisEventsUnheard, RedisSentinelTilt, RedisClientsNearLimit: two sites have a Sentinel at one address"
-    interval: 15s
-    input_series:
-      - {series: 'redis_sentinel_deployment_info{master_name="home/m",deployment="home",instance="home"}', values: 1x40}
-      - {series: 'redis_sentinel_view_quorum{master_name="home/m",sentinel="s",instance="home"}', values: 2x40}
-      - {series: 'redis_sentinel_clients_objective_ratio{instance="home"}', values: 0.8x40}
-      - {series: 'redis_sentinel_subscribed{sentinel="s",instance="home"}', values: 1x40}
-      - {series: 'redis_sentinel_tilt_active{sentinel="s",instance="home"}', values: 1x40}
-      - {series: 'redis_sentinel_sentinel_connected_clients{sentinel="s",instance="home"}', values: 9x40}
-      - {series: 'redis_sentinel_sentinel_max_clients{sentinel="s",instance="home"}', values: 10x40}
-      - {series: 'redis_sentinel_deployment_info{master_name="cloud/m",deployment="cloud",instance="cloud"}', values: 1x40}
-      - {series: 'redis_sentinel_view_quorum{master_name="cloud/m",sentinel="s",instance="cloud"}', values: 2x40}
-      - {series: 'redis_sentinel_clients_objective_ratio{instance="cloud"}', values: 0.8x40}
-      - {series: 'redis_sentinel_subscribed{sentinel="s",instance="cloud"}', values: 0x40}
-      - {series: 'redis_sentinel_tilt_active{sentinel="s",instance="cloud"}', values: 1x40}
-      - {series: 'redis_sentinel_sentinel_connected_clients{sentinel="s",instance="cloud"}', values: 9x40}
-      - {series: 'redis_sentinel_sentinel_max_clients{sentinel="s",instance="cloud"}', values: 10x40}
-    promql_expr_test:
-      - eval_time: 7m
-        expr: 'count by (deployment) (ALERTS{alertname="RedisEventsUnheard",alertstate="firing"})'
-        exp_samples: [{labels: '{deployment="cloud"}', value: 1}]
-      - eval_time: 7m
-        expr: 'count by (deployment) (ALERTS{alertname="RedisSentinelTilt",alertstate="firing"})'
-        exp_samples: [{labels: '{deployment="cloud"}', value: 1}, {labels: '{deployment="home"}', value: 1}]
-      - eval_time: 7m
-        expr: 'count by (deployment) (ALERTS{alertname="RedisClientsNearLimit",alertstate="firing"})'
-        exp_samples: [{labels: '{deployment="cloud"}', value: 1}, {labels: '{deployment="home"}', value: 1}]
 
   - name: "RedisNeedsAttention: an exporter that reaches no Sentinel raises nothing beside one that does"
     interval: 15s

@@ -115,45 +115,18 @@ tests:
         exp_samples: [{labels: '{service="redis_rw",scope="a"}', value: 1}, {labels: '{service="redis",scope="b"}', value: 1},
                       {labels: '{scope="d"}', value: 1}]
 
-  - name: "Limits: the queue n1 and the Sentinels s1 and s2 warn, as do the rejections of n2; the full cache n2 and s3 do not"
+  - name: "RedisClientsNearLimit: a Sentinel has no master that its link could select"
     interval: 15s
     input_series:
-      - {series: 'redis_sentinel_memory_objective_ratio{master_name="a"}', values: 0.9x30}
-      - {series: 'redis_sentinel_clients_objective_ratio{master_name="a"}', values: 0.9x30}
-      - {series: 'redis_sentinel_node_up{master_name="a",node="n1"}', values: 1x30}
-      - {series: 'redis_sentinel_node_memory_used_bytes{node="n1"}', values: 99x30}
-      - {series: 'redis_sentinel_node_memory_max_bytes{node="n1"}', values: 100x30}
-      - {series: 'redis_sentinel_node_memory_evicts{node="n1"}', values: 0x30}
-      - {series: 'redis_sentinel_node_connected_clients{node="n1"}', values: 60x30}
-      - {series: 'redis_sentinel_node_max_clients{node="n1"}', values: 100x30}
-      - {series: 'redis_sentinel_node_rejected_connections_total{node="n1"}', values: 0x2 500x28}
-      - {series: 'redis_sentinel_persistence_aof_enabled{node="n1"}', values: 1x30}
-      - {series: 'redis_sentinel_persistence_aof_rewrite_ok{node="n1"}', values: 0x30}
-      - {series: 'redis_sentinel_node_up{master_name="a",node="n2"}', values: 1x30}
-      - {series: 'redis_sentinel_node_memory_used_bytes{node="n2"}', values: 99x30}
-      - {series: 'redis_sentinel_node_memory_max_bytes{node="n2"}', values: 100x30}
-      - {series: 'redis_sentinel_node_memory_evicts{node="n2"}', values: 1x30}
-      - {series: 'redis_sentinel_node_connected_clients{node="n2"}', values: 60x30}
-      - {series: 'redis_sentinel_node_max_clients{node="n2"}', values: 100x30}
-      - {series: 'redis_sentinel_node_rejected_connections_total{node="n2"}', values: 0+5x30}
-      - {series: 'redis_sentinel_persistence_aof_enabled{node="n2"}', values: 0x30}
-      - {series: 'redis_sentinel_persistence_aof_rewrite_ok{node="n2"}', values: 0x30}
-      - {series: 'redis_sentinel_sentinel_connected_clients{sentinel="s1"}', values: 95x30}
-      - {series: 'redis_sentinel_sentinel_max_clients{sentinel="s1"}', values: 100x30}
-      - {series: 'redis_sentinel_sentinel_connected_clients{sentinel="s2"}', values: 50x30}
-      - {series: 'redis_sentinel_sentinel_max_clients{sentinel="s2"}', values: 100x30}
-      - {series: 'redis_sentinel_sentinel_rejected_connections_total{sentinel="s2"}', values: 0+5x30}
-      - {series: 'redis_sentinel_sentinel_connected_clients{sentinel="s3"}', values: 90x30}
-      - {series: 'redis_sentinel_sentinel_max_clients{sentinel="s3"}', values: 100x30}
-    promql_expr_test:
-      - eval_time: 420s
-        expr: 'count by (alertname, node, sentinel) (ALERTS{alertname=~"RedisMemoryNearLimit|RedisClientsNearLimit|RedisRdbFailing",alertstate="firing"})'
-        exp_samples:
-          - {labels: '{alertname="RedisMemoryNearLimit",node="n1"}', value: 1}
-          - {labels: '{alertname="RedisRdbFailing",node="n1"}', value: 1}
-          - {labels: '{alertname="RedisClientsNearLimit",node="n2"}', value: 1}
-          - {labels: '{alertname="RedisClientsNearLimit",sentinel="s1"}', value: 1}
-          - {labels: '{alertname="RedisClientsNearLimit",sentinel="s2"}', value: 1}
+      - {series: 'redis_sentinel_condition{condition="RedisClientsNearLimit",deployment="d",sentinel="s"}', values: 0.95x20}
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: RedisClientsNearLimit
+        exp_alerts:
+          - exp_labels: {deployment: d, sentinel: s, severity: warning, priority: P2, component: redis, site: all}
+            exp_annotations:
+              summary: "Sentinel s: 95% of the allowed clients are connected (deployment d)"
+              dashboard_url: "http://grafana/d/sentinel-component-health?var-scope="
 
   - name: "Sentinels that cannot log in page once, although they have never learned of a replica"
     interval: 15s

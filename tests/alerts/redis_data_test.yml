@@ -2,54 +2,6 @@
 rule_files: [../../alerts/redis-sentinel.yml, addresses.rules]
 evaluation_interval: 15s
 tests:
-  - name: "RedisMemoryNearLimit: a, b and d are full and evict, but b is a cache and d has a transient one"
-    interval: 15s
-    input_series:
-      - {series: 'redis_sentinel_node_up{master_name="a",node="a"}', values: 1x40}
-      - {series: 'redis_sentinel_memory_objective_ratio{master_name="a"}', values: 0.9x40}
-      - {series: 'redis_sentinel_node_memory_used_bytes{node="a"}', values: 99x40}
-      - {series: 'redis_sentinel_node_memory_max_bytes{node="a"}', values: 100x40}
-      - {series: 'redis_sentinel_node_memory_evicts{node="a"}', values: 1x40}
-      - {series: 'redis_sentinel_expected_persistence{master_name="a",kind="aof"}', values: 1x40}
-      - {series: 'redis_sentinel_node_up{master_name="b",node="b"}', values: 1x40}
-      - {series: 'redis_sentinel_memory_objective_ratio{master_name="b"}', values: 0.9x40}
-      - {series: 'redis_sentinel_node_memory_used_bytes{node="b"}', values: 99x40}
-      - {series: 'redis_sentinel_node_memory_max_bytes{node="b"}', values: 100x40}
-      - {series: 'redis_sentinel_node_memory_evicts{node="b"}', values: 1x40}
-      - {series: 'redis_sentinel_expected_persistence{master_name="b",kind="aof"}', values: 0x40}
-      - {series: 'redis_sentinel_expected_persistence{master_name="b",kind="none"}', values: 1x40}
-      - {series: 'ha_cause_info{service="redis",scope="a",who="a",cause="memory_near_limit"}', values: 1x40}
-      - {series: 'redis_sentinel_node_up{master_name="d",node="d"}', values: 1x40}
-      - {series: 'redis_sentinel_memory_objective_ratio{master_name="d"}', values: 0.9x40}
-      - {series: 'redis_sentinel_node_memory_used_bytes{node="d"}', values: 99x40}
-      - {series: 'redis_sentinel_node_memory_max_bytes{node="d"}', values: 100x40}
-      - {series: 'redis_sentinel_node_memory_evicts{node="d"}', values: 1x40}
-      - {series: 'redis_sentinel_expected_persistence{master_name="d",kind="any"}', values: 1x40}
-    promql_expr_test:
-      - eval_time: 7m
-        expr: 'count by (node) (ALERTS{alertname="RedisMemoryNearLimit",alertstate="firing"})'
-        exp_samples: [{labels: '{node="a"}', value: 1}]
-
-  - name: "RedisDataMayBeLost: names evictions at once, and they hide no flush"
-    interval: 15s
-    input_series:
-      - {series: 'ha_cause_level_info{service="redis",scope="a",who="n",cause="evicted",cause_alert="RedisDataMayBeLost"}', values: 1x8}
-      - series: 'ha_cause_level_info{service="redis",scope="a",who="n",cause="flushed",is="it was flushed",cause_alert="RedisDataMayBeLost"}'
-        values: _x4 1x4
-    alert_rule_test:
-      - eval_time: 15s
-        alertname: RedisDataMayBeLost
-        exp_alerts:
-          - &evicted
-            exp_labels: {master_name: a, node: "n", kind: evicted, severity: warning, priority: P2, component: redis, site: all}
-            exp_annotations: {summary: "a/n: lost data: it has evicted keys at maxmemory"}
-      - eval_time: 90s
-        alertname: RedisDataMayBeLost
-        exp_alerts:
-          - *evicted
-          - exp_labels: {master_name: a, node: "n", severity: warning, priority: P2, component: redis, site: all}
-            exp_annotations: {summary: "a/n: lost data that may have been a cache; it was flushed"}
-
   - name: "RedisWritesLost: no scrape has shown the change that lost the writes of a; the loss of b is paged once, to its end"
     interval: 1m
     input_series:
@@ -106,7 +58,7 @@ tests:
         expr: 'count by (node) (ALERTS{alertname="RedisReadOnlyErrors",alertstate="firing"})'
         exp_samples: [{labels: '{node="a"}', value: 1}]
 
-  - name: "RedisDatasetReset and RedisDataMayBeLost: they begin and end with their causes, whatever the counter and a failover say"
+  - name: "RedisDatasetReset: it begins and ends with its cause, whatever the counter and a failover say"
     interval: 15s
     input_series:
       - {series: 'redis_sentinel_recent_lost_writes{master_name="a",kind="failover"}', values: 5x10 stale}
@@ -116,19 +68,12 @@ tests:
       - {series: 'ha_cause_level_info{service="redis",scope="a",who="n",is="0 of 9 keys were left",cause_alert="RedisDatasetReset"}', values: _ 1x4 stale}
       - {series: 'ha_cause_level_info{service="redis",scope="b",who="n",is="1 of 9 keys were left",cause_alert="RedisDataMayBeLost"}', values: _ 1x4 stale}
     alert_rule_test:
-      - {eval_time: 0s, alertname: RedisDataMayBeLost}
       - {eval_time: 0s, alertname: RedisDatasetReset}
       - eval_time: 15s
         alertname: RedisDatasetReset
         exp_alerts:
           - exp_labels: {master_name: a, node: "n", severity: critical, priority: P1, component: redis, site: all}
             exp_annotations: {summary: "a/n: lost data; 0 of 9 keys were left"}
-      - eval_time: 15s
-        alertname: RedisDataMayBeLost
-        exp_alerts:
-          - exp_labels: {master_name: b, node: "n", severity: warning, priority: P2, component: redis, site: all}
-            exp_annotations: {summary: "b/n: lost data that may have been a cache; 1 of 9 keys were left"}
-      - {eval_time: 150s, alertname: RedisDataMayBeLost}
       - {eval_time: 150s, alertname: RedisDatasetReset}
       - {eval_time: 4m, alertname: RedisDatasetReset}
 
@@ -173,7 +118,7 @@ tests:
     interval: 1m
     input_series:
       - {series: 'ha_cause_level_info{service="redis",scope="a",who="n",cause_alert="RedisDatasetReset"}', values: 1 1 stale 1}
-      - {series: 'ha_cause_level_info{service="redis",scope="b",who="n",cause_alert="RedisDataMayBeLost"}', values: 1 1 stale 1}
+      - {series: 'redis_sentinel_condition{condition="RedisDataMayBeLost",master_name="b",node="n"}', values: 1 1 stale 1}
       - {series: 'redis_sentinel_recent_lost_writes{master_name="c",kind="canary"}', values: 3 3 stale 3}
     promql_expr_test:
       - eval_time: 165s

@@ -70,6 +70,10 @@ explained:
   postgres_ha_writes_refused: The verdict makes it an outage with this cause.
 
   redis_sentinel_canary_{errors_total,duration_seconds}: RedisCanaryFailing reads for how long the same writes have failed.
+  redis_sentinel_{clients,memory}_objective_ratio: &judged_redis The verdict judges them, and tickets read redis_sentinel_condition.
+  redis_sentinel_{config_mismatch,events_total,ghost_*,subscribed,tilt_active,unknown_replicas}: *judged_redis
+  redis_sentinel_{node,sentinel}_{connected_clients,max_clients,rejected_connections_total}: *judged_redis
+  redis_sentinel_{node_memory_*,persistence_aof_rewrite_ok,persistence_rdb_ok,replication_backlog_*,replication_lag_bytes}: *judged_redis
   redis_sentinel_dataset_resets_total: RedisDatasetReset reads the cause of the same loss, which lasts until it is repaired.
   redis_sentinel_{eligible_replicas,view_replica_ineligible,view_usable_sentinels}: RedisFailoverNotPossible follows from them.
   redis_sentinel_failover_test_objective_seconds: An untested failover harms no client. Forecasts say when one is unproven.
@@ -82,14 +86,14 @@ explained:
   redis_sentinel_node_{full,partial}_syncs_total: The verdict names repeated full copies as a cause. RedisBacklogTooSmall warns.
   redis_sentinel_node_loading*: The verdict counts a master that is loading as down.
   redis_sentinel_node_replica_read_only: The status page names it as a cause. RedisWriteRouteDown fires if clients are sent there.
-  redis_sentinel_persistence_aof_rewrite_failures: RedisRdbFailing reads the result of the last rewrite.
+  redis_sentinel_persistence_aof_rewrite_failures: RedisRdbFailing follows the result of the last rewrite.
   redis_sentinel_persistence_{aof_delayed_fsyncs_total,aof_pending_fsyncs,aof_buffer_bytes,fork_seconds}: >-
     A slow disk or fork matters once polls or writes time out.
   redis_sentinel_replication_{lag_seconds,acknowledged_*,last_io_*,link_down_*,sync_in_progress}: >-
-    RedisReplicationLag and RedisReplicaMissing read the lag in bytes and the state of the link.
+    RedisReplicationLag and RedisReplicaMissing follow the lag in bytes and the state of the link.
   redis_sentinel_sentinel_simulated_failures: It matters only in a failover, whose forecast it makes unknown.
   redis_sentinel_split_brain_diverged_*: They measure the split brain that RedisSplitBrain reports.
-  redis_sentinel_tilt_start_timestamp_seconds: RedisSentinelTilt reads the state.
+  redis_sentinel_tilt_start_timestamp_seconds: RedisSentinelTilt follows the state.
   redis_sentinel_view_ckquorum_ok: It says OK where no failover is possible. RedisFailoverNotPossible knows better.
   redis_sentinel_view_failover_state: It is a step, which takes a second.
   redis_sentinel_view_master_{down,last_ok_timestamp_seconds}: The verdict weighs them against the exporter's own polls.

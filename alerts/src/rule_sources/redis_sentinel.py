@@ -1,4 +1,5 @@
 """The rules of alerts/redis-sentinel.yml."""
+import functools
 from dataclasses import replace
 
 from rule_compiler.dates import firing
@@ -6,11 +7,12 @@ from rule_compiler.rule import (FAILOVER, FOR_ALERTMANAGER, HEALTH, OVERVIEW, P0
                                 alert, define, in_words, record, threshold)
 from rule_sources.between_sites import (CHECKS_PASS, LINK_DOWN, RESPONDS_WITH_ERROR, SERVERS_RESPOND, behind_link, failover_awaited,
                                         page_awaited)
-from rule_sources.common import (AT, IS, about_to_fire, above_objective, all_causes, cause_query, causes, certificate_expiring,
-                                 event_window, exporter_down, exporter_faults, freshness, halved_while_firing, labels_renamed, last_outage,
-                                 name_conflict, near_limit, no_exporter, nothing_shared, one_cause, open_outage, rto_missed, same_event,
-                                 weakened, with_failed_machine, young_exporters)
+from rule_sources.common import (AT, IS, about_to_fire, all_causes, cause_query, causes, certificate_expiring, event_window,
+                                 exporter_down, exporter_faults, freshness, halved_while_firing, labels_renamed, last_outage, name_conflict,
+                                 no_exporter, nothing_shared, one_cause, open_outage, rto_missed, same_event, weakened, with_failed_machine,
+                                 young_exporters)
 from rule_sources.inhibitions import REDIS_DOWN, REDIS_PARTS
+from rule_sources.judged import Example, judged
 from rule_sources.namesakes import ONLY_DEAD_LOCAL_SERVERS, overruled_without_proof
 from rule_sources.undiagnosed import failing_again, fails_often, needs_attention, often_down
 
@@ -25,6 +27,7 @@ README.md explains the conventions, and runbooks/ALERT.md what to do.
 """)
 # This exporter always has one of these series, and no other exporter has them.
 MARKER = "redis_sentinel_answering_sentinels or redis_sentinel_replication_lag_objective_bytes"
+CONDITION = "redis_sentinel_condition"
 OUTAGES = f"{REDIS_DOWN}|RedisLostWithSite"
 # The counters of the errors that an outage causes show it for minutes afterwards.
 DURING_OUTAGE = {f"{REDIS_DOWN}|RedisSplitBrain": "master_name"}
@@ -43,13 +46,6 @@ OBSTACLE = "ha_cause_info{service='redis',scope=%q,who='',cause!~'often_down|fai
 def _by_node(series: str) -> str:
     """The highest value that any exporter has for each node of each master."""
     return f"max by (master_name, node) ({series} {WITH_MASTER})"
-
-
-def _by_sentinel(series: str) -> str:
-    """The highest value that any exporter has for each Sentinel of each master, or of none."""
-    return f"""max by (deployment, master_name, sentinel) (
-        ({series}) * on (job, instance, sentinel) group_right () redis:sets_of_sentinel
-        or on (job, instance, sentinel) ({series}))"""
 
 
 def _causes_of(alert_name: str, and_named: str = "") -> str:
@@ -95,6 +91,122 @@ def _single_burst(name: str, alert_name: str) -> Rule:
             max by (node, error) (irate(redis_sentinel_node_errors_total[3m])) == 0
             unless on (node, error) changes(ALERTS_FOR_STATE{{alertname="{alert_name}"}}[1h]) > 0""")
 
+
+ticket = functools.partial(judged, CONDITION)
+MASTER, NODE, SENTINEL = {"master_name": "m"}, {"master_name": "m", "node": "n"}, {"deployment": "d", "sentinel": "s"}
+JUDGED = [
+    ticket(
+        "RedisReplicationLag", for_="90s",
+        summary="{{ $labels.master_name }}/{{ $labels.node }}: {{ $value | humanize1024 }}B behind its master",
+        description="""
+            This is more than the objective allows, and has lasted for more than a minute. Reads from this replica
+            are outdated, and if it were promoted now, that much would be lost. Check whether the link or the node
+            is too slow.""",
+        dashboard=HEALTH, of="master_name",
+        examples=[Example(NODE, 2097152, "m/n: 2MiB behind its master")]),
+    ticket(
+        "RedisBacklogTooSmall", for_="15m", has_veto=True,
+        summary="{{ $labels.master_name }}: a replica can be disconnected for only {{ $value | humanizeDuration }}",
+        description="""
+            At the current write rate, the master's backlog covers less time than the objective requires. A replica that
+            is disconnected for longer needs a full resynchronisation, which puts load on the master"""
+        + _causes_of("RedisBacklogTooSmall") + ".",
+        dashboard=HEALTH, of="master_name",
+        examples=[Example(MASTER, 30, "m: a replica can be disconnected for only 30s")]),
+    ticket(
+        "RedisGhostSentinel", for_="10m",
+        summary="""
+            {{ $labels.master_name }}: {{ $value }} {{ if eq $value 1.0 }}Sentinel is{{ else }}Sentinels are{{ end
+            }} unreachable, but still listed""",
+        description="""
+            All expected Sentinels respond, but they still list others. Sentinels never
+            forget each other, and each one counts towards the majority that a failover needs.""",
+        dashboard=HEALTH, of="master_name",
+        examples=[Example(MASTER, 1, "m: 1 Sentinel is unreachable, but still listed"),
+                  Example(MASTER, 2, "m: 2 Sentinels are unreachable, but still listed")]),
+    ticket(
+        "RedisReplicaListWrong", for_="10m",
+        summary="""
+            {{ $labels.master_name }}: {{ $value }} {{ $labels.kind }} {{ if eq $value 1.0 }}replica{{ else
+            }}replicas{{ end }}""",
+        description="""
+            ghost: the Sentinels list this replica, but cannot reach it. Whatever Redis gets its address next is made a
+            replica and loses its data. unknown: this replica follows the master, but no Sentinel lists it. A
+            failover neither promotes nor reconfigures it, unless it is unlisted because of replica-announced no"""
+        + _causes_of("RedisReplicaListWrong", "foreign|listed_twice") + ".",
+        dashboard=HEALTH, of="master_name",
+        examples=[Example(MASTER | {"kind": "ghost"}, 1, "m: 1 ghost replica"),
+                  Example(MASTER | {"kind": "unknown"}, 2, "m: 2 unknown replicas")]),
+    ticket(
+        "RedisConfigMismatch", for_="5m",
+        summary="{{ $labels.master_name }}: the Sentinels have different values for {{ $labels.key }}",
+        description="""
+            SENTINEL SET changes only one Sentinel. In a failover, the settings of the Sentinel that leads it apply. If
+            the key is epoch, one Sentinel has missed the last failover. If it is deployment, some configured Sentinels
+            know nothing of the others: they started apart, or belong to another deployment.""",
+        dashboard=HEALTH, of="master_name",
+        examples=[Example(MASTER | {"key": "quorum"}, 1, "m: the Sentinels have different values for quorum")]),
+    ticket(
+        "RedisSentinelTilt",
+        summary="{{ $labels.sentinel }}: this Sentinel went into TILT" + OF_DEPLOYMENT,
+        description="""
+            Its process was paused for two seconds, or its clock jumped. For 30 s it takes no part in failovers. Its
+            host may be overloaded, may have been suspended, or may set its clock in steps.""",
+        dashboard=HEALTH,
+        examples=[Example(SENTINEL, 1, "s: this Sentinel went into TILT (deployment d)")]),
+    ticket(
+        "RedisEventsUnheard", for_="5m", has_veto=True,
+        summary="{{ $labels.sentinel }}: no events received from this Sentinel" + OF_DEPLOYMENT,
+        description="""
+            It responds to queries, but the exporter may not subscribe, or its events do not arrive. Without the events
+            of any Sentinel, failovers are timed by polling alone, and a SENTINEL FAILOVER may be reported as a failure.""",
+        dashboard=HEALTH,
+        examples=[Example(SENTINEL, 1, "s: no events received from this Sentinel (deployment d)")]),
+    ticket(
+        "RedisRdbFailing", for_="5m", has_veto=True,
+        summary="{{ $labels.master_name }}/{{ $labels.node }}: cannot save its snapshot",
+        description="""
+            The last RDB save or AOF rewrite failed. The node's log says whether space, permissions or memory were lacking. With
+            stop-writes-on-bgsave-error the master will refuse writes, and full copies for replicas may fail as
+            well"""
+        + _causes_of("RedisRdbFailing", "rdb") + ".",
+        dashboard=HEALTH, of="master_name", covered_by=DURING_OUTAGE,
+        examples=[Example(NODE, 1, "m/n: cannot save its snapshot")]),
+    ticket(
+        "RedisMemoryNearLimit", for_="5m",
+        summary="""
+            {{ $labels.master_name }}/{{ $labels.node }}: uses {{ $value | humanizePercentage }} of its memory
+            limit""",
+        description="""
+            At the limit, maxmemory-policy decides: keys are evicted, or writes are refused (noeviction, OOM). Find
+            out what has grown, or raise maxmemory while the host has memory left"""
+        + _causes_of("RedisMemoryNearLimit", "memory") + ".",
+        dashboard=HEALTH, of="master_name", covered_by=DURING_OUTAGE,
+        examples=[Example(NODE, 0.95, "m/n: uses 95% of its memory limit")]),
+    ticket(
+        "RedisClientsNearLimit", for_="5m",
+        summary="""
+            {{ if $labels.sentinel }}Sentinel {{ $labels.sentinel }}{{ else }}{{ $labels.master_name }}/{{ $labels.node }}{{ end
+            }}: {{ $value | humanizePercentage }} of the allowed clients are connected""" + OF_DEPLOYMENT,
+        description="""
+            At maxclients, new connections are refused, including those of health checks and of this exporter"""
+        + _causes_of("RedisClientsNearLimit", "no_room") + ".",
+        dashboard=HEALTH, of="master_name", covered_by=DURING_OUTAGE,
+        examples=[Example(NODE | dict.fromkeys(SENTINEL, ""), 0.95, "m/n: 95% of the allowed clients are connected")]),
+    ticket(
+        "RedisDataMayBeLost", keep="1m",
+        why="It does not wait, because the next snapshot replaces the last copy.",
+        summary="{{ $labels.master_name }}/{{ $labels.node }}: lost data{{ if $labels.kind }}: it has evicted keys at maxmemory"
+        + "{{ else }} that may have been a cache" + _observed("RedisDataMayBeLost", ",cause!='evicted'") + "{{ end }}",
+        description="""
+            Unless that is intended, copy its data directory now, before a snapshot or a rewrite replaces the old files. Otherwise the
+            status page gives accept_data_loss and, unless the database is inferred, transient. If the whole server is a cache, set
+            persistence: none (SENTINEL_PERSISTENCE=none).""",
+        dashboard=FAILOVER, of="master_name",
+        examples=[Example(NODE | {"kind": "evicted"}, 1, "m/n: lost data: it has evicted keys at maxmemory"),
+                  Example(NODE, 1, "m/n: lost data that may have been a cache; it was flushed",
+                          ['ha_cause_level_info{scope="m",who="n",is="it was flushed",cause_alert="RedisDataMayBeLost"}'])]),
+]
 
 RULES: list[Rule] = [
     freshness("redis"),
@@ -142,12 +254,6 @@ RULES: list[Rule] = [
         "redis:set_of_node",
         why="A node's own series do not name its master, so the rules add that label. Two sites may use one address.",
         expr="topk by (job, instance, node) (1, redis_sentinel_node_up >= bool 0)"),
-    record(
-        "redis:sets_of_sentinel",
-        why="Two sites may each have a Sentinel at one address. Their masters and deployments tell them apart.",
-        expr="""
-            group by (job, instance, sentinel, master_name) (last_over_time(redis_sentinel_view_quorum[10m]))
-            * on (job, instance, master_name) group_left (deployment) redis_sentinel_deployment_info"""),
     record(
         "redis:master_site",
         why="The site of the master, or of the last one.",
@@ -399,40 +505,6 @@ RULES: list[Rule] = [
         dashboard=HEALTH, of="master_name", covered_by=OUT_OF_REACH),
 
     alert(
-        "RedisGhostSentinel", P2, for_="10m",
-        why="RedisSentinelMissing reports a Sentinel that is still expected. The same holds for replicas.",
-        expr="""
-            max by (master_name) (redis_sentinel_ghost_sentinels) > 0
-            unless on (master_name) redis:missing_sentinels:fresh > 0""",
-        summary="""
-            {{ $labels.master_name }}: {{ $value }} {{ if eq $value 1.0 }}Sentinel is{{ else }}Sentinels are{{ end
-            }} unreachable, but still listed""",
-        description="""
-            All expected Sentinels respond, but they still list others. Sentinels never
-            forget each other, and each one counts towards the majority that a failover needs.""",
-        dashboard=HEALTH, of="master_name"),
-
-    alert(
-        "RedisReplicaListWrong", P2, for_="10m",
-        expr="""
-            (
-              label_replace(max by (master_name) (redis_sentinel_ghost_replicas) > 0, "kind", "ghost", "", "")
-              or
-              label_replace(
-                max by (master_name) (redis_sentinel_unknown_replicas) > 0, "kind", "unknown", "", "")
-            )
-            unless on (master_name) redis:missing_replicas > 0""",
-        summary="""
-            {{ $labels.master_name }}: {{ $value }} {{ $labels.kind }} {{ if eq $value 1.0 }}replica{{ else
-            }}replicas{{ end }}""",
-        description="""
-            ghost: the Sentinels list this replica, but cannot reach it. Whatever Redis gets its address next is made a
-            replica and loses its data. unknown: this replica follows the master, but no Sentinel lists it. A
-            failover neither promotes nor reconfigures it, unless it is unlisted because of replica-announced no"""
-        + _causes_of("RedisReplicaListWrong", "foreign|listed_twice") + ".",
-        dashboard=HEALTH, of="master_name"),
-
-    alert(
         "RedisReplicationLoop", P1, for_="90s", keep="1m",
         when="replicas have followed each other instead of the master for 90 s",
         why="These replicas receive no writes, so their data grows older.",
@@ -442,54 +514,6 @@ RULES: list[Rule] = [
             What clients write to the master does not reach these replicas. If one of them is promoted, those
             writes are lost. Compare their keys with the master's first, because a new master replaces their data.""",
         dashboard=HEALTH, of="master_name", covered_by={"RedisNoMaster|RedisSplitBrain": "master_name"}),
-
-    alert(
-        "RedisReplicationLag", P2, for_="90s",
-        expr=above_objective(
-            "RedisReplicationLag", "master_name, node", "max by (master_name, node) (fresh(redis_sentinel_replication_lag_bytes))",
-            "on (master_name) group_left () max by (master_name) (redis_sentinel_replication_lag_objective_bytes)",
-            peak="max by (master_name, node) (max_over_time(redis_sentinel_replication_lag_bytes[5m]))"),
-        summary="{{ $labels.master_name }}/{{ $labels.node }}: {{ $value | humanize1024 }}B behind its master",
-        description="""
-            This is more than the objective allows, and has lasted for more than a minute. Reads from this replica
-            are outdated, and if it were promoted now, that much would be lost. Check whether the link or the node
-            is too slow.""",
-        dashboard=HEALTH, of="master_name"),
-
-    alert(
-        "RedisBacklogTooSmall", P2, for_="15m",
-        expr="""
-            max by (master_name) (redis_sentinel_replication_backlog_headroom_seconds)
-            < on (master_name) max by (master_name) (redis_sentinel_replication_backlog_objective_seconds)""",
-        summary="{{ $labels.master_name }}: a replica can be disconnected for only {{ $value | humanizeDuration }}",
-        description="""
-            At the current write rate, the master's backlog covers less time than the objective requires. A replica that
-            is disconnected for longer needs a full resynchronisation, which puts load on the master"""
-        + _causes_of("RedisBacklogTooSmall") + ".",
-        dashboard=HEALTH, of="master_name"),
-
-    define(
-        "redis:tilts",
-        why="TILT lasts 30 s, which one scrape a minute may miss, so the event counter is read as well.",
-        expr='redis_sentinel_tilt_active or increase(redis_sentinel_events_total{event="+tilt"}[3m])'),
-    alert(
-        "RedisSentinelTilt", P2,
-        expr=f"max by (deployment, sentinel) ({_by_sentinel('redis:tilts')}) > 0",
-        summary="{{ $labels.sentinel }}: this Sentinel went into TILT" + OF_DEPLOYMENT,
-        description="""
-            Its process was paused for two seconds, or its clock jumped. For 30 s it takes no part in failovers. Its
-            host may be overloaded, may have been suspended, or may set its clock in steps.""",
-        dashboard=HEALTH),
-
-    alert(
-        "RedisConfigMismatch", P2, for_="5m",
-        expr="max by (master_name, key) (redis_sentinel_config_mismatch) == 1",
-        summary="{{ $labels.master_name }}: the Sentinels have different values for {{ $labels.key }}",
-        description="""
-            SENTINEL SET changes only one Sentinel. In a failover, the settings of the Sentinel that leads it apply. If
-            the key is epoch, one Sentinel has missed the last failover. If it is deployment, some configured Sentinels
-            know nothing of the others: they started apart, or belong to another deployment.""",
-        dashboard=HEALTH, of="master_name"),
 
     alert(
         "RedisDownAfterTooLong", P2, for_="5m",
@@ -521,22 +545,6 @@ RULES: list[Rule] = [
             The node refuses writes and even PING.
             Usually the disk is full. A replica stops, or loses the newer writes at a restart.
             Free space on the disk that CONFIG GET dir names, but delete none of its data files.""",
-        dashboard=HEALTH, of="master_name", covered_by=DURING_OUTAGE),
-
-    alert(
-        "RedisRdbFailing", P2, for_="5m",
-        expr=f"""
-            (
-              {_by_node('redis_sentinel_persistence_rdb_ok')} == 0
-              or max by (master_name, node) (
-                (redis_sentinel_persistence_aof_rewrite_ok and redis_sentinel_persistence_aof_enabled == 1) {WITH_MASTER}) == 0
-            )""",
-        summary="{{ $labels.master_name }}/{{ $labels.node }}: cannot save its snapshot",
-        description="""
-            The last RDB save or AOF rewrite failed. The node's log says whether space, permissions or memory were lacking. With
-            stop-writes-on-bgsave-error the master will refuse writes, and full copies for replicas may fail as
-            well"""
-        + _causes_of("RedisRdbFailing", "rdb") + ".",
         dashboard=HEALTH, of="master_name", covered_by=DURING_OUTAGE),
 
     define(
@@ -654,19 +662,6 @@ RULES: list[Rule] = [
             status page gives accept_data_loss and, unless the database is inferred, transient. If the whole server is a cache, set
             persistence: none (SENTINEL_PERSISTENCE=none).""",
         dashboard=FAILOVER, of="master_name"),
-    alert(
-        "RedisDataMayBeLost", P2, keep="1m",
-        why="It does not wait, because the next snapshot replaces the last copy.",
-        expr=f"""
-            max by (master_name, node, kind) (label_replace({_nodes_with(alert_name="RedisDataMayBeLost")},
-              "kind", "$1", "cause", "(evicted)|.*"))""",
-        summary="{{ $labels.master_name }}/{{ $labels.node }}: lost data{{ if $labels.kind }}: it has evicted keys at maxmemory"
-        + "{{ else }} that may have been a cache" + _observed("RedisDataMayBeLost", ",cause!='evicted'") + "{{ end }}",
-        description="""
-            Unless that is intended, copy its data directory now, before a snapshot or a rewrite replaces the old files. Otherwise the
-            status page gives accept_data_loss and, unless the database is inferred, transient. If the whole server is a cache, set
-            persistence: none (SENTINEL_PERSISTENCE=none).""",
-        dashboard=FAILOVER, of="master_name"),
 
     define("redis:promised_persistence", "max by (master_name, kind) (redis_sentinel_expected_persistence) == 1"),
     record(
@@ -698,58 +693,6 @@ RULES: list[Rule] = [
             Switch it on with CONFIG SET, without a restart, or for a cache set persistence: none (SENTINEL_PERSISTENCE=none).""",
         dashboard=HEALTH, of="master_name"),
 
-    record(
-        "redis:memory:ratio",
-        expr=f"""
-            {_by_node('redis_sentinel_node_memory_used_bytes')}
-            / on (master_name, node) ({_by_node('redis_sentinel_node_memory_max_bytes')} > 0)"""),
-    alert(
-        "RedisMemoryNearLimit", P2, for_="5m",
-        why="A cache that evicts keys is meant to be full, and the exporter knows whether a node is one.",
-        expr=near_limit("RedisMemoryNearLimit", "master_name, node", "redis:memory:ratio",
-                        "on (master_name) group_left () max by (master_name) (redis_sentinel_memory_objective_ratio)") + f"""
-            unless on (master_name, node) (
-              {_by_node('redis_sentinel_node_memory_evicts')} == 1
-              unless on (master_name, node) {_nodes_with("memory_near_limit")})""",
-        summary="""
-            {{ $labels.master_name }}/{{ $labels.node }}: uses {{ $value | humanizePercentage }} of its memory
-            limit""",
-        description="""
-            At the limit, maxmemory-policy decides: keys are evicted, or writes are refused (noeviction, OOM). Find
-            out what has grown, or raise maxmemory while the host has memory left"""
-        + _causes_of("RedisMemoryNearLimit", "memory") + ".",
-        dashboard=HEALTH, of="master_name", covered_by=DURING_OUTAGE),
-
-    record(
-        "redis:clients:ratio",
-        expr=f"""
-            {_by_node('redis_sentinel_node_connected_clients')}
-            / on (master_name, node) ({_by_node('redis_sentinel_node_max_clients')} > 0)"""),
-    record(
-        "redis:crowded_sentinels",
-        expr="""
-            redis_sentinel_sentinel_connected_clients / redis_sentinel_sentinel_max_clients
-            and (
-              redis_sentinel_sentinel_connected_clients / redis_sentinel_sentinel_max_clients
-                > on (job, instance) group_left () max by (job, instance) (redis_sentinel_clients_objective_ratio)
-              or increase(redis_sentinel_sentinel_rejected_connections_total[3m]) > 0
-            )"""),
-    alert(
-        "RedisClientsNearLimit", P2, for_="5m",
-        why="Short connections can fill the table between two scrapes, so lasting rejections count as well.",
-        expr=near_limit("RedisClientsNearLimit", "master_name, node", "redis:clients:ratio",
-                        "on (master_name) group_left () max by (master_name) (redis_sentinel_clients_objective_ratio)") + f"""
-            or redis:clients:ratio
-              and on (master_name, node) {_by_node('increase(redis_sentinel_node_rejected_connections_total[3m])')} > 0
-            or max by (deployment, sentinel) ({_by_sentinel('redis:crowded_sentinels')})""",
-        summary="""
-            {{ if $labels.sentinel }}Sentinel {{ $labels.sentinel }}{{ else }}{{ $labels.master_name }}/{{ $labels.node }}{{ end
-            }}: {{ $value | humanizePercentage }} of the allowed clients are connected""" + OF_DEPLOYMENT,
-        description="""
-            At maxclients, new connections are refused, including those of health checks and of this exporter"""
-        + _causes_of("RedisClientsNearLimit", "no_room") + ".",
-        dashboard=HEALTH, of="master_name", covered_by=DURING_OUTAGE),
-
     alert(
         "RedisCanaryFailing", P1, keep="1m",
         when="test writes failed for one minute in three while the master was up",
@@ -777,6 +720,8 @@ RULES: list[Rule] = [
             writable master. Clients have the same problem: writes are refused, the master's address
             cannot be reached, or the master hangs for moments. Try a write from an application's host.""",
         dashboard=FAILOVER, of="master_name", covered_by=DURING_OUTAGE),
+
+    *JUDGED,
 
     # Blindness: the state is unknown.
 
@@ -833,17 +778,6 @@ RULES: list[Rule] = [
         its own site. The view of clients on this exporter's site is missing, and so is the state of the
         link from there."""),
 
-    alert(
-        "RedisEventsUnheard", P2, for_="5m",
-        why="Nodes and Sentinels that do not respond have their own alerts.",
-        expr=f"""
-            min by (deployment, sentinel) ({_by_sentinel('redis_sentinel_subscribed unless redis_sentinel_sentinel_up == 0')}) == 0""",
-        summary="{{ $labels.sentinel }}: no events received from this Sentinel" + OF_DEPLOYMENT,
-        description="""
-            It responds to queries, but the exporter may not subscribe, or its events do not arrive. Without the events
-            of any Sentinel, failovers are timed by polling alone, and a SENTINEL FAILOVER may be reported as a failure.""",
-        dashboard=HEALTH),
-
     *failing_again(FILE),
     often_down(FILE, "RedisOftenDown", P0, {OUTAGES: "master_name"}, "master_name",
                outages_of="the master or of the address that clients use"),
@@ -860,7 +794,7 @@ RULES: list[Rule] = [
     labels_renamed(FILE, {
         **dict.fromkeys(("master_name", "node"), "redis_sentinel_node_up"),
         "deployment": "redis_sentinel_answering_sentinels", "sentinel": "redis_sentinel_sentinel_up",
-        "key": "redis_sentinel_config_mismatch", "event": "redis_sentinel_events_total", "kind": "redis_sentinel_incidents_total",
+        **dict.fromkeys(("condition", "key"), CONDITION), "kind": "redis_sentinel_incidents_total",
         "reason": "redis_sentinel_failover_blocked", "error": "redis_sentinel_node_errors_total",
         "target_site": "redis_sentinel_node_site_info", "failed_machine": "ha_failed_machine_info"}),
 
@@ -1099,8 +1033,7 @@ RULES = with_failed_machine(RULES, "redis", "5m", {
     "RedisSentinelMissing": "redis:missing_sentinels:fresh",
     "RedisReplicaMissing": "redis:missing_replicas",
     "RedisWeakened": "redis:new_weakness:fresh",
-    "RedisGhostSentinel": "redis_sentinel_ghost_sentinels",
-    "RedisReplicaListWrong": "redis_sentinel_ghost_replicas or redis_sentinel_unknown_replicas"})
+    **{name: f'{CONDITION}{{condition="{name}"}}' for name in ("RedisGhostSentinel", "RedisReplicaListWrong")}})
 RULES = with_failed_machine(RULES, "redis", "65m", {
     "RedisFailover": "redis:changes",
     "RedisNodeRestarting": "redis:restarts:increase1h",

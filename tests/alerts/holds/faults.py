@@ -292,10 +292,6 @@ def weakness(service: str) -> Fault:
             + appears(f'ha_without{{{scope},by="part",gone="1",after="down"}}') + appears(f'ha_difference_info{{{scope},effect="breaking"}}'))
 
 
-def redis_node(name: str, failed: float) -> Fault:
-    return always("redis_sentinel_node_up" + NODE) + appears(f'redis_sentinel_{name}{{node="$-@"}}', failed)
-
-
 PLACE = 'backup="$",place="nas",target_site="@"'
 CHECK = '{target_site="@",check="$"}'
 # The faults of the tickets with holds. An alert that several exporters have is listed for each.
@@ -312,11 +308,8 @@ TICKET_FAULTS: dict[str, Fault] = {
     "RedisSentinelMissing": always("redis_sentinel_known_sentinels" + MASTER, 3) + becomes("redis_sentinel_reachable_sentinels" + MASTER, 3, 2),
     "RedisReplicaMissing": (MASTER_UP + always("redis_sentinel_known_replicas" + MASTER) + always("redis_sentinel_node_up" + NODE)
                             + becomes("redis_sentinel_replication_link_up" + NODE, 1, 0)),
-    "RedisRdbFailing": redis_node("persistence_rdb_ok", 0),
-    "RedisMemoryNearLimit": (redis_node("node_memory_used_bytes", 99) + redis_node("node_memory_max_bytes", 100)
-                             + always("redis_sentinel_memory_objective_ratio" + MASTER, 0.9)),
-    "RedisClientsNearLimit": (redis_node("node_connected_clients", 99) + redis_node("node_max_clients", 100)
-                              + always("redis_sentinel_clients_objective_ratio" + MASTER, 0.9)),
+    **{name: appears(f'redis_sentinel_condition{{condition="{name}",master_name="$",node="$-@"}}')
+       for name in ("RedisRdbFailing", "RedisMemoryNearLimit", "RedisClientsNearLimit")},
     "PiholeUpstreamDead": appears('pihole_condition{condition="PiholeUpstreamDead",pihole="$",state="upstream_dead"}'),
     "PiholeFilteringBroken": appears('pihole_condition{condition="PiholeFilteringBroken",pihole="$"}'),
     "PiholeDnsEngineFailed": appears('pihole_blocking_state{pihole="$",state="failure"}'),

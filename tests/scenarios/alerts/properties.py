@@ -15,7 +15,6 @@ ALERTS_BEYOND_THE_STATUS = {
     r".+(Failover|FailoverAborted|RtoMissed|SplitBrainOver|LeaderCrashing|NodeRestarting)":
         "It reports an event that is over.",
     r".+ReloadFailed|Exporter.+|ServiceNameConflict|ConfigurationUnmatched": "It is about the installation, not the service.",
-    r"RedisSentinelTilt": "It outlasts the TILT of 30 s, which a scrape could miss.",
     r"ServerCertificateExpiring": "Its threshold is a setting of the rules.",
 }
 # P0 alerts that need a status other than good, but not a red one.
