@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "common/verdict/failed_machines.h"
+#include "common/verdict/present_causes.h"
 #include "exporters/redis-sentinel/page/show_parts.h"
 #include "exporters/redis-sentinel/forecast/forecast.h"
 #include "exporters/redis-sentinel/verdict/diagnosis.h"
@@ -73,6 +74,19 @@ void ShowRefusal(const WatchedNodes& nodes, Samples& out) {
   for (auto* refusal : kWriteRefusals) out.Add(kRefusing, {nodes.master_name, refusal->name}, refusal == reason);
 }
 
+// A fault has not ended only because its server is silent.
+void NoteMissingEvidence(const SetSnapshot& set, Samples& out) {
+  const auto note = [&](const std::string& who, const Cause& cause) {
+    NoteUnobserved({.scope = set.nodes.master_name, .who = who, .alert = std::string(cause.alert)}, out);
+  };
+  for (auto& name : MemberNodes(set))
+    if (set.options.redis_nodes && set.nodes.Answer(name) == nullptr)
+      for (auto* cause : {&kAofFails, &kPersistenceOff, &kReplicationLoop, &kWritesToReplica, &kRejectsManyWrites}) note(name, *cause);
+  if (set.options.standalone()) return;
+  if (set.views.empty() || !set.quorum || set.quorum->failover_possible.IsUnknown()) note("", kNoQuorum);
+  if (set.views.empty()) note("", kAlsoAnnounced);
+}
+
 }  // namespace
 
 std::vector<Found> ExportedCausesOf(const SetSnapshot& set) {
@@ -105,6 +119,7 @@ void ShowSet(const SetSnapshot& set, Samples& out) {
   ShowLoop(nodes, out);
   ExportViews(set, out);
   ShowCauses("redis", name, ExportedCausesOf(set), out);
+  NoteMissingEvidence(set, out);
   if (set.route != nullptr) {
     set.route->service().Show(nodes.now, {}, out);
     ShowCauses(set.route->service().options().service, name, CausesOfRoute(set), out);

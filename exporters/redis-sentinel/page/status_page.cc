@@ -89,18 +89,20 @@ std::string UnsyncedSuccessorText(const SetSnapshot& set) {
 }
 
 // `causes` does not include `obstacle`, the reason why no failover is possible.
-ReportCard DownCard(const SetSnapshot& set, const std::vector<Found>& causes, const Cause* obstacle, double since) {
+ReportCard DownCard(const SetSnapshot& set, const std::vector<Found>& causes, const Cause* obstacle) {
   ReportCard card{Grade::kDown,
                   "Redis " + set.nodes.master_name + " is down",
-                  "No master has accepted writes " + ForSince(since, set.nodes.now) + ".",
+                  "No master has accepted writes " + ForSince(set.headline, set.nodes.now) + ".",
                   {},
                   "RedisNoMaster"};
   if (!set.blocking_clients.empty())
-    card.lead = "New clients have failed " + ForSince(since, set.nodes.now) + ". Connected ones may still be served.";
+    card.lead =
+        "New clients have failed " + ForSince(set.headline, set.nodes.now) + ". Connected ones may still be served.";
   else if (!set.last_failure.empty())
-    card.lead = "Most requests have failed " + ForSince(since, set.nodes.now) + ", with short successes in between.";
+    card.lead =
+        "Most requests have failed " + ForSince(set.headline, set.nodes.now) + ", with short successes in between.";
   else if (set.views.empty() && WhyDown(set.nodes) == &kMasterUnresponsive)
-    card.lead = "The exporter has not reached the master " + ForSince(since, set.nodes.now) +
+    card.lead = "The exporter has not reached the master " + ForSince(set.headline, set.nodes.now) +
                 ". Clients on the other side of a broken link may still be served.";
   for (auto& found : causes) card.AddFault("Why", {found.who, InWords(set, found) + "."});
   AddClientError(set, causes, card);
@@ -176,9 +178,9 @@ std::optional<ReportCard> RouteCard(const SetSnapshot& set) {
   if (causes.empty() || set.headline.up == false || set.headline.split_brain) return {};
   const Headline route = set.route->service().Summary(set.nodes.now);
   if (!set.headline.up && !route.up) return {};
-  const std::string lead =
-      (set.headline.up ? MasterIsUpText(set, set.nodes.announced) : "The master may be up") +
-      (route.up ? ", but clients have not reached it " + ForSince(route.down_unix_seconds, set.nodes.now) : "") + ".";
+  const std::string lead = (set.headline.up ? MasterIsUpText(set, set.nodes.announced) : "The master may be up") +
+                           (route.up ? ", but clients have not reached it " + ForSince(route, set.nodes.now) : "") +
+                           ".";
   ReportCard card =
       CardOf("the address of Redis " + set.nodes.master_name, Tri(route.up), lead, causes, "RedisWriteRouteDown");
   card.title = Capitalised(card.title);
@@ -262,7 +264,7 @@ ReportCard NowCard(const SetSnapshot& set, const std::string& sentinel_errors) {
   const std::vector<Found> recent = RecentFaultsOf(set);
   if (is_up) causes.insert(causes.begin(), recent.begin(), recent.end());
   ReportCard card = route              ? *route
-                    : line.up == false ? DownCard(set, causes, obstacle, line.down_unix_seconds)
+                    : line.up == false ? DownCard(set, causes, obstacle)
                     : !line.up         ? UnknownCard(set, causes, sentinel_errors)
                     : line.split_brain ? TwoMastersCard(set)
                                        : UpCard(set, causes, line.holder);

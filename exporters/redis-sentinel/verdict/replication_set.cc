@@ -278,7 +278,7 @@ void ReplicationSet::ObserveNewClient(const Look& poll, const std::string& serve
 }
 
 void ReplicationSet::ExplainOutage(const Found& found, Instant failed, const Now& now) {
-  if (found.cause != nullptr) service().Explain(now.Unix(failed), found.who + ": " + TextOf(NodesAt(now), found));
+  if (found.cause != nullptr) service().Explain(now.Unix(failed), found.who + ": " + TextOf(NodesAt(now), found), found.cause);
 }
 
 void ReplicationSet::CountFailedClient(const Attempt& attempt, const Now& now) {

@@ -171,7 +171,7 @@ TEST(RedisReport, NamesTheReasonForWhichWritesAreRefused) {
   EXPECT_THAT(RowOf(full.now, "Why"), HasSubstr("the disk is full"));
   EXPECT_EQ(full.now.runbook, "RedisAofWriteFailing");
   EXPECT_THAT(full.events[0].text, HasSubstr("mymaster: no writable master: " + k1 + ": it cannot write"));
-  EXPECT_EQ(full.events[0].runbook, "RedisNoMaster");
+  EXPECT_EQ(full.events[0].runbook, "RedisAofWriteFailing");
 }
 
 // Sentinel fails over a master that cannot write to its disk, so the cause is then found on a replica.
