@@ -7,7 +7,7 @@ from redis_incidents import loss_of_master, plain, three, watch
 from rig.machines import Machine
 from rig.redis import NAME, NODE_PORT, PASSWORD, add_redis, ask, connect, writer
 from rig.waiting import repeat, until
-from scene import Scene, setup
+from scene import Scene, reports_of, setup
 
 TICKET = "RedisNeedsAttention"
 AOF = "appendonly yes"
@@ -194,3 +194,27 @@ def redis_restarted_three_times(scene: Scene) -> None:
     for _ in range(3):
         stop_for(machine, 8)
         until("the client is served again", lambda: scene.client.is_steady(10), 60)
+
+
+@setup(up=1, warns="RedisMemoryNearLimit", cause="memory_near_limit", says="reports")
+def redis_own_objectives(scene: Scene) -> None:
+    """Two servers are equally full, and only one of them exceeds its objective. A reload reverses that."""
+    machines = dict(zip(("shop", "reports"), scene.machines("host1 host2")))
+    for machine in machines.values():
+        add_redis(machine, 'save ""', "maxmemory 4mb")
+
+    def config(lenient: str) -> dict[str, object]:
+        return {"objectives": {"memory": 0.1, "rto": "20s"}, "deployments": [
+            {"name": name, "servers": [machine.address], "objectives": {"memory": 0.9} if name == lenient else {}}
+            for name, machine in machines.items()]}
+
+    def is_only_fault(name: str) -> bool:
+        tickets = [alert["labels"] for alert in scene.prometheus.alerts() if alert["labels"]["alertname"] == "RedisMemoryNearLimit"]
+        faulty = [report["name"] for report in reports_of(scene.exporter) if report["now"]["grade"] != "good"]
+        return [ticket["master_name"] for ticket in tickets] == faulty == [name]
+
+    scene.watch("redis-sentinel", config(lenient="reports"), healthy=False)
+    until("only the shop has a ticket", lambda: is_only_fault("shop"), 150, pause=1)
+    assert [value for _, value in scene.exporter.scrape().all("ha_rto_objective_seconds")] == [20, 20]
+    scene.exporter.reload(config(lenient="shop"))
+    until("only the reports have a ticket", lambda: is_only_fault("reports"), 150, pause=1)
