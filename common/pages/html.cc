@@ -46,6 +46,7 @@ constexpr char kStyle[] =
     "small,thead th{font-size:.875rem;font-weight:400}\n"
     "small{display:inline-block;max-width:100%}\n"
     "time,.local{white-space:nowrap}\n"
+    ".whole{display:inline-block;max-width:100%;text-decoration:inherit}\n"
     "table{width:100%;margin-top:.3rem;border-collapse:collapse}\n"
     // A word breaks only if it is wider than the widest cell.
     "td,th{padding:.3rem 1rem .3rem 0;border-bottom:1px solid var(--line);text-align:left;"
@@ -57,7 +58,7 @@ constexpr char kStyle[] =
     "li{grid-template-columns:14rem minmax(0,1fr);padding:.3rem 0;border-bottom:1px solid var(--line)}\n"
     ".events p{grid-column:2}\n"
     ".events p+p{padding-left:.6rem;border-left:2px solid var(--line)}\n"
-    ".day li{grid-template-columns:14rem 1fr 11rem;align-items:center;padding:.1rem 0;border:0}\n"
+    ".day li{grid-template-columns:14rem 1fr 14rem;align-items:center;padding:.1rem 0;border:0}\n"
     ".day p{display:flex;justify-content:space-between;grid-column:2}\n"
     "svg{width:100%;height:1rem;fill:var(--good)}\n"
     ".out{fill:var(--bad)}\n"
@@ -77,7 +78,8 @@ constexpr char kStyle[] =
     ".map h3+.loss{margin-bottom:.4rem}\n"
     ".map article{padding:.4rem .7rem;border:1px solid var(--dim);border-radius:.3rem}\n"
     ".map .hit{border:3px dashed var(--bad)}\n"
-    ".map p{display:grid;grid-template-columns:1rem 5fr 4fr 3fr;gap:.4rem;overflow-wrap:anywhere}\n"
+    ".map p{display:grid;grid-template-columns:1rem 5fr 4fr 3fr;gap:0 .4rem}\n"
+    ".map p>*{max-width:12rem}\n"
     ".map .affected{margin:0 -.3rem;padding:.1rem .3rem;background:var(--bad);color:var(--bg);font-weight:600}\n"
     ".map .silent,.gap{color:var(--dim)}\n"
     ".map h3.affected{margin:0;padding:.1rem .4rem}\n"
@@ -87,8 +89,10 @@ constexpr char kStyle[] =
     ".loss small,#forecasts td small{display:inline-block}\n"
     "#forecasts th:first-child{width:11rem}\n"
     "#forecasts td:nth-child(2){width:20rem}\n"
-    // On a phone, a row still fits on one line, and the affected machines come first.
-    "@media(max-width:32rem){.map p{font-size:.85rem}.map .hit,.map>:has(.hit,.affected){order:-1}}\n"
+    // On a phone, a row wraps between its words, and the affected machines come first.
+    "@media(max-width:32rem){.map p{display:flex;flex-wrap:wrap;gap:0 .5rem;font-size:.85rem}\n"
+    ".map p>:last-child{margin-left:auto}\n"
+    ".map .hit,.map>:has(.hit,.affected){order:-1}}\n"
     ".map article .loss{margin-top:.3rem;padding-top:.3rem;border-top:1px solid var(--line)}\n"
     ".boxes>details{grid-column:1/-1}\n"
     ".boxes>details article{margin-top:.6rem}\n"
@@ -97,7 +101,7 @@ constexpr char kStyle[] =
     // A finger needs a larger target.
     "@media(pointer:coarse),(max-width:44em){header a,footer a,summary,.go{min-height:44px;padding-block:.6rem}}\n"
     "@media(max-width:44em){\n"
-    "header b{flex-basis:100%}\n"
+    "header>b,header>span{flex-basis:100%;line-height:1.45}\n"
     "h1{font-size:1.5rem}\n"
     "dl{display:block}\n"
     "dt{float:left;margin-right:.4em}\n"

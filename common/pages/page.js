@@ -2,6 +2,7 @@
 // - updates a status page in place, and turns it grey once it is too old,
 // - keeps the reader's place, and the sections expanded or collapsed, when the page updates or reloads,
 // - lets the reader copy each command of a runbook,
+// - breaks no name at its hyphen,
 // - adds the reader's local time to each time of day.
 "use strict";
 (() => {
@@ -85,27 +86,50 @@
   };
 
   /**
-   * Only adds text, so nothing from outside can become markup. Commands stay as they are to be typed.
+   * Returns the matches in the texts of a page, but not in its commands. The last is first, so a text can be split at each.
+   * @param {Document} page
+   * @param {RegExp} pattern
+   */
+  const matchesIn = (page, pattern) => {
+    const walker = page.createTreeWalker(page.body, NodeFilter.SHOW_TEXT);
+    const found = [];
+    for (let text = walker.nextNode(); text instanceof Text; text = walker.nextNode())
+      if (!text.parentElement?.closest("code,script,svg"))
+        for (const match of text.data.matchAll(pattern)) found.push({ text, match, begin: match.index ?? 0 });
+    return found.reverse();
+  };
+
+  /**
+   * Only adds text, so nothing from outside can become markup.
+   * @param {Document} page
+   * @param {Date} now
+   */
+  const addLocalTimes = (page, now) => {
+    for (const { text, match, begin } of matchesIn(page, UTC_TIME)) {
+      const date = dateOf(match, now);
+      if (!date.getTimezoneOffset()) continue; // The reader's time is UTC, or the text is no valid time.
+      const local = page.createElement("small");
+      local.className = "local";
+      local.textContent = `(${localText(date, now)})`;
+      text.splitText(begin + match[0].length);
+      (text.parentElement?.closest("time") ?? text).after(" ", local);
+    }
+  };
+
+  /**
+   * A browser breaks a line after a hyphen, but not after a slash. Names need the opposite.
    * @param {Document} page
    */
-  const addLocalTimes = (page) => {
-    const now = new Date(page.querySelector("header time")?.getAttribute("datetime") ?? NaN);
-    if (Number.isNaN(now.getTime())) return;
-    const walker = page.createTreeWalker(page.body, NodeFilter.SHOW_TEXT);
-    const texts = [];
-    for (let text = walker.nextNode(); text instanceof Text; text = walker.nextNode())
-      if (text.data.includes(" UTC") && !text.parentElement?.closest("code,script,svg")) texts.push(text);
-    for (const text of texts)
-      for (const match of [...text.data.matchAll(UTC_TIME)].reverse()) {
-        const date = dateOf(match, now);
-        if (!date.getTimezoneOffset()) continue; // The reader's time is UTC, or the text is no valid time.
-        const local = page.createElement("small");
-        local.className = "local";
-        local.textContent = `(${localText(date, now)})`;
-        const end = (match.index ?? 0) + match[0].length;
-        if (end < text.length) text.splitText(end);
-        (text.parentElement?.closest("time") ?? text).after(" ", local);
-      }
+  const keepNamesWhole = (page) => {
+    for (const { text, match, begin } of matchesIn(page, /[^\s/]+\/*/g)) {
+      if (!/\w-\w|\/$/.test(match[0])) continue;
+      const name = text.splitText(begin);
+      name.splitText(match[0].length);
+      const whole = page.createElement("span");
+      whole.className = "whole";
+      name.replaceWith(whole);
+      whole.append(name);
+    }
   };
 
   /**
@@ -120,7 +144,11 @@
       const isWanted = choices.get(key) ?? (section.open || section.querySelector("details[open]") !== null);
       section.open = expanded.has(key) || isWanted;
     }
-    addLocalTimes(page);
+    const now = page.querySelector("header time")?.getAttribute("datetime");
+    if (!now) return; // It is a runbook.
+    addLocalTimes(page, new Date(now));
+    keepNamesWhole(page);
+    page.body.normalize();
   };
 
   /**

@@ -1,4 +1,4 @@
-"""A test case that drives Debian's Chromium, which can reach only 127.0.0.1."""
+"""A test case that drives Debian's Chromium, which can reach only 127.0.0.1, also as the insecure origin exporter.test."""
 import os
 import shutil
 import unittest
@@ -10,7 +10,8 @@ from .waiting import until
 
 FLAGS = ["--headless", "--disable-gpu", "--disable-quic", "--no-first-run", "--disable-background-networking",
          "--disable-component-update", "--disable-sync", "--disable-dev-shm-usage", "--no-proxy-server",
-         "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1", *(["--no-sandbox"] if os.geteuid() == 0 else [])]
+         "--host-resolver-rules=MAP exporter.test 127.0.0.1, MAP * ~NOTFOUND, EXCLUDE 127.0.0.1",
+         *(["--no-sandbox"] if os.geteuid() == 0 else [])]
 
 
 class Browser(unittest.TestCase):
