@@ -1,6 +1,5 @@
 #include "common/pages/report_json.h"
 
-#include <array>
 #include <random>
 #include <span>
 
@@ -31,27 +30,15 @@ JsonObject RowFactJson(const std::string& heading, const std::string& text, std:
   return {{"kind", "fault"}, {"subject", NonEmpty(subject)}};
 }
 
-JsonObject RestoreRangeJson(const RestoreRange& range) {
-  constexpr std::array kKinds = {"verified", "unverified", "hole"};
-  JsonArray periods;
-  for (const RestorePeriod& period : range.periods)
-    periods.push_back(JsonObject{{"kind", kKinds.at(period.kind)}, {"from", period.from}, {"to", period.to}});
-  JsonArray rows;
-  for (const auto& [heading, text] : range.rows) rows.push_back(JsonArray{heading, text});
-  return {{"name", range.name}, {"periods", periods}, {"rows", rows}};
-}
-
 JsonObject OneReportJson(const Report& report) {
   JsonArray forecasts;
   for (auto& forecast : report.forecasts) forecasts.push_back(ForecastJson(forecast));
-  JsonArray ranges;
-  for (const RestoreRange& range : report.restore_ranges) ranges.push_back(RestoreRangeJson(range));
   JsonObject json = {{"name", NonEmpty(report.name)},
                      {"now", CardJson(report.now)},
                      {"next", CardJson(report.next)},
                      {"plugs", forecasts},
                      {"failed_machines", JsonArray(report.failed_machines.begin(), report.failed_machines.end())}};
-  if (!ranges.empty()) json.emplace_back("restore_ranges", ranges);
+  AddRestoreRanges(report, json);
   return json;
 }
 
@@ -100,6 +87,19 @@ JsonObject CardJson(const SurvivalCard& card) {
   JsonObject json = CardJson(static_cast<const ReportCard&>(card));
   json.emplace_back("survival", SurvivalName(card.survival));
   return json;
+}
+
+void AddRestoreRanges(const Report& report, JsonObject& json) {
+  JsonArray ranges;
+  for (const RestoreRange& range : report.restore_ranges) {
+    JsonArray periods;
+    for (const auto& [kind, from, to] : range.periods)
+      periods.push_back(JsonObject{{"kind", RestorePeriod::kKindNames.at(kind)}, {"from", from}, {"to", to}});
+    JsonArray rows;
+    for (const auto& [heading, text] : range.rows) rows.push_back(JsonArray{heading, text});
+    ranges.push_back(JsonObject{{"name", range.name}, {"periods", periods}, {"rows", rows}});
+  }
+  if (!ranges.empty()) json.emplace_back("restore_ranges", ranges);
 }
 
 JsonObject ForecastJson(const Forecast& forecast) {

@@ -30,6 +30,8 @@ void DropPreconditions(std::vector<Report>& reports);
 JsonObject CardJson(const ReportCard& card);
 JsonObject CardJson(const SurvivalCard& card);
 JsonObject ForecastJson(const Forecast& forecast);
+// Adds the key "restore_ranges" if the report has any.
+void AddRestoreRanges(const Report& report, JsonObject& json);
 
 // The addresses of the machines that forecasts name, as far as they are declared or resolve without delay.
 Machines MachinesOf(const std::vector<Report>& reports);

@@ -30,14 +30,13 @@ class RestoreAxis {
 // Holes come last, so that a widened neighbour cannot cover them.
 std::string PeriodsSvg(const RestoreRange& range, const RestoreAxis& axis) {
   std::string svg;
-  for (const auto& [kind, style] : {std::pair(RestorePeriod::kVerified, "verified"),
-                                    {RestorePeriod::kUnverified, "unverified"},
-                                    {RestorePeriod::kHole, "hole"}})
+  for (const auto kind : {RestorePeriod::kVerified, RestorePeriod::kUnverified, RestorePeriod::kHole})
     for (const RestorePeriod& period : range.periods) {
       if (period.kind != kind) continue;
       const double width = std::max(kNarrowestPeriod, axis.PositionOf(period.to) - axis.PositionOf(period.from));
-      absl::StrAppendFormat(&svg, "<rect class=%s x=%.1f%% y=2 width=%.1f%% height=16 />", style,
-                            std::min(axis.PositionOf(period.from), 100 - width), width);
+      absl::StrAppendFormat(&svg, "<rect class=%s x=%.1f%% y=2 width=%.1f%% height=16 />",
+                            RestorePeriod::kKindNames.at(kind), std::min(axis.PositionOf(period.from), 100 - width),
+                            width);
     }
   return svg;
 }

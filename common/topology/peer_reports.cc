@@ -34,7 +34,8 @@ std::size_t EntriesIn(JsonView all) {
   for (JsonView report : all["reports"].Items()) {
     entries += report["now"]["rows"].Items().size() + report["next"]["rows"].Items().size();
     entries += report["failed_machines"].Items().size();
-    for (JsonView range : report["restore_ranges"].Items()) entries += 1 + range["rows"].Items().size();
+    for (JsonView range : report["restore_ranges"].Items())
+      entries += 1 + range["rows"].Items().size() + range["periods"].Items().size();
     for (JsonView forecast : report["plugs"].Items()) {
       ++entries;
       for (const char* list : {"preconditions", "assumptions", "general_assumptions", "successors"})
@@ -75,6 +76,17 @@ SurvivalCard SurvivalCardIn(JsonView value) {
   for (Survival survival : {Survival::kNotJudged, Survival::kYes, Survival::kWithExceptions, Survival::kNo})
     if (name == SurvivalName(survival)) return {card, survival};
   return {card, Survival::kUnknown};
+}
+
+RestoreRange RestoreRangeIn(JsonView value) {
+  RestoreRange range{.name = NameIn(value["name"]), .rows = CardIn(value).rows};
+  for (JsonView item : value["periods"].Items()) {
+    RestorePeriod period{.from = item["from"].Number().value_or(0), .to = item["to"].Number().value_or(0)};
+    for (const RestorePeriod::Kind kind : {RestorePeriod::kVerified, RestorePeriod::kHole})
+      if (item["kind"].String() == RestorePeriod::kKindNames.at(kind)) period.kind = kind;
+    range.periods.push_back(period);
+  }
+  return range;
 }
 
 std::vector<Precondition> PreconditionsIn(JsonView list) {
@@ -142,8 +154,7 @@ absl::StatusOr<PeerReports> ReadReportJson(std::string_view text) {
     report.now = CardIn(value["now"]);
     report.next = SurvivalCardIn(value["next"]);
     for (JsonView forecast : value["plugs"].Items()) report.forecasts.push_back(ForecastIn(forecast));
-    for (JsonView range : value["restore_ranges"].Items())
-      report.restore_ranges.push_back({.name = NameIn(range["name"]), .rows = CardIn(range).rows});
+    for (JsonView range : value["restore_ranges"].Items()) report.restore_ranges.push_back(RestoreRangeIn(range));
     for (JsonView name : value["failed_machines"].Items()) report.failed_machines.push_back(NameIn(name));
   }
   for (auto& [name, addresses] : all["machines"].Members()) {

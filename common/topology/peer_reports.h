@@ -18,7 +18,7 @@ using Machines = std::map<std::string, std::vector<std::string>>;
 
 struct PeerReports {
   std::string program, id, host;
-  // Only with name, now, next, forecasts, failed_machines, and the rows of restore_ranges.
+  // Only with name, now, next, forecasts, failed_machines, and restore_ranges without their points.
   std::vector<Report> reports = {};
   Machines machines = {};
   MachineList declared_machines = {};

@@ -1,4 +1,5 @@
 #pragma once
+#include <array>
 #include <string>
 #include <utility>
 #include <vector>
@@ -11,6 +12,8 @@ struct RestorePeriod {
     kUnverified,  // They exist, but one of them has not been checked.
     kHole,        // WAL is missing, so only a RestorePoint in it can be restored.
   };
+  static constexpr std::array kKindNames = {"verified", "unverified", "hole"};
+
   Kind kind = kUnverified;
   double from = 0;
   double to = 0;

@@ -244,10 +244,12 @@ Result RunStatus(const CommandLine& command) {
   JsonArray items;
   for (const Report& service : snapshot.services) {
     result = Worse(result, ResultOf(service));
-    items.push_back(JsonObject{{"name", service.name},
-                               {"exit_status", static_cast<int>(ResultOf(service))},
-                               {"now", CardJson(service.now)},
-                               {"next", CardJson(service.next)}});
+    JsonObject item = {{"name", service.name},
+                       {"exit_status", static_cast<int>(ResultOf(service))},
+                       {"now", CardJson(service.now)},
+                       {"next", CardJson(service.next)}};
+    AddRestoreRanges(service, item);
+    items.push_back(item);
   }
   if (command.Has("json")) return Print(ResultJson(result, snapshot.gaps, {{"services", items}}), result);
   return Print(StatusWithSitesText(snapshot), result);

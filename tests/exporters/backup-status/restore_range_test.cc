@@ -221,13 +221,15 @@ TEST(NextBackup, IsDueByTheScheduleWhileTheBackupsAreListed) {
   EXPECT_EQ(words(9), "unknown, because the backups are not being checked");
 }
 
-TEST_F(RestoreRangeTest, OtherProgramsReadTheSameWords) {
+TEST_F(RestoreRangeTest, OtherProgramsReadTheSameRange) {
   Archive(1, 12);
   AddBaseBackup(1);
   Poll();
   const Report report = BackupsPage({MakeBoard(watched_.backup)}, nullptr).Describe(HourNow(kNow));
   const auto peer = ReadReportJson(ReportJson({report}, {}, HourNow(kNow), {}));
-  EXPECT_EQ(peer.value().reports.at(0).restore_ranges.at(0).rows, report.restore_ranges.at(0).rows);
+  const RestoreRange& read = peer.value().reports.at(0).restore_ranges.at(0);
+  EXPECT_EQ(read.rows, report.restore_ranges.at(0).rows);
+  EXPECT_THAT(read.periods, ElementsAre(RestorePeriod{RestorePeriod::kVerified, FileOf(1).modified + 1, At(12)}));
 }
 
 }  // namespace restore_range_test
