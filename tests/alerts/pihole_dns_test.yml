@@ -60,6 +60,7 @@ tests:
       - {series: 'pihole_state{pihole="c",state="upstream_dead",instance="y"}', values: 0x48}
       - {series: 'pihole_state{pihole="d",state="ok",instance="x"}', values: 1x48}
       - {series: 'pihole_dns_up{pihole="e",instance="x"}', values: 0 _x47}
+      - {series: 'pihole_state{pihole="e",state="upstream_dead",instance="x"}', values: 1 _x47}
       - {series: 'pihole_dns_up{pihole="f",instance="x"}', values: 1x48}
       - {series: 'pihole_state{pihole="f",state="filtering_broken",instance="x"}', values: 1x48}
     promql_expr_test:

@@ -620,6 +620,17 @@ TEST_F(PiholeFaults, TheTicketLastsWhileAdsAreBlockedOnlyNowAndThen) {
   }
 }
 
+TEST_F(PiholeFaults, AnOptionalProbeThatIsNotBlockedOpensTheTicketWithoutAnOutage) {
+  Configure(R"(probes:
+  - {name: resolve, query: google.com, mandatory: true}
+  - {name: blocked, query: "{listed}", expect: blocked, mandatory: true}
+  - {name: blocked_aaaa, query: "{listed}", type: AAAA, expect: blocked})");
+  outcomes_ = {{"blocked_aaaa", kNotBlocked}};
+  Run(60);
+  EXPECT_EQ(Up("b"), "1");
+  EXPECT_THAT(Conditions(), ElementsAre(testing::Key("PiholeFilteringBroken")));
+}
+
 TEST_F(PiholeFaults, ARouteHasATicketOnlyWhileNoPiholeExplainsItsAds) {
   Configure("routes: {vip: 10.0.0.53}");
   EXPECT_THAT(Conditions("vip", true), ElementsAre(testing::Key("PiholeFilteringBroken")));
