@@ -285,7 +285,7 @@ checks(site-probe_blackbox servers tests/exporters/site-probe/blackbox_setups ex
 checks(postgres-ha_trace servers common/postgres exporters/postgres-ha/eyes exporters/postgres-ha/probe
   tests/exporters/postgres-ha/trace_test
   COMMAND ${tests}/exporters/postgres-ha/trace_test $<TARGET_FILE:postgres-ha-exporter>)
-checks(postgres-ha_logins servers common/postgres exporters/postgres-ha/eyes exporters/postgres-ha/verdict/login_pace.cc
+checks(postgres-ha_logins servers common/postgres exporters/postgres-ha/eyes exporters/postgres-ha/verdict/routes/login_pace.cc
   tests/exporters/postgres-ha/logins_test
   COMMAND ${tests}/exporters/postgres-ha/logins_test $<TARGET_FILE:postgres-ha-exporter> AnyVersion)
 checks(postgres-ha_shared_login servers common/postgres exporters/postgres-ha/eyes exporters/postgres-ha/probe
@@ -312,7 +312,7 @@ set_tests_properties(newest_servers PROPERTIES TIMEOUT 3600)
 checks(maintenance_judge tests/scenarios/maintenance COMMAND ${tests}/scenarios/maintenance/judge_test.py)
 checks(fake_pihole tests/lab/fake_pihole tests/lab/pihole_test tests/exporters/pihole/fixtures COMMAND ${tests}/lab/pihole_test)
 checks(fake_pihole_dns tests/lab/fake_pihole tests/lab/pihole_dns_test COMMAND ${tests}/lab/pihole_dns_test)
-checks(service_page servers common/app common/pages tests/common/service_page
+checks(service_page servers common/app common/pages common/topology tests/common/service_page
   COMMAND ${tests}/common/service_page ${PROJECT_BINARY_DIR})
 checks(pages_in_browser ${lab} exporters/redis-sentinel alerts/runbooks tests/common/browser_test
   COMMAND ${tests}/common/browser_test ${PROJECT_BINARY_DIR} PROPERTIES PROCESSORS ${lab_slots})

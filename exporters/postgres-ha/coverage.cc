@@ -5,7 +5,7 @@
 #include "common/endpoint/url.h"
 #include "common/text/strings.h"
 #include "exporters/postgres-ha/groups.h"
-#include "exporters/postgres-ha/verdict/snapshot.h"
+#include "exporters/postgres-ha/verdict/diagnosis/snapshot.h"
 
 namespace {
 

@@ -3,8 +3,8 @@
 #include "exporters/redis-sentinel/config.h"
 #include "exporters/redis-sentinel/groups.h"
 #include "exporters/redis-sentinel/verdict/deployment.h"
-#include "exporters/redis-sentinel/verdict/diagnosis.h"
-#include "exporters/redis-sentinel/verdict/snapshot.h"
+#include "exporters/redis-sentinel/verdict/diagnosis/diagnosis.h"
+#include "exporters/redis-sentinel/verdict/diagnosis/snapshot.h"
 
 namespace {
 

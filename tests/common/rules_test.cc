@@ -211,6 +211,27 @@ TEST(Rules, FoldersOfAnExporterHaveNoIncludeCycle) {
   }
 }
 
+// A subject may include only those before it. The files beside the subjects come last.
+TEST(Rules, SubjectsOfAVerdictIncludeOneWay) {
+  const std::map<std::string, std::vector<std::string>> orders = {
+      {"exporters/postgres-ha/verdict/", {"members/", "availability/", "failover/", "data/", "routes/", "diagnosis/", ""}},
+      {"exporters/redis-sentinel/verdict/", {"data/", "members/", "failover/", "availability/", "diagnosis/", ""}}};
+  for (const auto& entry : orders) {
+    const std::string& verdict = entry.first;
+    const std::vector<std::string>& order = entry.second;
+    const auto rank = [&](const std::string& path) {
+      return std::ranges::find(order, path.substr(verdict.size(), path.rfind('/') + 1 - verdict.size())) - order.begin();
+    };
+    std::set<long> ranks;
+    ForEachInclude([&](const Source& s, const std::string& included) {
+      if (!s.path.starts_with(verdict)) return;
+      ranks.insert(rank(s.path));
+      EXPECT_TRUE(!included.starts_with(verdict) || rank(included) <= rank(s.path)) << s.path << ": " << included;
+    });
+    EXPECT_EQ(ranks.size(), order.size()) << verdict;
+  }
+}
+
 TEST(Rules, SharedHeadersOfAnExporterIncludeNeitherEyesNorPages) {
   const std::regex shared(R"(exporters/[^/]+/(config|options|evidence)\.h)");
   ForEachInclude([&](const Source& s, const std::string& included) {

@@ -50,9 +50,9 @@ def faults(boards):
                         selected(health["Differences from the active server"], "effect")),
         "Recovery points": (in_source("exporters/backup-status/page/show_backup.cc", '{std::pair("backup"', "})"),
                             selected(health["Recovery points"], "from")),
-        "PostgreSQL's phases": (in_source("exporters/postgres-ha/verdict/failover_phases.cc", "auto add", "\n}", r'add\("(\w+)"'),
+        "PostgreSQL's phases": (in_source("exporters/postgres-ha/verdict/diagnosis/failover_phases.cc", "auto add", "\n}", r'add\("(\w+)"'),
                                 selected(failover["PostgreSQL: phases of the last failover"], "phase")),
-        "Redis' phases": (in_source("exporters/redis-sentinel/verdict/failover_phases.cc", "kFailoverPhases =", ";") - AFTER_THE_OUTAGE,
+        "Redis' phases": (in_source("exporters/redis-sentinel/verdict/failover/failover_phases.cc", "kFailoverPhases =", ";") - AFTER_THE_OUTAGE,
                           selected(failover["Redis: phases of the last failover"], "phase"))}
     for name, (reported, shown) in pairs.items():
         yield from (f"{name}: the state {state} has no word or colour" for state in sorted(reported - shown))

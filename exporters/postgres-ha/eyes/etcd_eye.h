@@ -5,7 +5,7 @@
 #include "common/scrape/scrape.h"
 #include "exporters/postgres-ha/evidence.h"
 #include "exporters/postgres-ha/eyes/etcd_client.h"
-#include "exporters/postgres-ha/verdict/etcd_facts.h"
+#include "exporters/postgres-ha/verdict/members/etcd_facts.h"
 
 // The eye on one member of etcd: its status and health every 5 s. It judges nothing that the
 // group's verdict waits for, so it announces no look.

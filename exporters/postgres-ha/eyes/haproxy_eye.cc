@@ -9,7 +9,7 @@
 #include "common/utf8.h"
 #include "exporters/postgres-ha/eyes/haproxy_stats.h"
 #include "exporters/postgres-ha/eyes/http_access.h"
-#include "exporters/postgres-ha/verdict/haproxy_members.h"
+#include "exporters/postgres-ha/verdict/routes/haproxy_members.h"
 
 using namespace std::chrono_literals;
 

@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "common/text/known_secrets.h"
-#include "exporters/postgres-ha/verdict/haproxy_members.h"
+#include "exporters/postgres-ha/verdict/routes/haproxy_members.h"
 
 namespace {
 

@@ -6,7 +6,7 @@
 #include "common/net/lookup.h"
 #include "common/net/net.h"
 #include "exporters/postgres-ha/eyes/database_access.h"
-#include "exporters/postgres-ha/verdict/members.h"
+#include "exporters/postgres-ha/verdict/members/members.h"
 
 namespace {
 

@@ -8,9 +8,9 @@
 #include "common/endpoint/host_port.h"
 #include "common/endpoint/url.h"
 #include "common/verdict/words.h"
-#include "exporters/postgres-ha/verdict/haproxy_members.h"
-#include "exporters/postgres-ha/verdict/promotion.h"
-#include "exporters/postgres-ha/verdict/takeover.h"
+#include "exporters/postgres-ha/verdict/diagnosis/promotion.h"
+#include "exporters/postgres-ha/verdict/diagnosis/takeover.h"
+#include "exporters/postgres-ha/verdict/routes/haproxy_members.h"
 
 namespace {
 

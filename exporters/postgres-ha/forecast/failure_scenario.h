@@ -3,7 +3,7 @@
 #include <vector>
 
 #include "common/forecast/without.h"
-#include "exporters/postgres-ha/verdict/snapshot.h"
+#include "exporters/postgres-ha/verdict/diagnosis/snapshot.h"
 
 using MemberList = std::vector<const MemberSnapshot*>;
 

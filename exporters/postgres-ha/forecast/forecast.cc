@@ -6,7 +6,7 @@
 #include "common/verdict/words.h"
 #include "exporters/postgres-ha/forecast/failure_scenario.h"
 #include "exporters/postgres-ha/forecast/forecast.h"
-#include "exporters/postgres-ha/verdict/promotion.h"
+#include "exporters/postgres-ha/verdict/diagnosis/promotion.h"
 
 namespace {
 

@@ -5,7 +5,7 @@
 
 #include "common/forecast/differences.h"
 #include "common/verdict/report.h"
-#include "exporters/postgres-ha/verdict/snapshot.h"
+#include "exporters/postgres-ha/verdict/diagnosis/snapshot.h"
 
 // Decides from the snapshot of a data set what the next failure would do.
 

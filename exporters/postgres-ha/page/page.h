@@ -4,7 +4,7 @@
 
 #include "common/metric.h"
 #include "common/verdict/report.h"
-#include "exporters/postgres-ha/verdict/diagnosis.h"
+#include "exporters/postgres-ha/verdict/diagnosis/diagnosis.h"
 
 // Renders the snapshot of a data set.
 

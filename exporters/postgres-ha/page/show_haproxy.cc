@@ -3,7 +3,7 @@
 
 #include "common/metric_table.h"
 #include "exporters/postgres-ha/page/show_parts.h"
-#include "exporters/postgres-ha/verdict/haproxy_members.h"
+#include "exporters/postgres-ha/verdict/routes/haproxy_members.h"
 
 namespace {
 

@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "common/metric.h"
-#include "exporters/postgres-ha/verdict/snapshot.h"
+#include "exporters/postgres-ha/verdict/diagnosis/snapshot.h"
 
 template <class Key>
 double CountOf(const std::map<Key, double>& counts, const Key& key) {

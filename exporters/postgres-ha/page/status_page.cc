@@ -8,10 +8,10 @@
 #include "common/verdict/words.h"
 #include "exporters/postgres-ha/forecast/forecast.h"
 #include "exporters/postgres-ha/page/page.h"
-#include "exporters/postgres-ha/verdict/clients.h"
-#include "exporters/postgres-ha/verdict/plain_standbys.h"
-#include "exporters/postgres-ha/verdict/promotion.h"
-#include "exporters/postgres-ha/verdict/takeover.h"
+#include "exporters/postgres-ha/verdict/availability/clients.h"
+#include "exporters/postgres-ha/verdict/diagnosis/plain_standbys.h"
+#include "exporters/postgres-ha/verdict/diagnosis/promotion.h"
+#include "exporters/postgres-ha/verdict/diagnosis/takeover.h"
 
 namespace {
 

@@ -6,8 +6,8 @@
 #include "exporters/postgres-ha/forecast/forecast.h"
 #include "exporters/postgres-ha/page/page.h"
 #include "exporters/postgres-ha/page/show_parts.h"
-#include "exporters/postgres-ha/verdict/diagnosis.h"
-#include "exporters/postgres-ha/verdict/tickets.h"
+#include "exporters/postgres-ha/verdict/diagnosis/diagnosis.h"
+#include "exporters/postgres-ha/verdict/diagnosis/tickets.h"
 
 namespace {
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "exporters/postgres-ha/verdict/takeover.h"
+#include "exporters/postgres-ha/verdict/diagnosis/takeover.h"
 
 namespace {
 

@@ -5,7 +5,7 @@
 
 #include "common/forecast/checklist.h"
 #include "common/forecast/differences.h"
-#include "exporters/redis-sentinel/verdict/diagnosis.h"
+#include "exporters/redis-sentinel/verdict/diagnosis/diagnosis.h"
 
 using NodeNames = std::set<std::string>;
 

@@ -4,7 +4,7 @@
 
 #include "common/forecast/differences.h"
 #include "common/forecast/without.h"
-#include "exporters/redis-sentinel/verdict/snapshot.h"
+#include "exporters/redis-sentinel/verdict/diagnosis/snapshot.h"
 
 constexpr double kElectionSeconds = 2;  // Election, promotion and announcement took 1.2 to 1.7 s in tests.
 

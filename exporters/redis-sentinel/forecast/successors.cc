@@ -5,7 +5,7 @@
 #include "common/text/strings.h"
 #include "exporters/redis-sentinel/forecast/failure_scenario.h"
 #include "exporters/redis-sentinel/forecast/forecast.h"
-#include "exporters/redis-sentinel/verdict/diagnosis.h"
+#include "exporters/redis-sentinel/verdict/diagnosis/diagnosis.h"
 
 namespace {
 

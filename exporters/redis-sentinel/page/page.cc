@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "exporters/redis-sentinel/answer_error.h"
-#include "exporters/redis-sentinel/verdict/diagnosis.h"
-#include "exporters/redis-sentinel/verdict/tickets.h"
+#include "exporters/redis-sentinel/verdict/diagnosis/diagnosis.h"
+#include "exporters/redis-sentinel/verdict/diagnosis/tickets.h"
 
 namespace {
 

@@ -4,7 +4,7 @@
 
 #include "common/metric_table.h"
 #include "exporters/redis-sentinel/causes.h"
-#include "exporters/redis-sentinel/verdict/failover_phases.h"
+#include "exporters/redis-sentinel/verdict/failover/failover_phases.h"
 
 namespace {
 

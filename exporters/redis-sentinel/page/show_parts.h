@@ -2,7 +2,7 @@
 #include <string>
 
 #include "common/metric.h"
-#include "exporters/redis-sentinel/verdict/snapshot.h"
+#include "exporters/redis-sentinel/verdict/diagnosis/snapshot.h"
 
 // The parts of ShowSet(). Each is in its own show_*.cc, with the definitions of its metrics.
 

@@ -1,7 +1,7 @@
 #include "exporters/redis-sentinel/page/show_parts.h"
 
 #include "common/metric_table.h"
-#include "exporters/redis-sentinel/verdict/diagnosis.h"
+#include "exporters/redis-sentinel/verdict/diagnosis/diagnosis.h"
 
 namespace {
 

@@ -7,7 +7,7 @@
 #include "common/verdict/present_causes.h"
 #include "exporters/redis-sentinel/page/show_parts.h"
 #include "exporters/redis-sentinel/forecast/forecast.h"
-#include "exporters/redis-sentinel/verdict/diagnosis.h"
+#include "exporters/redis-sentinel/verdict/diagnosis/diagnosis.h"
 
 namespace {
 

@@ -1,8 +1,8 @@
 #include "exporters/redis-sentinel/page/show_parts.h"
 
 #include "common/metric_table.h"
-#include "exporters/redis-sentinel/verdict/diagnosis.h"
-#include "exporters/redis-sentinel/verdict/eligibility.h"
+#include "exporters/redis-sentinel/verdict/diagnosis/diagnosis.h"
+#include "exporters/redis-sentinel/verdict/failover/eligibility.h"
 
 namespace {
 

@@ -6,8 +6,8 @@
 #include "common/forecast/next_failure.h"
 #include "common/verdict/words.h"
 #include "exporters/redis-sentinel/forecast/forecast.h"
-#include "exporters/redis-sentinel/verdict/diagnosis.h"
-#include "exporters/redis-sentinel/verdict/eligibility.h"
+#include "exporters/redis-sentinel/verdict/diagnosis/diagnosis.h"
+#include "exporters/redis-sentinel/verdict/failover/eligibility.h"
 
 namespace {
 

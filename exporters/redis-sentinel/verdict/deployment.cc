@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "exporters/redis-sentinel/answer_error.h"
-#include "exporters/redis-sentinel/verdict/diagnosis.h"
+#include "exporters/redis-sentinel/verdict/diagnosis/diagnosis.h"
 
 namespace {
 

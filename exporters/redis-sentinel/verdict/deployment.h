@@ -8,7 +8,7 @@
 #include "common/verdict/discovered_servers.h"
 #include "common/verdict/service_verdict.h"
 #include "exporters/redis-sentinel/verdict/replication_set.h"
-#include "exporters/redis-sentinel/verdict/sentinel_faults.h"
+#include "exporters/redis-sentinel/verdict/diagnosis/sentinel_faults.h"
 
 // The verdict on a deployment: all that its Sentinels monitor. Finds nodes and Sentinels from what
 // any Sentinel says (a Sentinel lists the others, and all replicas), and hands the evidence to the

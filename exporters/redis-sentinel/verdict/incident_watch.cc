@@ -6,8 +6,8 @@
 #include <utility>
 
 #include "exporters/redis-sentinel/causes.h"
-#include "exporters/redis-sentinel/verdict/departure.h"
-#include "exporters/redis-sentinel/verdict/flush.h"
+#include "exporters/redis-sentinel/verdict/data/departure.h"
+#include "exporters/redis-sentinel/verdict/data/flush.h"
 
 namespace {
 

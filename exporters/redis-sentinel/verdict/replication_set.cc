@@ -5,8 +5,8 @@
 #include "common/system/errors.h"
 #include "exporters/redis-sentinel/answer_error.h"
 #include "exporters/redis-sentinel/causes.h"
-#include "exporters/redis-sentinel/verdict/diagnosis.h"
-#include "exporters/redis-sentinel/verdict/tickets.h"
+#include "exporters/redis-sentinel/verdict/diagnosis/diagnosis.h"
+#include "exporters/redis-sentinel/verdict/diagnosis/tickets.h"
 
 namespace {
 

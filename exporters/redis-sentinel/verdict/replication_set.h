@@ -2,9 +2,9 @@
 #include <set>
 #include <string>
 
-#include "exporters/redis-sentinel/verdict/availability.h"
+#include "exporters/redis-sentinel/verdict/availability/availability.h"
 #include "exporters/redis-sentinel/verdict/set_parts.h"
-#include "exporters/redis-sentinel/verdict/snapshot.h"
+#include "exporters/redis-sentinel/verdict/diagnosis/snapshot.h"
 
 // One monitored master with its replicas and Sentinels. This class passes each piece of evidence to the parts below, in
 // the right order. The parts hold the state and make the decisions.

@@ -10,14 +10,14 @@
 #include "common/verdict/seen.h"
 #include "common/verdict/service.h"
 #include "common/verdict/split_brain.h"
-#include "exporters/redis-sentinel/verdict/change_figures.h"
-#include "exporters/redis-sentinel/verdict/departure.h"
-#include "exporters/redis-sentinel/verdict/durability.h"
-#include "exporters/redis-sentinel/verdict/failover_phases.h"
-#include "exporters/redis-sentinel/verdict/failover_progress.h"
-#include "exporters/redis-sentinel/verdict/membership.h"
-#include "exporters/redis-sentinel/verdict/missed_writes.h"
-#include "exporters/redis-sentinel/verdict/open_losses.h"
+#include "exporters/redis-sentinel/verdict/data/departure.h"
+#include "exporters/redis-sentinel/verdict/data/durability.h"
+#include "exporters/redis-sentinel/verdict/data/open_losses.h"
+#include "exporters/redis-sentinel/verdict/failover/change_figures.h"
+#include "exporters/redis-sentinel/verdict/failover/failover_phases.h"
+#include "exporters/redis-sentinel/verdict/failover/failover_progress.h"
+#include "exporters/redis-sentinel/verdict/members/membership.h"
+#include "exporters/redis-sentinel/verdict/members/missed_writes.h"
 
 // The smaller parts of ReplicationSet. Each is implemented in the file of its name.
 

@@ -1,4 +1,4 @@
-#include "exporters/postgres-ha/verdict/write_checks.h"
+#include "exporters/postgres-ha/verdict/availability/write_checks.h"
 
 #include <gtest/gtest.h>
 

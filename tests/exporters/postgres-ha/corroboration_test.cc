@@ -1,5 +1,5 @@
 // A failed connection counts only if no other path saw the server work meanwhile.
-#include "exporters/postgres-ha/verdict/corroboration.h"
+#include "exporters/postgres-ha/verdict/availability/corroboration.h"
 
 #include <gtest/gtest.h>
 

@@ -2,10 +2,10 @@
 #include <gtest/gtest.h>
 
 #include "exporters/postgres-ha/eyes/connection.h"
-#include "exporters/postgres-ha/verdict/canary_facts.h"
-#include "exporters/postgres-ha/verdict/patroni_lists.h"
-#include "exporters/postgres-ha/verdict/promotion.h"
-#include "exporters/postgres-ha/verdict/write_checks.h"
+#include "exporters/postgres-ha/verdict/availability/canary_facts.h"
+#include "exporters/postgres-ha/verdict/availability/write_checks.h"
+#include "exporters/postgres-ha/verdict/diagnosis/promotion.h"
+#include "exporters/postgres-ha/verdict/members/patroni_lists.h"
 #include "tests/exporters/postgres-ha/replay.h"
 #include "tests/support/page.h"
 

@@ -1,4 +1,4 @@
-#include "exporters/postgres-ha/verdict/etcd_facts.h"
+#include "exporters/postgres-ha/verdict/members/etcd_facts.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,5 +1,5 @@
 // What the page says of HAProxies, at times of the test's choosing.
-#include "exporters/postgres-ha/verdict/haproxy_facts.h"
+#include "exporters/postgres-ha/verdict/routes/haproxy_facts.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -9,7 +9,7 @@
 
 #include "exporters/postgres-ha/eyes/haproxy_stats.h"
 #include "exporters/postgres-ha/eyes/haproxy_eye.h"
-#include "exporters/postgres-ha/verdict/haproxy_members.h"
+#include "exporters/postgres-ha/verdict/routes/haproxy_members.h"
 #include "tests/exporters/postgres-ha/replay.h"
 #include "tests/support/files.h"
 

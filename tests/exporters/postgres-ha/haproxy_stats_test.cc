@@ -1,5 +1,5 @@
 #include "exporters/postgres-ha/eyes/haproxy_stats.h"
-#include "exporters/postgres-ha/verdict/haproxy_members.h"
+#include "exporters/postgres-ha/verdict/routes/haproxy_members.h"
 
 #include "tests/support/files.h"
 

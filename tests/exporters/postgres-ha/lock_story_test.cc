@@ -1,4 +1,4 @@
-#include "exporters/postgres-ha/verdict/lock_story.h"
+#include "exporters/postgres-ha/verdict/failover/lock_story.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,5 +1,5 @@
 // What a change of leader cost: from positions and times to bounds.
-#include "exporters/postgres-ha/verdict/leader_loss.h"
+#include "exporters/postgres-ha/verdict/failover/leader_loss.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

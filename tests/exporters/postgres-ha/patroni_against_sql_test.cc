@@ -1,5 +1,5 @@
 // What Patroni says, held against SQL: all cases as tables.
-#include "exporters/postgres-ha/verdict/patroni_against_sql.h"
+#include "exporters/postgres-ha/verdict/members/patroni_against_sql.h"
 
 #include <gtest/gtest.h>
 

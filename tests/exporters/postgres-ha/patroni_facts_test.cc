@@ -1,5 +1,5 @@
 // What Patroni says of the sites, at a fixed clock: recorded answers, and what is too old.
-#include "exporters/postgres-ha/verdict/patroni_facts.h"
+#include "exporters/postgres-ha/verdict/members/patroni_facts.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

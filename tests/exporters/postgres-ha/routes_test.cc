@@ -1,5 +1,5 @@
 // The judgement on routes: sessions in, services and time in states out.
-#include "exporters/postgres-ha/verdict/routes.h"
+#include "exporters/postgres-ha/verdict/routes/routes.h"
 
 #include <cmath>
 

@@ -14,7 +14,7 @@
 
 #include "common/forecast/next_failure.h"
 #include "exporters/postgres-ha/page/page.h"
-#include "exporters/postgres-ha/verdict/promotion.h"
+#include "exporters/postgres-ha/verdict/diagnosis/promotion.h"
 #include "exporters/postgres-ha/verdict/verdict.h"
 #include "tests/exporters/postgres-ha/plain_texts.h"
 #include "tests/exporters/postgres-ha/simulated_cluster.h"

@@ -10,7 +10,7 @@
 #include "exporters/postgres-ha/forecast/forecast.h"
 #include "exporters/postgres-ha/groups.h"
 #include "exporters/postgres-ha/page/page.h"
-#include "exporters/postgres-ha/verdict/diagnosis.h"
+#include "exporters/postgres-ha/verdict/diagnosis/diagnosis.h"
 #include "tests/exporters/postgres-ha/plain_texts.h"
 #include "tests/support/sanitizer.h"
 #include "tests/support/simulation_stride.h"

@@ -6,7 +6,7 @@
 
 #include <tuple>
 
-#include "exporters/postgres-ha/verdict/diagnosis.h"
+#include "exporters/postgres-ha/verdict/diagnosis/diagnosis.h"
 #include "tests/exporters/postgres-ha/replay.h"
 
 using namespace std::chrono_literals;

@@ -1,4 +1,4 @@
-#include "exporters/postgres-ha/verdict/wal_ring.h"
+#include "exporters/postgres-ha/verdict/members/wal_ring.h"
 
 #include <gtest/gtest.h>
 

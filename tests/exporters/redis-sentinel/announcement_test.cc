@@ -1,4 +1,4 @@
-#include "exporters/redis-sentinel/verdict/announcement.h"
+#include "exporters/redis-sentinel/verdict/members/announcement.h"
 
 #include <gtest/gtest.h>
 

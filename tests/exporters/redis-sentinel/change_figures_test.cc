@@ -1,5 +1,5 @@
 // What is known of the last change of master, over a restart.
-#include "exporters/redis-sentinel/verdict/change_figures.h"
+#include "exporters/redis-sentinel/verdict/failover/change_figures.h"
 
 #include <gtest/gtest.h>
 

@@ -11,7 +11,7 @@
 #include "exporters/redis-sentinel/answer_error.h"
 #include "exporters/redis-sentinel/eyes/client_eyes.h"
 #include "exporters/redis-sentinel/forecast/forecast.h"
-#include "exporters/redis-sentinel/verdict/diagnosis.h"
+#include "exporters/redis-sentinel/verdict/diagnosis/diagnosis.h"
 #include "tests/exporters/redis-sentinel/course.h"
 #include "tests/exporters/redis-sentinel/fake_redis.h"
 #include "tests/exporters/redis-sentinel/single_server.h"

@@ -1,4 +1,4 @@
-#include "exporters/redis-sentinel/verdict/dataset_watch.h"
+#include "exporters/redis-sentinel/verdict/data/dataset_watch.h"
 
 #include <gtest/gtest.h>
 

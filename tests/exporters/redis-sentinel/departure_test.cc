@@ -1,4 +1,4 @@
-#include "exporters/redis-sentinel/verdict/departure.h"
+#include "exporters/redis-sentinel/verdict/data/departure.h"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "exporters/redis-sentinel/verdict/eligibility.h"
+#include "exporters/redis-sentinel/verdict/failover/eligibility.h"
 
 #include <algorithm>
 

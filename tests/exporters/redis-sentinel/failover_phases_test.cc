@@ -1,5 +1,5 @@
 // What each step of a change of master took: recorded failovers, and invented events.
-#include "exporters/redis-sentinel/verdict/failover_phases.h"
+#include "exporters/redis-sentinel/verdict/failover/failover_phases.h"
 
 #include <cmath>
 

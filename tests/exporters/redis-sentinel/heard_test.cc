@@ -1,4 +1,4 @@
-#include "exporters/redis-sentinel/verdict/heard.h"
+#include "exporters/redis-sentinel/verdict/failover/heard.h"
 
 #include <cmath>
 

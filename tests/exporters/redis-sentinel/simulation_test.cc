@@ -7,7 +7,7 @@
 #include <gtest/gtest.h>
 
 #include "exporters/redis-sentinel/page/page.h"
-#include "exporters/redis-sentinel/verdict/diagnosis.h"
+#include "exporters/redis-sentinel/verdict/diagnosis/diagnosis.h"
 #include "tests/exporters/redis-sentinel/truths.h"
 #include "tests/exporters/redis-sentinel/watcher.h"
 #include "tests/support/simulation_stride.h"

@@ -1,5 +1,5 @@
 // A master is up when it accepts writes. Its role alone is not enough.
-#include "exporters/redis-sentinel/verdict/write_refusal.h"
+#include "exporters/redis-sentinel/verdict/members/write_refusal.h"
 
 #include <cmath>
 

@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "exporters/postgres-ha/eyes/haproxy_stats.h"
-#include "exporters/postgres-ha/verdict/haproxy_members.h"
+#include "exporters/postgres-ha/verdict/routes/haproxy_members.h"
 
 namespace {
 

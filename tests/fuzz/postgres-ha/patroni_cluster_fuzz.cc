@@ -6,7 +6,7 @@
 #include "common/endpoint/url.h"
 #include "exporters/postgres-ha/answer.h"
 #include "exporters/postgres-ha/eyes/patroni_cluster.h"
-#include "exporters/postgres-ha/verdict/patroni_against_sql.h"
+#include "exporters/postgres-ha/verdict/members/patroni_against_sql.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   std::string_view text(reinterpret_cast<const char*>(data), size);

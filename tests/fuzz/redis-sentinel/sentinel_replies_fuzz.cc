@@ -9,7 +9,7 @@
 #include "exporters/redis-sentinel/node_settings.h"
 #include "exporters/redis-sentinel/sentinel_event.h"
 #include "exporters/redis-sentinel/sentinel_replies.h"
-#include "exporters/redis-sentinel/verdict/eligibility.h"
+#include "exporters/redis-sentinel/verdict/failover/eligibility.h"
 
 namespace {
 
