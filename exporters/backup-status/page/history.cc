@@ -25,7 +25,8 @@ std::vector<Story> EventsOf(const BackupHistory& history) {
   for (const FileRecord& record : history.files) {
     if (events.size() == BackupHistory::kMinFiles) break;
     const BackupFile& file = record.file;
-    const std::string size = file.name.empty() ? "" : " of " + BytesInWords(static_cast<double>(file.bytes));
+    const bool has_size = !file.name.empty() && (file.bytes > 0 || IsBroken(record.state));
+    const std::string size = !has_size ? "" : " of " + BytesInWords(static_cast<double>(file.bytes));
     const std::string text = record.state == FileState::kValid
                                  ? "a backup" + size + " was made"
                                  : file.name + size + " is " + FileStateWords(record.state) +
@@ -37,7 +38,7 @@ std::vector<Story> EventsOf(const BackupHistory& history) {
   return NewestFirst(std::move(events));
 }
 
-ReportStrip LastDayOf(const BackupHistory& history, const Now& now) {
+ReportStrip LastDayOf(const BackupHistory& history, bool is_listed, const Now& now) {
   const double from = now.unix_seconds - BackupHistory::kDaySeconds;
   ReportStrip strip{history.name, history.since.value_or(now.unix_seconds), {}, ""};
   std::size_t runs = 0;
@@ -66,5 +67,8 @@ ReportStrip LastDayOf(const BackupHistory& history, const Now& now) {
     strip.words = Quantity(runs, "backup", "backups") + ", with a damaged file";
   else
     strip.words = Quantity(runs, "backup", "backups") + (any_unverified ? ", not verified" : ", all good");
+  if (is_listed) return strip;
+  strip.unknown.emplace_back(history.listed_at.value_or(strip.watched_since), now.unix_seconds);
+  strip.words += "; not being checked";
   return strip;
 }

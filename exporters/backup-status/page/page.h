@@ -76,7 +76,8 @@ std::string FailureReasonOf(const BackupSnapshot& backup);
 RestoreRange RestoreRangeOf(const BackupSnapshot& backup, const Now& now);
 
 std::vector<Story> EventsOf(const BackupHistory& history);
-ReportStrip LastDayOf(const BackupHistory& history, const Now& now);
+// `is_listed` says whether the exporter would notice a new backup now.
+ReportStrip LastDayOf(const BackupHistory& history, bool is_listed, const Now& now);
 
 // One event for the last report of each drill.
 std::vector<Story> EventsOf(const std::map<std::string, RunReport>& drill_reports);

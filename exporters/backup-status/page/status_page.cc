@@ -35,6 +35,11 @@ struct Summary {
     return has_unseen_wal || has_unseen_files || snapshot.unreadable || fails(snapshot.wal_server_health) ||
            fails(snapshot.report_health);
   }
+  bool IsListed() const {
+    if (!snapshot.places.empty()) return snapshot.places.at(0).listing != nullptr;
+    if (snapshot.options.pgbackrest) return snapshot.pgbackrest != nullptr;
+    return snapshot.report_health && snapshot.report_health->status.ok();
+  }
   bool AwaitsFirstRead() const { return !snapshot.last_run && snapshot.unchecked_since; }
   bool MayLackData() const { return is_in_danger || !snapshot.shrunk.empty() || snapshot.damaged; }
   bool HasOffsitePlace() const {
@@ -245,7 +250,7 @@ Report BackupsPage::Describe(const Now& now) {
     report.restore_ranges.push_back(RestoreRangeOf(snapshot, now));
     LastOf(report.restore_ranges).needs_attention = grade != Grade::kGood;
     std::vector<Story> events;
-    const auto& failures = report.strips.emplace_back(LastDayOf(history, now)).outages;
+    const auto& failures = report.strips.emplace_back(LastDayOf(history, LastOf(backups).IsListed(), now)).outages;
     for (Story& event : EventsOf(history)) {
       const bool is_failure =
           std::any_of(failures.begin(), failures.end(), [&](auto& run) { return run.second == event.unix_seconds; });

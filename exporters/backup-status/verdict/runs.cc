@@ -5,12 +5,6 @@
 
 namespace {
 
-FileRecord RecordOf(const PgbackrestBackup& backup) {
-  const auto bytes = backup.shrink ? static_cast<std::int64_t>(backup.database_bytes) : backup.stored_bytes.value_or(0);
-  const BackupFile file{backup.label, bytes, backup.stop, backup.start, ""};
-  return {file, backup.data.state, backup.data.note, backup.data.kind, backup.shrink};
-}
-
 // The result of the newest backup that has been checked.
 std::optional<LastRun> PgbackrestResult(const PgbackrestInfo& info) {
   for (auto backup = info.backups.rbegin(); backup != info.backups.rend(); ++backup) {
@@ -175,6 +169,12 @@ Punctuality PunctualityOf(const std::vector<Item>& items, const Sources& sources
 }
 
 }  // namespace
+
+FileRecord RecordOf(const PgbackrestBackup& backup) {
+  const auto bytes = backup.shrink ? static_cast<std::int64_t>(backup.database_bytes) : backup.stored_bytes.value_or(0);
+  const BackupFile file{backup.label, bytes, backup.stop, backup.start, ""};
+  return {file, backup.data.state, backup.data.note, backup.data.kind, backup.shrink};
+}
 
 void EvaluateRuns(const std::vector<Item>& items, const NewestRun& run, const Sources& sources,
                   std::optional<double> watched_since, const Now& now, BackupSnapshot& snapshot) {

@@ -177,6 +177,7 @@ struct BackupHistory {
   std::optional<double> since;    // The first file or the first poll, whichever is earlier.
   std::vector<FileRecord> files;  // Newest first: all of the last day, and at least kMinFiles if there are as many.
   std::optional<RunReport> finished_report;
+  std::optional<double> listed_at = {};  // The primary place or, without one, pgBackRest.
 
   static constexpr std::size_t kMinFiles = 20;
   static constexpr double kDaySeconds = 86'400;

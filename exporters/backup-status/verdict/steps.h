@@ -125,6 +125,8 @@ std::unordered_set<const BackupFile*> FilesWorthDownloading(const std::vector<It
 // Estimates from the newest files how much is downloaded for each run.
 double DownloadBytesPerRun(const std::vector<Item>& items, const BackupOptions& options);
 
+FileRecord RecordOf(const PgbackrestBackup& backup);
+
 // Fills in the result of the last run, the state of the newest file and the punctuality, from files, pgBackRest and the
 // run's own report. No run counts as missed before `watched_since`.
 void EvaluateRuns(const std::vector<Item>& items, const NewestRun& run, const Sources& sources,

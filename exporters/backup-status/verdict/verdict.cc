@@ -352,11 +352,21 @@ BackupSnapshot Backup::Snapshot(const Now& now) const {
 
 BackupHistory Backup::History() const {
   BackupHistory history{options_.name, watched_since_, {}, sources_.finished_report};
+  history.listed_at = sources_.places.empty() ? sources_.pgbackrest.read_at() : sources_.places[0].read_at();
   const Inventory inventory = TakeInventory(options_, nullptr, files_, file_sizes_, acceptance_, nullptr, last_step_);
-  for (auto item = inventory.items.rbegin(); item != inventory.items.rend(); ++item) {
-    const bool is_recent = item->file->modified >= last_step_.unix_seconds - BackupHistory::kDaySeconds;
-    if (is_recent || history.files.size() < BackupHistory::kMinFiles) history.files.push_back(item->Record());
-    history.since = std::min(history.since.value_or(item->file->start), item->file->start);
+  const auto is_kept = [&](double start, double end) {
+    history.since = std::min(history.since.value_or(start), start);
+    return end >= last_step_.unix_seconds - BackupHistory::kDaySeconds ||
+           history.files.size() < BackupHistory::kMinFiles;
+  };
+  for (auto item = inventory.items.rbegin(); item != inventory.items.rend(); ++item)
+    if (is_kept(item->file->start, item->file->modified)) history.files.push_back(item->Record());
+  const auto info = options_.places.empty() ? sources_.pgbackrest.Last() : nullptr;
+  if (!info) return history;
+  for (auto backup = info->backups.rbegin(); backup != info->backups.rend(); ++backup) {
+    if (IsPending(backup->data.state) || !is_kept(backup->start, backup->stop)) continue;
+    history.files.push_back(RecordOf(*backup));
+    if (backup->damaged) history.files.back().state = FileState::kCorrupt;
   }
   return history;
 }

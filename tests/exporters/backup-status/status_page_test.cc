@@ -38,6 +38,52 @@ TEST(BackupPage, AGoodBackupShowsItsRecoveryPoint) {
   EXPECT_EQ(report.strips[0].words, "2 backups, all good");
 }
 
+TEST(BackupPage, WhatIsNotBeingCheckedSaysSo) {
+  Watched watched = Good();
+  watched.List(7, "disk", {FileOf(0), FileOf(6)});
+  BackupsPage page({BoardOf(watched)}, nullptr);
+  const Report without_copies = page.Describe(HourNow(7));
+  EXPECT_THAT(without_copies.next.rows.at(0).second, HasSubstr("The copy on another site is not being checked"));
+  EXPECT_EQ(without_copies.tables.at(0).rows.at(0).back().text, "not being checked");
+  const ReportStrip strip = page.Describe(HourNow(8)).strips.at(0);
+  EXPECT_EQ(strip.words, "2 backups, all good; not being checked");
+  EXPECT_THAT(strip.unknown, testing::ElementsAre(testing::Pair(HourNow(7).unix_seconds, HourNow(8).unix_seconds)));
+}
+
+TEST(BackupPage, TheLastDayHasTheBackupsOfPgbackrest) {
+  Watched watched("backups: [{name: orders, pgbackrest: {stanza: orders}}]");
+  watched.Pgbackrest(2, {{}, {{.start = kMidnight, .stop = kMidnight + 60}}});
+  EXPECT_EQ(BackupsPage({BoardOf(watched)}, nullptr).Describe(HourNow(2)).strips.at(0).words, "1 backup, all good");
+}
+
+// The backup of minute 60 is missed, and the archive has a gap from minute 70 on. Both are repaired in minute 79.
+TEST(BackupPage, TheHistoryKeepsAGapAndAMissedRunAfterTheirEnd) {
+  Watched watched(
+      "backups: [{name: orders, schedule: {every: 1h, grace: 15m}, places: [{name: disk, directory: /b}], "
+      "wal: {directory: /w, grace: 0s}}]");
+  const auto board = BoardOf(watched);
+  BackupsPage page({board}, nullptr);
+  Report report;
+  for (int minute = 65; minute < 85; ++minute) {
+    const double hour = minute / 60.0;
+    board->With([&](Backup& backup) {
+      watched.backup = backup;
+      for (const BackupFile& file : {FileOf(0), FileOf(1.1)}) watched.Read(hour, file);
+      watched.List(hour, "disk", minute < 79 ? std::vector{FileOf(0)} : std::vector{FileOf(0), FileOf(1.1)});
+      auto archive = std::make_shared<WalArchive>();
+      archive->segments[1] = {{1, kMidnight}, {2, kMidnight}, {3, kMidnight}};
+      if (minute >= 70 && minute < 79) archive->segments[1].erase(2);
+      watched.Post(hour, WalLook{{}, archive});
+      backup = watched.backup;
+    });
+    report = page.Describe(HourNow(hour));
+  }
+  EXPECT_EQ(report.now.grade, Grade::kGood);
+  for (const auto& [runbook, length] : {std::pair("BackupWalGap", "9 min"), {"BackupMissed", "3 min"}})
+    EXPECT_THAT(report.events, testing::Contains(testing::AllOf(testing::Field(&Story::runbook, runbook),
+                                                                testing::Field(&Story::text, HasSubstr(length)))));
+}
+
 TEST(BackupPage, OnlyABackupThatHasShrunkAsksForACheckOfTheDatabase) {
   auto advice = [](std::int64_t bytes, FileState state) {
     Watched w;
