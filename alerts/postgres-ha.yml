@@ -3199,16 +3199,10 @@ groups:
           or (
             0
             * group by (namespace, env, environment, team, pg_cluster, kind, who) (
-              label_replace(
-                label_replace(
-                  label_replace(
-                    ha_cause_level_info{cause_alert="PostgresDataLost",cause!="writes_lost",exported_service=""}
-                    and present_over_time(ha_cause_level_info[89s]),
-                    "pg_cluster", "$1", "scope", "(.+)"
-                  ),
-                  "kind", "$1", "cause", "(.+)"
-                ),
-                "who", "$1", "who", "(database .+)|.*"
+              label_replace(label_replace(label_replace(
+                ha_cause_level_info{cause_alert="PostgresDataLost",cause!="writes_lost",exported_service=""}
+                and present_over_time(ha_cause_level_info[89s]), "pg_cluster", "$1", "scope", "(.+)"),
+                "kind", "$1", "cause", "(.+)"), "who", "$1", "who", "(database .+)|.*"
               )
             )
           )

@@ -1454,16 +1454,10 @@ groups:
       - alert: RedisDatasetReset
         expr: >-
           max by (namespace, env, environment, team, master_name, node, kind) (
-            label_replace(
-              label_replace(
-                label_replace(
-                  ha_cause_level_info{cause_alert="RedisDatasetReset",exported_service=""}
-                  and present_over_time(ha_cause_level_info[89s]),
-                  "node", "$1", "who", "(.+)"
-                ),
-                "master_name", "$1", "scope", "(.+)"
-              ),
-              "kind", "$1", "cause", "(lost_again)|.*"
+            label_replace(label_replace(label_replace(
+              ha_cause_level_info{cause_alert="RedisDatasetReset",exported_service=""}
+              and present_over_time(ha_cause_level_info[89s]), "node", "$1", "who", "(.+)"),
+              "master_name", "$1", "scope", "(.+)"), "kind", "$1", "cause", "(lost_again)|.*"
             )
           )
         keep_firing_for: 1m

@@ -3,6 +3,7 @@
 #
 # - `scope` of service "site" is a site, or "all" for all clients. `scope` of service "site_path" is a resolver.
 # - Exporters overrule each other only about a check or resolver with the same `fingerprint` in site_target_info.
+# - A check's own kept labels, such as `check_env` in site_target_info, override those of its exporter on its alerts.
 # - The active site is the one to which most resolvers send clients.
 # - No Redis holds back a page on a site, because each site may have one of its own, and no user needs that of the standby.
 #
@@ -164,83 +165,89 @@ groups:
       # prove nothing. The value is -1. Thresholds: site:other_prometheus_servers = 0.
       - alert: SiteLost
         expr: >-
-          (
-            group by (namespace, env, environment, team, target_site) (
-              (site:up:fresh and present_over_time(site:up:fresh[89s])) or site_info
-            )
-            or group by (namespace, env, environment, team, target_site, pg_cluster) (postgres_ha_member_state)
-            or group by (namespace, env, environment, team, target_site, master_name) (redis_sentinel_node_site_info)
-          )
-          * on (namespace, env, environment, team, target_site) group_left () (
+          label_join(label_join(label_join(label_join(
             (
-              min by (namespace, env, environment, team, target_site) (
-                label_join(
-                  ha_open_outage_seconds{service="site",scope!="all",exported_service=""}
-                  and present_over_time(ha_open_outage_seconds[89s]),
-                  "target_site", "", "scope"
-                )
+              group by (namespace, env, environment, team, target_site) (
+                (site:up:fresh and present_over_time(site:up:fresh[89s])) or site_info
               )
-              and on (namespace, env, environment, team, target_site) (
-                (site:active_down:fresh and present_over_time(site:active_down:fresh[89s]))
-                or (
-                  (site:up:fresh and present_over_time(site:up:fresh[89s])) == 0
-                  and on (namespace, env, environment, team) (
-                    max by (namespace, env, environment, team) (site:up:fresh and present_over_time(site:up:fresh[89s])) == 0
-                    unless on (namespace, env, environment, team) (
+              or group by (namespace, env, environment, team, target_site, pg_cluster) (postgres_ha_member_state)
+              or group by (namespace, env, environment, team, target_site, master_name) (redis_sentinel_node_site_info)
+            )
+            * on (namespace, env, environment, team, target_site) group_left () (
+              (
+                min by (namespace, env, environment, team, target_site) (
+                  label_join(
+                    ha_open_outage_seconds{service="site",scope!="all",exported_service=""}
+                    and present_over_time(ha_open_outage_seconds[89s]),
+                    "target_site", "", "scope"
+                  )
+                )
+                and on (namespace, env, environment, team, target_site) (
+                  (site:active_down:fresh and present_over_time(site:active_down:fresh[89s]))
+                  or (
+                    (site:up:fresh and present_over_time(site:up:fresh[89s])) == 0
+                    and on (namespace, env, environment, team) (
                       (
-                        site_info
-                        unless on (namespace, env, environment, team, target_site) (
-                          site:up:fresh and present_over_time(site:up:fresh[89s])
+                        max by (namespace, env, environment, team) (site:up:fresh and present_over_time(site:up:fresh[89s]))
+                        == 0
+                      )
+                      unless on (namespace, env, environment, team) (
+                        (
+                          site_info
+                          unless on (namespace, env, environment, team, target_site) (
+                            site:up:fresh and present_over_time(site:up:fresh[89s])
+                          )
+                        )
+                        or ha_cause_info{cause="dependency_down",exported_service=""}
+                      )
+                    )
+                  )
+                  or ALERTS{alertname="SiteStandbyNotReady",alertstate="firing"}
+                  or (
+                    ALERTS_FOR_STATE{alertname="SiteStandbyNotReady"} > time() - 180
+                    unless changes(ALERTS_FOR_STATE{alertname="SiteStandbyNotReady"}[8m]) > 0
+                  )
+                )
+                unless (
+                  (
+                    site:answering:fresh
+                    or group by (namespace, env, environment, team, target_site) (
+                      site_check_failure_info{check!="provider",reason!~"name_.*|connect_.*|unreachable|tls_timeout|no_answer|no_reply|reset|address_denied|proxy_failed|ours"}
+                      and present_over_time(site_check_failure_info[89s])
+                    )
+                    or group by (namespace, env, environment, team, target_site) (
+                      (
+                        (
+                          postgres_ha_member_state{state=~"primary|read_only|standby"}
+                          and present_over_time(postgres_ha_member_state[89s])
+                        ) == 1
+                      )
+                      or (postgres_ha_etcd_up and present_over_time(postgres_ha_etcd_up[89s])) == 1
+                      or (
+                        redis_sentinel_node_site_info
+                        and on (namespace, env, environment, team, master_name, node) (
+                          (redis_sentinel_node_up and present_over_time(redis_sentinel_node_up[89s])) == 1
                         )
                       )
-                      or ha_cause_info{cause="dependency_down",exported_service=""}
                     )
                   )
-                )
-                or ALERTS{alertname="SiteStandbyNotReady",alertstate="firing"}
-                or (
-                  ALERTS_FOR_STATE{alertname="SiteStandbyNotReady"} > time() - 180
-                  unless changes(ALERTS_FOR_STATE{alertname="SiteStandbyNotReady"}[8m]) > 0
+                  unless on (namespace, env, environment, team, target_site) (
+                    label_join(ha_cause_info{cause="former_leader_site",exported_service=""}, "target_site", "", "who")
+                    and on (namespace, env, environment, team, target_site) ALERTS{alertname="SiteLost"}
+                  )
                 )
               )
-              unless (
+              or (
                 (
-                  site:answering:fresh
-                  or group by (namespace, env, environment, team, target_site) (
-                    site_check_failure_info{check!="provider",reason!~"name_.*|connect_.*|unreachable|tls_timeout|no_answer|no_reply|reset|address_denied|proxy_failed|ours"}
-                    and present_over_time(site_check_failure_info[89s])
-                  )
-                  or group by (namespace, env, environment, team, target_site) (
-                    (
-                      (
-                        postgres_ha_member_state{state=~"primary|read_only|standby"}
-                        and present_over_time(postgres_ha_member_state[89s])
-                      ) == 1
-                    )
-                    or (postgres_ha_etcd_up and present_over_time(postgres_ha_etcd_up[89s])) == 1
-                    or (
-                      redis_sentinel_node_site_info
-                      and on (namespace, env, environment, team, master_name, node) (
-                        (redis_sentinel_node_up and present_over_time(redis_sentinel_node_up[89s])) == 1
-                      )
-                    )
-                  )
+                  group by (namespace, env, environment, team, target_site) (
+                    label_join(ha_cause_info{cause="own_network_fails",exported_service=""}, "target_site", "", "scope")
+                  ) - 2
                 )
-                unless on (namespace, env, environment, team, target_site) (
-                  label_join(ha_cause_info{cause="former_leader_site",exported_service=""}, "target_site", "", "who")
-                  and on (namespace, env, environment, team, target_site) ALERTS{alertname="SiteLost"}
-                )
+                unless site:up:fresh
+                and on (namespace, env, environment, team) max_over_time(site_anchor_up[1d]) * 0 > 0
               )
-            )
-            or (
-              (
-                group by (namespace, env, environment, team, target_site) (
-                  label_join(ha_cause_info{cause="own_network_fails",exported_service=""}, "target_site", "", "scope")
-                ) - 2
-              )
-              unless site:up:fresh
-              and on (namespace, env, environment, team) max_over_time(site_anchor_up[1d]) * 0 > 0
-            )
+            ), "exporter_namespace", "", "namespace"), "exporter_env", "", "env"),
+            "exporter_environment", "", "environment"), "exporter_team", "", "team"
           )
         keep_firing_for: 3m
         labels:
@@ -534,24 +541,27 @@ groups:
       # alert also waits until users have been sent there for a minute.
       - alert: SiteDown
         expr: >-
-          site:overdue_seconds and present_over_time(site:overdue_seconds[89s])
-          and on (namespace, env, environment, team, target_site) (
-            site:active_down:fresh and present_over_time(site:active_down:fresh[89s])
-          )
-          unless on (namespace, env, environment, team, target_site) (
-            (
-              site:overdue_seconds{answers="yes"} and present_over_time(site:overdue_seconds[89s])
-              unless on (namespace, env, environment, team, target_site) (
-                site:active_down:fresh offset 1m or ALERTS{alertname="SiteDown"}
-              )
+          label_join(label_join(label_join(label_join(
+            site:overdue_seconds and present_over_time(site:overdue_seconds[89s])
+            and on (namespace, env, environment, team, target_site) (
+              site:active_down:fresh and present_over_time(site:active_down:fresh[89s])
             )
-            or (
+            unless on (namespace, env, environment, team, target_site) (
               (
-                (site:down_with_all and present_over_time(site:down_with_all[89s]))
-                or (site:database_awaited and present_over_time(site:database_awaited[89s]))
+                site:overdue_seconds{answers="yes"} and present_over_time(site:overdue_seconds[89s])
+                unless on (namespace, env, environment, team, target_site) (
+                  site:active_down:fresh offset 1m or ALERTS{alertname="SiteDown"}
+                )
               )
-              unless on (namespace, env, environment, team, target_site) ALERTS{alertname="SiteDown",alertstate="firing"}
-            )
+              or (
+                (
+                  (site:down_with_all and present_over_time(site:down_with_all[89s]))
+                  or (site:database_awaited and present_over_time(site:database_awaited[89s]))
+                )
+                unless on (namespace, env, environment, team, target_site) ALERTS{alertname="SiteDown",alertstate="firing"}
+              )
+            ), "exporter_namespace", "", "namespace"), "exporter_env", "", "env"),
+            "exporter_environment", "", "environment"), "exporter_team", "", "team"
           )
         keep_firing_for: 2m
         labels:
@@ -1574,8 +1584,22 @@ groups:
                 )
                 and on (namespace, env, environment, team, scope) (
                   (
-                    (site:failing_again and present_over_time(site:failing_again[89s])) > 0.12
-                    and (site:lowest_downtime and present_over_time(site:lowest_downtime[89s])) > 0.12
+                    (
+                      (site:failing_again and present_over_time(site:failing_again[89s])) > 0.12
+                      or (
+                        label_replace(
+                          ALERTS{alertname="SiteRequestsFail",alertstate="pending"},
+                          "scope", "$1", "target_site", "(.+)"
+                        )
+                        or label_replace(
+                          ALERTS{alertname="SiteRequestsFail",alertstate="pending"},
+                          "scope", "$1/public", "target_site", "(.+)"
+                        )
+                      )
+                    )
+                    and on (namespace, env, environment, team, scope) (
+                      (site:lowest_downtime and present_over_time(site:lowest_downtime[89s])) > 0.12
+                    )
                   )
                   or (
                     label_replace(
@@ -1585,21 +1609,6 @@ groups:
                     or label_replace(
                       ALERTS{alertname="SiteRequestsFail",alertstate="firing"},
                       "scope", "$1/public", "target_site", "(.+)"
-                    )
-                  )
-                  or (
-                    (
-                      label_replace(
-                        ALERTS{alertname="SiteRequestsFail",alertstate="pending"},
-                        "scope", "$1", "target_site", "(.+)"
-                      )
-                      or label_replace(
-                        ALERTS{alertname="SiteRequestsFail",alertstate="pending"},
-                        "scope", "$1/public", "target_site", "(.+)"
-                      )
-                    )
-                    and on (namespace, env, environment, team, scope) (
-                      (site:lowest_downtime and present_over_time(site:lowest_downtime[89s])) > 0.12
                     )
                   )
                 )
@@ -1807,80 +1816,47 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # An overloaded server may reject the exporter between its errors, which is no success.
+      # The share of downtime of a paging check that keeps failing, or else 0 while it is down. An overloaded server may
+      # reject the exporter between its errors, which is no success. Thresholds: site:often_down_ratio = 0.12.
       - record: site:paging_check_down
         expr: >-
-          max by (namespace, env, environment, team, target_site, check) (
-            (
-              max by (namespace, env, environment, team, target_site, check, fingerprint) (
-                (
-                  (
-                    (
-                      site_check_up
-                      * on (namespace, env, environment, team, job, instance, target_site, check) group_left (fingerprint)
-                        topk by (namespace, env, environment, team, job, instance, target_site, check) (1, site_target_info)
-                    )
-                    or on (namespace, env, environment, team, job, instance, target_site, check) site_check_up
-                  )
-                  and ignoring (fingerprint) present_over_time(site_check_up[89s])
-                )
-                or (
-                  (
-                    (
-                      (
-                        last_over_time(site_check_up[90s])
-                        * on (namespace, env, environment, team, job, instance, target_site, check) group_left (fingerprint)
-                          topk by (namespace, env, environment, team, job, instance, target_site, check) (
-                            1,
-                            site_target_info
-                          )
-                      )
-                      or on (namespace, env, environment, team, job, instance, target_site, check)
-                        last_over_time(site_check_up[90s])
-                    ) == 0
-                  )
-                  and ignoring (fingerprint) site_http_status_code
-                )
-              ) == 0
-            )
-            and on (namespace, env, environment, team, target_site, check, fingerprint) (
-              (
-                site_check_pages
-                * on (namespace, env, environment, team, job, instance, target_site, check) group_left (fingerprint)
-                  topk by (namespace, env, environment, team, job, instance, target_site, check) (1, site_target_info)
-              )
-              or on (namespace, env, environment, team, job, instance, target_site, check) site_check_pages
-            )
-          )
-
-      # The share of downtime of a paging check that keeps failing. Thresholds: site:often_down_ratio = 0.12.
-      - record: site:check_often_down:ratio
-        expr: >-
-          max by (namespace, env, environment, team, target_site, check) (
+          max by (namespace, env, environment, team, target_site, check, check_namespace, check_env, check_environment, check_team) (
             label_replace(
               label_replace(
-                max by (namespace, env, environment, team, scope) (
-                  min by (namespace, env, environment, team, service, scope) (
-                    ha_downtime_ratio{service=~"site|site_path|site_check",exported_service=""}
-                    and present_over_time(ha_downtime_ratio[89s])
+                max by (namespace, env, environment, team, scope, check_namespace, check_env, check_environment, check_team) (
+                  min by (namespace, env, environment, team, service, scope, check_namespace, check_env, check_environment, check_team) (
+                    (
+                      (
+                        ha_downtime_ratio{service=~"site|site_path|site_check",exported_service=""}
+                        * on (namespace, env, environment, team, job, instance, scope) group_left (fingerprint, check_namespace, check_env, check_environment, check_team)
+                          topk by (namespace, env, environment, team, job, instance, scope) (1, site_target_info)
+                      )
+                      or on (namespace, env, environment, team, job, instance, scope)
+                        ha_downtime_ratio{service=~"site|site_path|site_check",exported_service=""}
+                    )
+                    and ignoring (fingerprint, check_namespace, check_env, check_environment, check_team)
+                      present_over_time(ha_downtime_ratio[89s])
                     and on (namespace, env, environment, team, job, instance, service, scope)
                       ha_cause_level_info{cause_alert="SiteCheckDown",exported_service=""}
                   )
                   and on (namespace, env, environment, team, scope) (
                     (
-                      (site:failing_again and present_over_time(site:failing_again[89s])) > 0.12
-                      and (site:lowest_downtime and present_over_time(site:lowest_downtime[89s])) > 0.12
-                    )
-                    or
-                      label_join(ALERTS{alertname="SiteCheckDown",alertstate="firing"}, "scope", "/", "target_site", "check")
-                    or (
-                      label_join(
-                        ALERTS{alertname="SiteCheckDown",alertstate="pending"},
-                        "scope", "/", "target_site", "check"
+                      (
+                        (site:failing_again and present_over_time(site:failing_again[89s])) > 0.12
+                        or label_join(label_join(label_join(label_join(label_join(
+                          ALERTS{alertname="SiteCheckDown",alertstate="pending"}, "namespace", "", "exporter_namespace"),
+                          "env", "", "exporter_env"), "environment", "", "exporter_environment"),
+                          "team", "", "exporter_team"), "scope", "/", "target_site", "check"
+                        )
                       )
                       and on (namespace, env, environment, team, scope) (
                         (site:lowest_downtime and present_over_time(site:lowest_downtime[89s])) > 0.12
                       )
+                    )
+                    or label_join(label_join(label_join(label_join(label_join(
+                      ALERTS{alertname="SiteCheckDown",alertstate="firing"}, "namespace", "", "exporter_namespace"),
+                      "env", "", "exporter_env"), "environment", "", "exporter_environment"), "team", "", "exporter_team"),
+                      "scope", "/", "target_site", "check"
                     )
                   )
                 ),
@@ -1889,6 +1865,55 @@ groups:
               "check", "$2", "scope", "([^/]+)/(.+)"
             )
           )
+          or (
+            0
+            *
+              group by (namespace, env, environment, team, target_site, check, check_namespace, check_env, check_environment, check_team) (
+                (
+                  (
+                    site_check_pages
+                    * on (namespace, env, environment, team, job, instance, target_site, check) group_left (fingerprint, check_namespace, check_env, check_environment, check_team)
+                      topk by (namespace, env, environment, team, job, instance, target_site, check) (1, site_target_info)
+                  )
+                  or on (namespace, env, environment, team, job, instance, target_site, check) site_check_pages
+                )
+                and on (namespace, env, environment, team, target_site, check, fingerprint) (
+                  max by (namespace, env, environment, team, target_site, check, fingerprint) (
+                    (
+                      (
+                        (
+                          site_check_up
+                          * on (namespace, env, environment, team, job, instance, target_site, check) group_left (fingerprint)
+                            topk by (namespace, env, environment, team, job, instance, target_site, check) (
+                              1,
+                              site_target_info
+                            )
+                        )
+                        or on (namespace, env, environment, team, job, instance, target_site, check) site_check_up
+                      )
+                      and ignoring (fingerprint) present_over_time(site_check_up[89s])
+                    )
+                    or (
+                      (
+                        (
+                          (
+                            last_over_time(site_check_up[90s])
+                            * on (namespace, env, environment, team, job, instance, target_site, check) group_left (fingerprint)
+                              topk by (namespace, env, environment, team, job, instance, target_site, check) (
+                                1,
+                                site_target_info
+                              )
+                          )
+                          or on (namespace, env, environment, team, job, instance, target_site, check)
+                            last_over_time(site_check_up[90s])
+                        ) == 0
+                      )
+                      and ignoring (fingerprint) site_http_status_code
+                    )
+                  ) == 0
+                )
+              )
+          )
 
       # When the fault began, also if its alert is held back.
       - record: site:since_timestamp_seconds:site_check_down
@@ -1896,7 +1921,7 @@ groups:
           time() + 1e9
           - (
             sum without (is_mark) (
-              label_replace(0 * (site:check_often_down:ratio or site:paging_check_down) + 1e9, "is_mark", "yes", "", "")
+              label_replace(0 * site:paging_check_down + 1e9, "is_mark", "yes", "", "")
               or time() - last_over_time(site:since_timestamp_seconds:site_check_down[2m])
             ) >= 1e9
           )
@@ -1905,31 +1930,41 @@ groups:
       # its whole site is a detail of that outage.
       - alert: SiteCheckDown
         expr: >-
-          (
-            (site:check_often_down:ratio and present_over_time(site:check_often_down:ratio[89s]))
-            or (site:paging_check_down and present_over_time(site:paging_check_down[89s]))
-          )
-          unless on (namespace, env, environment, team, target_site) (
-            (ALERTS{alertname=~"SiteLost|SiteLinkDown",alertstate="firing"} or site:not_serving)
-            unless on (namespace, env, environment, team, target_site) ALERTS{alertname="SiteCheckDown",alertstate="firing"}
-          )
-          unless (
-            (
-              abs(
-                site:since_timestamp_seconds:site_check_down
-                - on (namespace, env, environment, team) group_left () max by (namespace, env, environment, team) (
-                  (
-                    time()
-                    - (
-                      ha_open_outage_seconds{service=~"postgres|postgres_rw",exported_service=""}
-                      < clamp_max(ha_rto_objective_seconds{exported_service=""}, 240) + 30
-                    )
-                  )
-                  unless on (namespace, env, environment, team, service, scope) ha_service_up{exported_service=""} == 1
-                )
-              ) < 240
+          label_replace(label_join(label_replace(label_replace(label_replace(label_replace(label_join(label_join(label_join(label_join(
+            site:paging_check_down and present_over_time(site:paging_check_down[89s])
+            unless on (namespace, env, environment, team, target_site) (
+              (ALERTS{alertname=~"SiteLost|SiteLinkDown",alertstate="firing"} or site:not_serving)
+              unless on (namespace, env, environment, team, target_site) label_join(label_join(label_join(label_join(
+                ALERTS{alertname="SiteCheckDown",alertstate="firing"}, "namespace", "", "exporter_namespace"),
+                "env", "", "exporter_env"), "environment", "", "exporter_environment"), "team", "", "exporter_team"
+              )
             )
-            unless on (namespace, env, environment, team) ALERTS{alertname="SiteCheckDown",alertstate="firing"}
+            unless (
+              (
+                abs(
+                  site:since_timestamp_seconds:site_check_down
+                  - on (namespace, env, environment, team) group_left () max by (namespace, env, environment, team) (
+                    (
+                      time()
+                      - (
+                        ha_open_outage_seconds{service=~"postgres|postgres_rw",exported_service=""}
+                        < clamp_max(ha_rto_objective_seconds{exported_service=""}, 240) + 30
+                      )
+                    )
+                    unless on (namespace, env, environment, team, service, scope) ha_service_up{exported_service=""} == 1
+                  )
+                ) < 240
+              )
+              unless on (namespace, env, environment, team) label_join(label_join(label_join(label_join(
+                ALERTS{alertname="SiteCheckDown",alertstate="firing"}, "namespace", "", "exporter_namespace"),
+                "env", "", "exporter_env"), "environment", "", "exporter_environment"), "team", "", "exporter_team"
+              )
+            ), "exporter_namespace", "", "namespace"), "exporter_env", "", "env"),
+            "exporter_environment", "", "environment"), "exporter_team", "", "team"),
+            "namespace", "$1", "check_namespace", "(.+)"), "env", "$1", "check_env", "(.+)"),
+            "environment", "$1", "check_environment", "(.+)"), "team", "$1", "check_team", "(.+)"),
+            "labels_from", "", "check_namespace", "check_env", "check_environment", "check_team"),
+            "labels_from", "check", "labels_from", ".+"
           )
         for: 105s
         keep_firing_for: 1m
@@ -1943,13 +1978,14 @@ groups:
             {{ if ne $labels.target_site "none" }}{{ $labels.target_site }}: {{ end }}{{ $labels.check }} fails{{ if gt
             $value 0.0 }} {{ $value | humanizePercentage }} of the time{{ end }}{{ with printf
             "site_check_cause_info{target_site=%q,check=%q,namespace=%q,env=%q,environment=%q,team=%q}" $labels.target_site
-            $labels.check $labels.namespace $labels.env $labels.environment $labels.team | query }}: {{ first . | label "is"
-            }}{{ with first . | label "address" }} ({{ . }}){{ end }}{{ end }}{{ with printf "group by (instance)
-            (site_check_up{target_site=%q,check=%q,namespace=%q,env=%q,environment=%q,team=%q} == 0 and on ()
-            site_check_up{target_site=%q,check=%q,namespace=%q,env=%q,environment=%q,team=%q} == 1)" $labels.target_site
-            $labels.check $labels.namespace $labels.env $labels.environment $labels.team $labels.target_site $labels.check
-            $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "instance" }}; seen by {{
-            first . | label "instance" }}{{ end }}
+            $labels.check $labels.exporter_namespace $labels.exporter_env $labels.exporter_environment $labels.exporter_team
+            | query }}: {{ first . | label "is" }}{{ with first . | label "address" }} ({{ . }}){{ end }}{{ end }}{{ with
+            printf "group by (instance) (site_check_up{target_site=%q,check=%q,namespace=%q,env=%q,environment=%q,team=%q} ==
+            0 and on () site_check_up{target_site=%q,check=%q,namespace=%q,env=%q,environment=%q,team=%q} == 1)"
+            $labels.target_site $labels.check $labels.exporter_namespace $labels.exporter_env $labels.exporter_environment
+            $labels.exporter_team $labels.target_site $labels.check $labels.exporter_namespace $labels.exporter_env
+            $labels.exporter_environment $labels.exporter_team | query | sortByLabel "instance" }}; seen by {{ first . |
+            label "instance" }}{{ end }}
           description: >-
             A check that is marked to page fails for every exporter that can judge it. Try the target from another network,
             and look at its last change.{{ with query "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks"
@@ -1960,6 +1996,141 @@ groups:
             {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health{{ end }}
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      # SiteVpnDown reports the check that tests a tunnel. If outages keep recurring, SiteDependencyDown stays open between
+      # them.
+      - record: site:failing_checks
+        expr: >-
+          (
+            (
+              max by (namespace, env, environment, team, target_site, check) (
+                label_replace(
+                  label_replace(
+                    min by (namespace, env, environment, team, service, scope) (
+                      ha_downtime_ratio{service=~"site_check",exported_service=""}
+                      and present_over_time(ha_downtime_ratio[89s])
+                      and on (namespace, env, environment, team, job, instance, service, scope)
+                        ha_cause_level_info{cause_alert="SiteCheckFailsOften",exported_service=""}
+                    ),
+                    "target_site", "$1", "scope", "([^/]+)/(.+)"
+                  ),
+                  "check", "$2", "scope", "([^/]+)/(.+)"
+                )
+              )
+              * on (namespace, env, environment, team, target_site, check) group_right ()
+                group by (namespace, env, environment, team, target_site, check, dependency, check_namespace, check_env, check_environment, check_team) (
+                  label_join(label_join(label_join(label_join(
+                    ALERTS{alertname="SiteDependencyDown",alertstate="firing"}, "namespace", "", "exporter_namespace"),
+                    "env", "", "exporter_env"), "environment", "", "exporter_environment"), "team", "", "exporter_team"
+                  )
+                )
+            )
+            or
+              max by (namespace, env, environment, team, target_site, check, dependency, check_namespace, check_env, check_environment, check_team) (
+                (
+                  (
+                    (
+                      (
+                        site_dependency_up
+                        * on (namespace, env, environment, team, job, instance, target_site, check) group_left (fingerprint, check_namespace, check_env, check_environment, check_team)
+                          topk by (namespace, env, environment, team, job, instance, target_site, check) (
+                            1,
+                            site_target_info
+                          )
+                      )
+                      or on (namespace, env, environment, team, job, instance, target_site, check) site_dependency_up
+                    )
+                    and ignoring (fingerprint, check_namespace, check_env, check_environment, check_team)
+                      present_over_time(site_dependency_up[89s])
+                  ) == 0
+                )
+                unless on (namespace, env, environment, team, target_site, check, fingerprint, dependency) (
+                  (
+                    (
+                      (
+                        site_dependency_up
+                        * on (namespace, env, environment, team, job, instance, target_site, check) group_left (fingerprint)
+                          topk by (namespace, env, environment, team, job, instance, target_site, check) (
+                            1,
+                            site_target_info
+                          )
+                      )
+                      or on (namespace, env, environment, team, job, instance, target_site, check) site_dependency_up
+                    )
+                    and ignoring (fingerprint) present_over_time(site_dependency_up[89s])
+                  ) == 1
+                )
+              )
+            or (
+              0
+              *
+                group by (namespace, env, environment, team, target_site, check, check_namespace, check_env, check_environment, check_team) (
+                  (
+                    (
+                      (
+                        (
+                          site_check_up{check!~"public|provider"}
+                          * on (namespace, env, environment, team, job, instance, target_site, check) group_left (fingerprint, check_namespace, check_env, check_environment, check_team)
+                            topk by (namespace, env, environment, team, job, instance, target_site, check) (
+                              1,
+                              site_target_info
+                            )
+                        )
+                        or on (namespace, env, environment, team, job, instance, target_site, check)
+                          site_check_up{check!~"public|provider"}
+                      ) == 0
+                    )
+                    unless on (namespace, env, environment, team, target_site, check, fingerprint) (
+                      (
+                        (
+                          (
+                            site_check_up
+                            * on (namespace, env, environment, team, job, instance, target_site, check) group_left (fingerprint)
+                              topk by (namespace, env, environment, team, job, instance, target_site, check) (
+                                1,
+                                site_target_info
+                              )
+                          )
+                          or on (namespace, env, environment, team, job, instance, target_site, check) site_check_up
+                        ) == 1
+                      )
+                      or (
+                        (
+                          site_check_pages
+                          * on (namespace, env, environment, team, job, instance, target_site, check) group_left (fingerprint)
+                            topk by (namespace, env, environment, team, job, instance, target_site, check) (
+                              1,
+                              site_target_info
+                            )
+                        )
+                        or on (namespace, env, environment, team, job, instance, target_site, check) site_check_pages
+                      )
+                    )
+                  )
+                  or (
+                    (
+                      (
+                        site_check_cause_info{cause="address_fails"}
+                        * on (namespace, env, environment, team, job, instance, target_site, check) group_left (fingerprint, check_namespace, check_env, check_environment, check_team)
+                          topk by (namespace, env, environment, team, job, instance, target_site, check) (
+                            1,
+                            site_target_info
+                          )
+                      )
+                      or on (namespace, env, environment, team, job, instance, target_site, check)
+                        site_check_cause_info{cause="address_fails"}
+                    )
+                    and ignoring (fingerprint, check_namespace, check_env, check_environment, check_team)
+                      present_over_time(site_check_cause_info[89s])
+                  )
+                )
+            )
+          )
+          unless on (namespace, env, environment, team, target_site, check)
+            site_check_cause_info{cause=~"tunnel_down|tunnel_mtu"}
+          unless on (namespace, env, environment, team, target_site) (
+            site:not_serving and present_over_time(site:not_serving[89s])
+          )
 
   - name: site-probe-normal-2
     interval: 15s
@@ -2057,21 +2228,24 @@ groups:
       # that it served after its servers stopped responding counts. Thresholds: site:link_patience_seconds = 30.
       - alert: SiteLinkDown
         expr: >-
-          (
-            max by (namespace, env, environment, team, target_site) (
-              (
-                site_check_last_success_timestamp_seconds{check="public"}
-                - on (namespace, env, environment, team, job, instance) group_left ()
-                  max by (namespace, env, environment, team, job, instance) (
-                    sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
-                  )
+          label_join(label_join(label_join(label_join(
+            (
+              max by (namespace, env, environment, team, target_site) (
+                (
+                  site_check_last_success_timestamp_seconds{check="public"}
+                  - on (namespace, env, environment, team, job, instance) group_left ()
+                    max by (namespace, env, environment, team, job, instance) (
+                      sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
+                    )
+                )
+                or site_check_last_success_timestamp_seconds{check="public"}
               )
-              or site_check_last_success_timestamp_seconds{check="public"}
-            )
-            - on (namespace, env, environment, team, target_site) max by (namespace, env, environment, team, target_site) (
-              site:unreached_since_timestamp_seconds and present_over_time(site:unreached_since_timestamp_seconds[89s])
-            )
-          ) > 30
+              - on (namespace, env, environment, team, target_site) max by (namespace, env, environment, team, target_site) (
+                site:unreached_since_timestamp_seconds and present_over_time(site:unreached_since_timestamp_seconds[89s])
+              )
+            ) > 30, "exporter_namespace", "", "namespace"), "exporter_env", "", "env"),
+            "exporter_environment", "", "environment"), "exporter_team", "", "team"
+          )
         keep_firing_for: 3m
         labels:
           severity: critical
@@ -2157,26 +2331,28 @@ groups:
       # The checks with `page: true` that have no result, except those that await their first poll.
       - record: site:paging_check_unknown
         expr: >-
-          group by (namespace, env, environment, team, target_site, check, is) (
-            site_check_cause_info and present_over_time(site_check_cause_info[89s])
-            and on (namespace, env, environment, team, job, instance, target_site, check) (
-              (
+          group by (namespace, env, environment, team, target_site, check, is, check_namespace, check_env, check_environment, check_team) (
+            (site_check_cause_info and present_over_time(site_check_cause_info[89s]))
+            * on (namespace, env, environment, team, job, instance, target_site, check) group_left (check_namespace, check_env, check_environment, check_team)
+              topk by (namespace, env, environment, team, job, instance, target_site, check) (
+                1,
                 (
-                  site_check_pages
-                  * on (namespace, env, environment, team, job, instance, target_site, check) group_left (fingerprint)
-                    topk by (namespace, env, environment, team, job, instance, target_site, check) (1, site_target_info)
+                  (
+                    site_check_pages
+                    * on (namespace, env, environment, team, job, instance, target_site, check) group_left (fingerprint, check_namespace, check_env, check_environment, check_team)
+                      topk by (namespace, env, environment, team, job, instance, target_site, check) (1, site_target_info)
+                  )
+                  or on (namespace, env, environment, team, job, instance, target_site, check) site_check_pages
                 )
-                or on (namespace, env, environment, team, job, instance, target_site, check) site_check_pages
-              )
-              unless on (namespace, env, environment, team, target_site, check, fingerprint) (
-                (
-                  site_check_up
-                  * on (namespace, env, environment, team, job, instance, target_site, check) group_left (fingerprint)
-                    topk by (namespace, env, environment, team, job, instance, target_site, check) (1, site_target_info)
+                unless on (namespace, env, environment, team, target_site, check, fingerprint) (
+                  (
+                    site_check_up
+                    * on (namespace, env, environment, team, job, instance, target_site, check) group_left (fingerprint)
+                      topk by (namespace, env, environment, team, job, instance, target_site, check) (1, site_target_info)
+                  )
+                  or on (namespace, env, environment, team, job, instance, target_site, check) site_check_up
                 )
-                or on (namespace, env, environment, team, job, instance, target_site, check) site_check_up
               )
-            )
           )
           unless on (namespace, env, environment, team, target_site) (site:state and present_over_time(site:state[89s])) == 0
 
@@ -2199,7 +2375,9 @@ groups:
                       )
                     )
                     or label_replace(
-                      count by (namespace, env, environment, team) (site:paging_check_unknown),
+                      count by (namespace, env, environment, team, check_namespace, check_env, check_environment, check_team) (
+                        site:paging_check_unknown
+                      ),
                       "scope", "none", "", ""
                     )
                   )
@@ -2210,36 +2388,46 @@ groups:
             ) >= 1e9
           )
 
-      # All checks share one alert, because they usually become unknown together.
+      # All checks with the same labels share one alert, because they usually become unknown together.
       - alert: SiteNobodyLooking
         expr: >-
-          (
+          label_replace(label_join(label_replace(label_replace(label_replace(label_replace(label_join(label_join(label_join(label_join(
             (
-              max by (namespace, env, environment, team, scope) (
-                ha_look_interval_seconds{service="site",exported_service=""}
-              )
-              unless on (namespace, env, environment, team, scope) (
-                ha_service_up{service="site",exported_service=""} and present_over_time(ha_service_up[89s])
-              )
-            )
-            or label_replace(
-              count by (namespace, env, environment, team) (
-                site:paging_check_unknown and present_over_time(site:paging_check_unknown[89s])
-              ),
-              "scope", "none", "", ""
-            )
-          )
-          unless (
-            (
-              abs(
-                site:since_timestamp_seconds:site_nobody_looking
-                - on (namespace, env, environment, team) group_left () max by (namespace, env, environment, team) (
-                  min_over_time(ALERTS_FOR_STATE{alertname="SiteLost",others="unknown"}[10m])
-                  and ignoring (alertstate) ALERTS{alertname="SiteLost",others="unknown"}
+              (
+                max by (namespace, env, environment, team, scope) (
+                  ha_look_interval_seconds{service="site",exported_service=""}
                 )
-              ) < 240
+                unless on (namespace, env, environment, team, scope) (
+                  ha_service_up{service="site",exported_service=""} and present_over_time(ha_service_up[89s])
+                )
+              )
+              or label_replace(
+                count by (namespace, env, environment, team, check_namespace, check_env, check_environment, check_team) (
+                  site:paging_check_unknown and present_over_time(site:paging_check_unknown[89s])
+                ),
+                "scope", "none", "", ""
+              )
             )
-            unless on (namespace, env, environment, team) ALERTS{alertname="SiteNobodyLooking",alertstate="firing"}
+            unless (
+              (
+                abs(
+                  site:since_timestamp_seconds:site_nobody_looking
+                  - on (namespace, env, environment, team) group_left () max by (namespace, env, environment, team) (
+                    min_over_time(ALERTS_FOR_STATE{alertname="SiteLost",others="unknown"}[10m])
+                    and ignoring (alertstate) ALERTS{alertname="SiteLost",others="unknown"}
+                  )
+                ) < 240
+              )
+              unless on (namespace, env, environment, team) label_join(label_join(label_join(label_join(
+                ALERTS{alertname="SiteNobodyLooking",alertstate="firing"}, "namespace", "", "exporter_namespace"),
+                "env", "", "exporter_env"), "environment", "", "exporter_environment"), "team", "", "exporter_team"
+              )
+            ), "exporter_namespace", "", "namespace"), "exporter_env", "", "env"),
+            "exporter_environment", "", "environment"), "exporter_team", "", "team"),
+            "namespace", "$1", "check_namespace", "(.+)"), "env", "$1", "check_env", "(.+)"),
+            "environment", "$1", "check_environment", "(.+)"), "team", "$1", "check_team", "(.+)"),
+            "labels_from", "", "check_namespace", "check_env", "check_environment", "check_team"),
+            "labels_from", "check", "labels_from", ".+"
           )
         for: 90s
         keep_firing_for: 1m
@@ -2251,13 +2439,16 @@ groups:
         annotations:
           summary: >-
             {{ if eq "none" $labels.scope }}Checks that page have no result, such as {{ with printf
-            "site:paging_check_unknown{namespace=%q,env=%q,environment=%q,team=%q}" $labels.namespace $labels.env
-            $labels.environment $labels.team | query | sortByLabel "check" }}{{ first . | label "check" }}: {{ first . |
-            label "is" }}{{ end }}{{ else }}{{ if eq "all" $labels.scope }}It is unknown whether the public name{{ else }}{{
-            $labels.scope }}: it is unknown whether the site{{ end }} serves users{{ with printf
+            "site:paging_check_unknown{check_namespace=%q,check_env=%q,check_environment=%q,check_team=%q,namespace=%q,env=%q,environment=%q,team=%q}"
+            $labels.check_namespace $labels.check_env $labels.check_environment $labels.check_team $labels.exporter_namespace
+            $labels.exporter_env $labels.exporter_environment $labels.exporter_team | query | sortByLabel "check" }}{{ first
+            . | label "check" }}: {{ first . | label "is" }}{{ end }}{{ else }}{{ if eq "all" $labels.scope }}It is unknown
+            whether the public name{{ else }}{{ $labels.scope }}: it is unknown whether the site{{ end }} serves users{{ with
+            printf
             "ha_cause_info{service='site',scope=%q,who!='',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}"
-            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query }}: {{ with first . }}{{ if
-            ne .Labels.who $labels.scope }}{{ .Labels.who }} {{ end }}{{ .Labels.is }}{{ end }}{{ end }}{{ end }}
+            $labels.scope $labels.exporter_namespace $labels.exporter_env $labels.exporter_environment $labels.exporter_team
+            | query }}: {{ with first . }}{{ if ne .Labels.who $labels.scope }}{{ .Labels.who }} {{ end }}{{ .Labels.is }}{{
+            end }}{{ end }}{{ end }}
           description: >-
             The service may be healthy, but its failure would raise no alert. The status page says what the exporter has
             observed.{{ with query "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks"
@@ -2576,235 +2767,59 @@ groups:
   - name: site-probe-tickets
     interval: 30s
     rules:
-      # When the fault began, also if its alert is held back. Thresholds: site:fails_often_ratio = 0.025, site:failure_ratio
-      # = 0.05.
+      # When the fault began, also if its alert is held back.
       - record: site:since_timestamp_seconds:site_dependency_down
         expr: >-
           time() + 1e9
           - (
             sum without (is_mark) (
-              label_replace(
-                (
-                  0
-                  * (
-                    (
-                      (
-                        max by (namespace, env, environment, team, target_site, check) (
-                          label_replace(
-                            label_replace(
-                              max by (namespace, env, environment, team, scope) (
-                                min by (namespace, env, environment, team, service, scope) (
-                                  ha_downtime_ratio{service=~"site|site_path|site_check",exported_service=""}
-                                  and present_over_time(ha_downtime_ratio[89s])
-                                  and on (namespace, env, environment, team, job, instance, service, scope)
-                                    ha_cause_level_info{cause_alert="SiteCheckFailsOften",exported_service=""}
-                                )
-                                and on (namespace, env, environment, team, scope) (
-                                  (site:failing_again > 0.025 and site:lowest_downtime > 0.05)
-                                  or label_join(
-                                    ALERTS{alertname="SiteDependencyDown",alertstate="firing"},
-                                    "scope", "/", "target_site", "check"
-                                  )
-                                  or (
-                                    label_join(
-                                      ALERTS{alertname="SiteDependencyDown",alertstate="pending"},
-                                      "scope", "/", "target_site", "check"
-                                    )
-                                    and on (namespace, env, environment, team, scope) site:lowest_downtime > 0.05
-                                  )
-                                )
-                              ),
-                              "target_site", "$1", "scope", "([^/]+)/(.+)"
-                            ),
-                            "check", "$2", "scope", "([^/]+)/(.+)"
-                          )
-                        )
-                        * on (namespace, env, environment, team, target_site, check) group_right ()
-                          group by (namespace, env, environment, team, target_site, check, dependency) (
-                            ALERTS{alertname="SiteDependencyDown",alertstate="firing"}
-                          )
-                      )
-                      or (
-                        min by (namespace, env, environment, team, target_site, check, dependency) (
-                          max by (namespace, env, environment, team, target_site, check, fingerprint, dependency) (
-                            (
-                              (
-                                site_dependency_up
-                                * on (namespace, env, environment, team, job, instance, target_site, check) group_left (fingerprint)
-                                  topk by (namespace, env, environment, team, job, instance, target_site, check) (
-                                    1,
-                                    site_target_info
-                                  )
-                              )
-                              or on (namespace, env, environment, team, job, instance, target_site, check) site_dependency_up
-                            )
-                            and ignoring (fingerprint) present_over_time(site_dependency_up[89s])
-                          )
-                        ) == 0
-                      )
-                      or (
-                        min by (namespace, env, environment, team, target_site, check) (
-                          max by (namespace, env, environment, team, target_site, check, fingerprint) (
-                            (
-                              site_check_up{check!~"public|provider"}
-                              * on (namespace, env, environment, team, job, instance, target_site, check) group_left (fingerprint)
-                                topk by (namespace, env, environment, team, job, instance, target_site, check) (
-                                  1,
-                                  site_target_info
-                                )
-                            )
-                            or on (namespace, env, environment, team, job, instance, target_site, check)
-                              site_check_up{check!~"public|provider"}
-                          )
-                          unless on (namespace, env, environment, team, target_site, check, fingerprint) (
-                            (
-                              site_check_pages
-                              * on (namespace, env, environment, team, job, instance, target_site, check) group_left (fingerprint)
-                                topk by (namespace, env, environment, team, job, instance, target_site, check) (
-                                  1,
-                                  site_target_info
-                                )
-                            )
-                            or on (namespace, env, environment, team, job, instance, target_site, check) site_check_pages
-                          )
-                        ) == 0
-                      )
-                      or (
-                        0
-                        * max by (namespace, env, environment, team, target_site, check) (
-                          site_check_cause_info{cause="address_fails"} and present_over_time(site_check_cause_info[89s])
-                        )
-                      )
-                    )
-                    unless on (namespace, env, environment, team, target_site, check)
-                      site_check_cause_info{cause=~"tunnel_down|tunnel_mtu"}
-                    unless on (namespace, env, environment, team, target_site) site:not_serving
-                  )
-                ) + 1e9,
-                "is_mark", "yes", "", ""
-              )
+              label_replace(0 * site:failing_checks + 1e9, "is_mark", "yes", "", "")
               or time() - last_over_time(site:since_timestamp_seconds:site_dependency_down[2m])
             ) >= 1e9
           )
 
-      # SiteVpnDown reports the check that tests a tunnel. If outages keep recurring, this ticket stays open between them.
-      # Thresholds: site:fails_often_ratio = 0.025, site:failure_ratio = 0.05.
       - alert: SiteDependencyDown
         expr: >-
-          (
-            (
-              max by (namespace, env, environment, team, target_site, check) (
-                label_replace(
-                  label_replace(
-                    max by (namespace, env, environment, team, scope) (
-                      min by (namespace, env, environment, team, service, scope) (
-                        ha_downtime_ratio{service=~"site|site_path|site_check",exported_service=""}
-                        and present_over_time(ha_downtime_ratio[89s])
-                        and on (namespace, env, environment, team, job, instance, service, scope)
-                          ha_cause_level_info{cause_alert="SiteCheckFailsOften",exported_service=""}
-                      )
-                      and on (namespace, env, environment, team, scope) (
-                        (
-                          (site:failing_again and present_over_time(site:failing_again[89s])) > 0.025
-                          and (site:lowest_downtime and present_over_time(site:lowest_downtime[89s])) > 0.05
-                        )
-                        or label_join(
-                          ALERTS{alertname="SiteDependencyDown",alertstate="firing"},
-                          "scope", "/", "target_site", "check"
-                        )
-                        or (
-                          label_join(
-                            ALERTS{alertname="SiteDependencyDown",alertstate="pending"},
-                            "scope", "/", "target_site", "check"
-                          )
-                          and on (namespace, env, environment, team, scope) (
-                            (site:lowest_downtime and present_over_time(site:lowest_downtime[89s])) > 0.05
-                          )
-                        )
-                      )
-                    ),
-                    "target_site", "$1", "scope", "([^/]+)/(.+)"
-                  ),
-                  "check", "$2", "scope", "([^/]+)/(.+)"
-                )
-              )
-              * on (namespace, env, environment, team, target_site, check) group_right ()
-                group by (namespace, env, environment, team, target_site, check, dependency) (
-                  ALERTS{alertname="SiteDependencyDown",alertstate="firing"}
-                )
-            )
-            or (
-              min by (namespace, env, environment, team, target_site, check, dependency) (
-                max by (namespace, env, environment, team, target_site, check, fingerprint, dependency) (
-                  (
-                    (
-                      site_dependency_up
-                      * on (namespace, env, environment, team, job, instance, target_site, check) group_left (fingerprint)
-                        topk by (namespace, env, environment, team, job, instance, target_site, check) (1, site_target_info)
-                    )
-                    or on (namespace, env, environment, team, job, instance, target_site, check) site_dependency_up
-                  )
-                  and ignoring (fingerprint) present_over_time(site_dependency_up[89s])
-                )
-              ) == 0
-            )
-            or (
-              min by (namespace, env, environment, team, target_site, check) (
-                max by (namespace, env, environment, team, target_site, check, fingerprint) (
-                  (
-                    site_check_up{check!~"public|provider"}
-                    * on (namespace, env, environment, team, job, instance, target_site, check) group_left (fingerprint)
-                      topk by (namespace, env, environment, team, job, instance, target_site, check) (1, site_target_info)
-                  )
-                  or on (namespace, env, environment, team, job, instance, target_site, check)
-                    site_check_up{check!~"public|provider"}
-                )
-                unless on (namespace, env, environment, team, target_site, check, fingerprint) (
-                  (
-                    site_check_pages
-                    * on (namespace, env, environment, team, job, instance, target_site, check) group_left (fingerprint)
-                      topk by (namespace, env, environment, team, job, instance, target_site, check) (1, site_target_info)
-                  )
-                  or on (namespace, env, environment, team, job, instance, target_site, check) site_check_pages
-                )
-              ) == 0
-            )
-            or (
-              0
-              * max by (namespace, env, environment, team, target_site, check) (
-                site_check_cause_info{cause="address_fails"} and present_over_time(site_check_cause_info[89s])
-              )
-            )
-          )
-          unless on (namespace, env, environment, team, target_site, check)
-            site_check_cause_info{cause=~"tunnel_down|tunnel_mtu"}
-          unless on (namespace, env, environment, team, target_site) (
-            site:not_serving
-            or (
+          label_replace(label_join(label_replace(label_replace(label_replace(label_replace(label_join(label_join(label_join(label_join(
+            site:failing_checks and present_over_time(site:failing_checks[89s])
+            unless on (namespace, env, environment, team, target_site) (
               ALERTS{alertname="SiteLinkDown",alertstate="firing"}
-              unless on (namespace, env, environment, team, target_site)
-                ALERTS{alertname="SiteDependencyDown",alertstate="firing"}
+              unless on (namespace, env, environment, team, target_site) label_join(label_join(label_join(label_join(
+                ALERTS{alertname="SiteDependencyDown",alertstate="firing"}, "namespace", "", "exporter_namespace"),
+                "env", "", "exporter_env"), "environment", "", "exporter_environment"), "team", "", "exporter_team"
+              )
             )
-          )
-          unless (
-            (
-              abs(
-                site:since_timestamp_seconds:site_dependency_down
-                - on (namespace, env, environment, team) group_left () max by (namespace, env, environment, team) (
-                  (
-                    time() - last_over_time(ha_open_outage_seconds{service=~"postgres|postgres_rw",exported_service=""}[3m])
-                    and on (namespace, env, environment, team, scope)
-                      ALERTS{alertname=~"Postgres(NoLeader|PromoteByHand|WriteRouteDown|WriteRouteReadOnly)",alertstate="firing"}
+            unless (
+              (
+                abs(
+                  site:since_timestamp_seconds:site_dependency_down
+                  - on (namespace, env, environment, team) group_left () max by (namespace, env, environment, team) (
+                    (
+                      (
+                        time()
+                        - last_over_time(ha_open_outage_seconds{service=~"postgres|postgres_rw",exported_service=""}[3m])
+                      )
+                      and on (namespace, env, environment, team, scope)
+                        ALERTS{alertname=~"Postgres(NoLeader|PromoteByHand|WriteRouteDown|WriteRouteReadOnly)",alertstate="firing"}
+                    )
+                    or (
+                      time() - last_over_time(ha_open_outage_seconds{service=~"redis|redis_rw",exported_service=""}[3m])
+                      and on (namespace, env, environment, team, scope)
+                        ALERTS{alertname=~"Redis(NoMaster|WriteRouteDown)",alertstate="firing"}
+                    )
                   )
-                  or (
-                    time() - last_over_time(ha_open_outage_seconds{service=~"redis|redis_rw",exported_service=""}[3m])
-                    and on (namespace, env, environment, team, scope)
-                      ALERTS{alertname=~"Redis(NoMaster|WriteRouteDown)",alertstate="firing"}
-                  )
-                )
-              ) < 240
-            )
-            unless on (namespace, env, environment, team) ALERTS{alertname="SiteDependencyDown",alertstate="firing"}
+                ) < 240
+              )
+              unless on (namespace, env, environment, team) label_join(label_join(label_join(label_join(
+                ALERTS{alertname="SiteDependencyDown",alertstate="firing"}, "namespace", "", "exporter_namespace"),
+                "env", "", "exporter_env"), "environment", "", "exporter_environment"), "team", "", "exporter_team"
+              )
+            ), "exporter_namespace", "", "namespace"), "exporter_env", "", "env"),
+            "exporter_environment", "", "environment"), "exporter_team", "", "team"),
+            "namespace", "$1", "check_namespace", "(.+)"), "env", "$1", "check_env", "(.+)"),
+            "environment", "$1", "check_environment", "(.+)"), "team", "$1", "check_team", "(.+)"),
+            "labels_from", "", "check_namespace", "check_env", "check_environment", "check_team"),
+            "labels_from", "check", "labels_from", ".+"
           )
         for: 2m
         keep_firing_for: 1m
@@ -2819,13 +2834,14 @@ groups:
             $value 0.0 }} {{ $value | humanizePercentage }} of the time{{ end }}{{ if $labels.dependency }}, {{
             $labels.dependency }} is down{{ else }}{{ with printf
             "site_check_cause_info{target_site=%q,check=%q,namespace=%q,env=%q,environment=%q,team=%q}" $labels.target_site
-            $labels.check $labels.namespace $labels.env $labels.environment $labels.team | query }}: {{ first . | label "is"
-            }}{{ with first . | label "address" }} ({{ . }}){{ end }}{{ end }}{{ end }}{{ with printf "group by (instance)
+            $labels.check $labels.exporter_namespace $labels.exporter_env $labels.exporter_environment $labels.exporter_team
+            | query }}: {{ first . | label "is" }}{{ with first . | label "address" }} ({{ . }}){{ end }}{{ end }}{{ end }}{{
+            with printf "group by (instance)
             (site_check_up{target_site=%q,check=%q,namespace=%q,env=%q,environment=%q,team=%q} == 0 and on ()
             site_check_up{target_site=%q,check=%q,namespace=%q,env=%q,environment=%q,team=%q} == 1)" $labels.target_site
-            $labels.check $labels.namespace $labels.env $labels.environment $labels.team $labels.target_site $labels.check
-            $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "instance" }}; seen by {{
-            first . | label "instance" }}{{ end }}
+            $labels.check $labels.exporter_namespace $labels.exporter_env $labels.exporter_environment $labels.exporter_team
+            $labels.target_site $labels.check $labels.exporter_namespace $labels.exporter_env $labels.exporter_environment
+            $labels.exporter_team | query | sortByLabel "instance" }}; seen by {{ first . | label "instance" }}{{ end }}
           description: A check, or a dependency that it reports, fails. site_check_failure_info shows the reason.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/SiteDependencyDown.md{{ end }}
@@ -2839,130 +2855,134 @@ groups:
       # site:failure_ratio = 0.05.
       - alert: SiteCheckFailsOften
         expr: >-
-          (
+          label_replace(label_join(label_replace(label_replace(label_replace(label_replace(label_join(label_join(label_join(label_join(
             (
-              max by (namespace, env, environment, team, target_site, check) (
-                label_replace(
+              (
+                max by (namespace, env, environment, team, target_site, check, check_namespace, check_env, check_environment, check_team) (
                   label_replace(
-                    max by (namespace, env, environment, team, scope) (
-                      min by (namespace, env, environment, team, service, scope) (
-                        ha_downtime_ratio{service=~"site|site_path|site_check",exported_service=""}
-                        and present_over_time(ha_downtime_ratio[89s])
-                        and on (namespace, env, environment, team, job, instance, service, scope)
-                          ha_cause_level_info{cause_alert="SiteCheckFailsOften",exported_service=""}
-                      )
-                      and on (namespace, env, environment, team, scope) (
-                        (
-                          (site:failing_again and present_over_time(site:failing_again[89s])) > 0.025
-                          and (
-                            (site:lowest_downtime and present_over_time(site:lowest_downtime[89s])) > 0.05
-                            or label_replace(
-                              min by (namespace, env, environment, team, scope) (
-                                label_join(
-                                  max by (namespace, env, environment, team, target_site, check) (
-                                    min by (namespace, env, environment, team, target_site, check, fingerprint) (
-                                      (
+                    label_replace(
+                      max by (namespace, env, environment, team, scope, check_namespace, check_env, check_environment, check_team) (
+                        min by (namespace, env, environment, team, service, scope, check_namespace, check_env, check_environment, check_team) (
+                          (
+                            (
+                              ha_downtime_ratio{service=~"site|site_path|site_check",exported_service=""}
+                              * on (namespace, env, environment, team, job, instance, scope) group_left (fingerprint, check_namespace, check_env, check_environment, check_team)
+                                topk by (namespace, env, environment, team, job, instance, scope) (1, site_target_info)
+                            )
+                            or on (namespace, env, environment, team, job, instance, scope)
+                              ha_downtime_ratio{service=~"site|site_path|site_check",exported_service=""}
+                          )
+                          and ignoring (fingerprint, check_namespace, check_env, check_environment, check_team)
+                            present_over_time(ha_downtime_ratio[89s])
+                          and on (namespace, env, environment, team, job, instance, service, scope)
+                            ha_cause_level_info{cause_alert="SiteCheckFailsOften",exported_service=""}
+                        )
+                        and on (namespace, env, environment, team, scope) (
+                          (
+                            (
+                              (site:failing_again and present_over_time(site:failing_again[89s])) > 0.025
+                              or label_join(label_join(label_join(label_join(label_join(
+                                ALERTS{alertname="SiteCheckFailsOften",alertstate="pending"},
+                                "namespace", "", "exporter_namespace"), "env", "", "exporter_env"),
+                                "environment", "", "exporter_environment"), "team", "", "exporter_team"),
+                                "scope", "/", "target_site", "check"
+                              )
+                            )
+                            and on (namespace, env, environment, team, scope) (
+                              (site:lowest_downtime and present_over_time(site:lowest_downtime[89s])) > 0.05
+                              or label_replace(
+                                min by (namespace, env, environment, team, scope) (
+                                  label_join(
+                                    max by (namespace, env, environment, team, target_site, check) (
+                                      min by (namespace, env, environment, team, target_site, check, fingerprint) (
                                         (
-                                          site_check_failure_low_ratio
-                                          * on (namespace, env, environment, team, job, instance, target_site, check) group_left (fingerprint)
-                                            topk by (namespace, env, environment, team, job, instance, target_site, check) (
-                                              1,
-                                              site_target_info
-                                            )
+                                          (
+                                            site_check_failure_low_ratio
+                                            * on (namespace, env, environment, team, job, instance, target_site, check) group_left (fingerprint)
+                                              topk by (namespace, env, environment, team, job, instance, target_site, check) (
+                                                1,
+                                                site_target_info
+                                              )
+                                          )
+                                          or on (namespace, env, environment, team, job, instance, target_site, check)
+                                            site_check_failure_low_ratio
                                         )
-                                        or on (namespace, env, environment, team, job, instance, target_site, check)
-                                          site_check_failure_low_ratio
+                                        and ignoring (fingerprint) present_over_time(site_check_failure_low_ratio[89s])
                                       )
-                                      and ignoring (fingerprint) present_over_time(site_check_failure_low_ratio[89s])
-                                    )
-                                  ),
-                                  "scope", "/", "target_site", "check"
-                                )
-                              ) > 0.05,
-                              "service", "site_check", "", ""
+                                    ),
+                                    "scope", "/", "target_site", "check"
+                                  )
+                                ) > 0.05,
+                                "service", "site_check", "", ""
+                              )
                             )
                           )
-                        )
-                        or label_join(
-                          ALERTS{alertname="SiteCheckFailsOften",alertstate="firing"},
-                          "scope", "/", "target_site", "check"
-                        )
-                        or (
-                          label_join(
-                            ALERTS{alertname="SiteCheckFailsOften",alertstate="pending"},
+                          or label_join(label_join(label_join(label_join(label_join(
+                            ALERTS{alertname="SiteCheckFailsOften",alertstate="firing"},
+                            "namespace", "", "exporter_namespace"), "env", "", "exporter_env"),
+                            "environment", "", "exporter_environment"), "team", "", "exporter_team"),
                             "scope", "/", "target_site", "check"
                           )
-                          and on (namespace, env, environment, team, scope) (
-                            (site:lowest_downtime and present_over_time(site:lowest_downtime[89s])) > 0.05
-                            or label_replace(
-                              min by (namespace, env, environment, team, scope) (
-                                label_join(
-                                  max by (namespace, env, environment, team, target_site, check) (
-                                    min by (namespace, env, environment, team, target_site, check, fingerprint) (
-                                      (
-                                        (
-                                          site_check_failure_low_ratio
-                                          * on (namespace, env, environment, team, job, instance, target_site, check) group_left (fingerprint)
-                                            topk by (namespace, env, environment, team, job, instance, target_site, check) (
-                                              1,
-                                              site_target_info
-                                            )
-                                        )
-                                        or on (namespace, env, environment, team, job, instance, target_site, check)
-                                          site_check_failure_low_ratio
-                                      )
-                                      and ignoring (fingerprint) present_over_time(site_check_failure_low_ratio[89s])
-                                    )
-                                  ),
-                                  "scope", "/", "target_site", "check"
-                                )
-                              ) > 0.05,
-                              "service", "site_check", "", ""
-                            )
-                          )
                         )
-                      )
+                      ),
+                      "target_site", "$1", "scope", "([^/]+)/(.+)"
                     ),
-                    "target_site", "$1", "scope", "([^/]+)/(.+)"
-                  ),
-                  "check", "$2", "scope", "([^/]+)/(.+)"
+                    "check", "$2", "scope", "([^/]+)/(.+)"
+                  )
+                )
+                unless on (namespace, env, environment, team, target_site) site:not_serving
+              )
+              or (
+                (
+                  max by (namespace, env, environment, team, target_site, check, check_namespace, check_env, check_environment, check_team) (
+                    min by (namespace, env, environment, team, target_site, check, fingerprint, check_namespace, check_env, check_environment, check_team) (
+                      (
+                        (
+                          site_check_failure_low_ratio{check!~"public|provider"}
+                          * on (namespace, env, environment, team, job, instance, target_site, check) group_left (fingerprint, check_namespace, check_env, check_environment, check_team)
+                            topk by (namespace, env, environment, team, job, instance, target_site, check) (
+                              1,
+                              site_target_info
+                            )
+                        )
+                        or on (namespace, env, environment, team, job, instance, target_site, check)
+                          site_check_failure_low_ratio{check!~"public|provider"}
+                      )
+                      and ignoring (fingerprint, check_namespace, check_env, check_environment, check_team)
+                        present_over_time(site_check_failure_low_ratio[89s])
+                    )
+                  ) > 0.05
+                  <= 1 / 20
+                )
+                unless on (namespace, env, environment, team, target_site) site:not_serving
+              )
+            )
+            unless on (namespace, env, environment, team, target_site, check) (
+              (
+                ALERTS{alertname=~"SiteDependencyDown|SiteCheckDown",alertstate="firing",labels_from=""}
+                or label_join(label_join(label_join(label_join(
+                  ALERTS{alertname=~"SiteDependencyDown|SiteCheckDown",alertstate="firing",labels_from="check"},
+                  "namespace", "", "exporter_namespace"), "env", "", "exporter_env"),
+                  "environment", "", "exporter_environment"), "team", "", "exporter_team"
                 )
               )
-              unless on (namespace, env, environment, team, target_site) site:not_serving
-            )
-            or (
-              (
-                max by (namespace, env, environment, team, target_site, check) (
-                  min by (namespace, env, environment, team, target_site, check, fingerprint) (
-                    (
-                      (
-                        site_check_failure_low_ratio{check!~"public|provider"}
-                        * on (namespace, env, environment, team, job, instance, target_site, check) group_left (fingerprint)
-                          topk by (namespace, env, environment, team, job, instance, target_site, check) (
-                            1,
-                            site_target_info{check!~"public|provider"}
-                          )
-                      )
-                      or on (namespace, env, environment, team, job, instance, target_site, check)
-                        site_check_failure_low_ratio{check!~"public|provider"}
-                    )
-                    and ignoring (fingerprint) present_over_time(site_check_failure_low_ratio[89s])
-                  )
-                ) > 0.05
-                <= 1 / 20
+              unless on (namespace, env, environment, team, target_site, check) label_join(label_join(label_join(label_join(
+                ALERTS{alertname="SiteCheckFailsOften",alertstate="firing"}, "namespace", "", "exporter_namespace"),
+                "env", "", "exporter_env"), "environment", "", "exporter_environment"), "team", "", "exporter_team"
               )
-              unless on (namespace, env, environment, team, target_site) site:not_serving
             )
-          )
-          unless on (namespace, env, environment, team, target_site, check) (
-            ALERTS{alertname=~"SiteDependencyDown|SiteCheckDown",alertstate="firing"}
-            unless on (namespace, env, environment, team, target_site, check)
-              ALERTS{alertname="SiteCheckFailsOften",alertstate="firing"}
-          )
-          unless on (namespace, env, environment, team, target_site) (
-            ALERTS{alertname=~"SiteRequestsFail|SiteAddressDown",alertstate="firing"}
-            unless on (namespace, env, environment, team, target_site)
-              ALERTS{alertname="SiteCheckFailsOften",alertstate="firing"}
+            unless on (namespace, env, environment, team, target_site) (
+              ALERTS{alertname=~"SiteRequestsFail|SiteAddressDown",alertstate="firing"}
+              unless on (namespace, env, environment, team, target_site) label_join(label_join(label_join(label_join(
+                ALERTS{alertname="SiteCheckFailsOften",alertstate="firing"}, "namespace", "", "exporter_namespace"),
+                "env", "", "exporter_env"), "environment", "", "exporter_environment"), "team", "", "exporter_team"
+              )
+            ), "exporter_namespace", "", "namespace"), "exporter_env", "", "env"),
+            "exporter_environment", "", "environment"), "exporter_team", "", "team"),
+            "namespace", "$1", "check_namespace", "(.+)"), "env", "$1", "check_env", "(.+)"),
+            "environment", "$1", "check_environment", "(.+)"), "team", "$1", "check_team", "(.+)"),
+            "labels_from", "", "check_namespace", "check_env", "check_environment", "check_team"),
+            "labels_from", "check", "labels_from", ".+"
           )
         for: 2m
         keep_firing_for: 1m
@@ -2976,8 +2996,8 @@ groups:
             {{ if ne $labels.target_site "none" }}{{ $labels.target_site }}: {{ end }}{{ $labels.check }} fails {{ $value |
             humanizePercentage }} of the time{{ with printf
             "site_check_cause_info{target_site=%q,check=%q,namespace=%q,env=%q,environment=%q,team=%q}" $labels.target_site
-            $labels.check $labels.namespace $labels.env $labels.environment $labels.team | query }}: {{ first . | label "is"
-            }}{{ with first . | label "address" }} ({{ . }}){{ end }}{{ end }}
+            $labels.check $labels.exporter_namespace $labels.exporter_env $labels.exporter_environment $labels.exporter_team
+            | query }}: {{ first . | label "is" }}{{ with first . | label "address" }} ({{ . }}){{ end }}{{ end }}
           description: >-
             The check fails repeatedly while other attempts pass. One server of a pool may be broken, or a limit may have
             been reached. site_check_failures_total shows the reasons.
@@ -2992,67 +3012,97 @@ groups:
       # dates from the last handshake. Thresholds: site:fails_often_ratio = 0.025, site:failure_ratio = 0.05.
       - alert: SiteVpnDown
         expr: >-
-          (
-            max by (namespace, env, environment, team, peer) (
-              label_replace(
-                max by (namespace, env, environment, team, scope) (
-                  min by (namespace, env, environment, team, service, scope) (
-                    ha_downtime_ratio{service=~"site|site_path|site_check",exported_service=""}
-                    and present_over_time(ha_downtime_ratio[89s])
-                    and on (namespace, env, environment, team, job, instance, service, scope)
-                      ha_cause_level_info{cause_alert="SiteVpnDown",exported_service=""}
-                  )
-                  and on (namespace, env, environment, team, scope) (
-                    (
-                      (site:failing_again and present_over_time(site:failing_again[89s])) > 0.025
-                      and (site:lowest_downtime and present_over_time(site:lowest_downtime[89s])) > 0.05
+          label_replace(label_join(label_replace(label_replace(label_replace(label_replace(label_join(label_join(label_join(label_join(
+            (
+              max by (namespace, env, environment, team, peer, check_namespace, check_env, check_environment, check_team) (
+                label_replace(
+                  max by (namespace, env, environment, team, scope, check_namespace, check_env, check_environment, check_team) (
+                    min by (namespace, env, environment, team, service, scope, check_namespace, check_env, check_environment, check_team) (
+                      (
+                        (
+                          ha_downtime_ratio{service=~"site|site_path|site_check",exported_service=""}
+                          * on (namespace, env, environment, team, job, instance, scope) group_left (fingerprint, check_namespace, check_env, check_environment, check_team)
+                            topk by (namespace, env, environment, team, job, instance, scope) (1, site_target_info)
+                        )
+                        or on (namespace, env, environment, team, job, instance, scope)
+                          ha_downtime_ratio{service=~"site|site_path|site_check",exported_service=""}
+                      )
+                      and ignoring (fingerprint, check_namespace, check_env, check_environment, check_team)
+                        present_over_time(ha_downtime_ratio[89s])
+                      and on (namespace, env, environment, team, job, instance, service, scope)
+                        ha_cause_level_info{cause_alert="SiteVpnDown",exported_service=""}
                     )
-                    or label_replace(
-                      ALERTS{alertname="SiteVpnDown",alertstate="firing"},
-                      "scope", "tunnel to $1", "peer", "(.+)"
-                    )
-                    or (
-                      label_replace(
-                        ALERTS{alertname="SiteVpnDown",alertstate="pending"},
+                    and on (namespace, env, environment, team, scope) (
+                      (
+                        (
+                          (site:failing_again and present_over_time(site:failing_again[89s])) > 0.025
+                          or label_replace(label_join(label_join(label_join(label_join(
+                            ALERTS{alertname="SiteVpnDown",alertstate="pending"}, "namespace", "", "exporter_namespace"),
+                            "env", "", "exporter_env"), "environment", "", "exporter_environment"),
+                            "team", "", "exporter_team"), "scope", "tunnel to $1", "peer", "(.+)"
+                          )
+                        )
+                        and on (namespace, env, environment, team, scope) (
+                          (site:lowest_downtime and present_over_time(site:lowest_downtime[89s])) > 0.05
+                        )
+                      )
+                      or label_replace(label_join(label_join(label_join(label_join(
+                        ALERTS{alertname="SiteVpnDown",alertstate="firing"}, "namespace", "", "exporter_namespace"),
+                        "env", "", "exporter_env"), "environment", "", "exporter_environment"), "team", "", "exporter_team"),
                         "scope", "tunnel to $1", "peer", "(.+)"
                       )
-                      and on (namespace, env, environment, team, scope) (
-                        (site:lowest_downtime and present_over_time(site:lowest_downtime[89s])) > 0.05
-                      )
                     )
+                  ),
+                  "peer", "$1", "scope", "tunnel to (.+)"
+                )
+              )
+              or (
+                min by (namespace, env, environment, team, peer, check_namespace, check_env, check_environment, check_team) (
+                  (
+                    label_replace(site_wireguard_up, "scope", "tunnel to $1", "peer", "(.+)")
+                    * on (namespace, env, environment, team, job, instance, scope) group_left (fingerprint, check_namespace, check_env, check_environment, check_team)
+                      topk by (namespace, env, environment, team, job, instance, scope) (1, site_target_info)
                   )
-                ),
-                "peer", "$1", "scope", "tunnel to (.+)"
+                  or on (namespace, env, environment, team, job, instance, scope)
+                    label_replace(site_wireguard_up, "scope", "tunnel to $1", "peer", "(.+)")
+                ) == 0
               )
             )
-            or min by (namespace, env, environment, team, peer) (site_wireguard_up) == 0
-          )
-          unless (
-            (
-              abs(
-                time()
-                - (
+            unless on (namespace, env, environment, team, peer) (
+              (
+                abs(
                   time()
-                  - min by (namespace, env, environment, team, peer) (
-                    (
-                      site_wireguard_handshake_timestamp_seconds
-                      - on (namespace, env, environment, team, job, instance) group_left ()
-                        max by (namespace, env, environment, team, job, instance) (
-                          sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
-                        )
+                  - (
+                    time()
+                    - min by (namespace, env, environment, team, peer) (
+                      (
+                        site_wireguard_handshake_timestamp_seconds
+                        - on (namespace, env, environment, team, job, instance) group_left ()
+                          max by (namespace, env, environment, team, job, instance) (
+                            sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
+                          )
+                      )
+                      or site_wireguard_handshake_timestamp_seconds
                     )
-                    or site_wireguard_handshake_timestamp_seconds
                   )
-                )
-                - on (namespace, env, environment, team) group_left () max by (namespace, env, environment, team) (
-                  (
-                    min_over_time(ALERTS_FOR_STATE{alertname=~"SiteLost|SiteLinkDown"}[10m])
-                    and ignoring (alertstate) ALERTS{alertname=~"SiteLost|SiteLinkDown",alertstate="firing"}
-                  ) - 60
-                )
-              ) < 240
-            )
-            unless on (namespace, env, environment, team, peer) ALERTS{alertname="SiteVpnDown",alertstate="firing"}
+                  - on (namespace, env, environment, team) group_left () max by (namespace, env, environment, team) (
+                    (
+                      min_over_time(ALERTS_FOR_STATE{alertname=~"SiteLost|SiteLinkDown"}[10m])
+                      and ignoring (alertstate) ALERTS{alertname=~"SiteLost|SiteLinkDown",alertstate="firing"}
+                    ) - 60
+                  )
+                ) < 240
+              )
+              unless on (namespace, env, environment, team, peer) label_join(label_join(label_join(label_join(
+                ALERTS{alertname="SiteVpnDown",alertstate="firing"}, "namespace", "", "exporter_namespace"),
+                "env", "", "exporter_env"), "environment", "", "exporter_environment"), "team", "", "exporter_team"
+              )
+            ), "exporter_namespace", "", "namespace"), "exporter_env", "", "env"),
+            "exporter_environment", "", "environment"), "exporter_team", "", "team"),
+            "namespace", "$1", "check_namespace", "(.+)"), "env", "$1", "check_env", "(.+)"),
+            "environment", "$1", "check_environment", "(.+)"), "team", "$1", "check_team", "(.+)"),
+            "labels_from", "", "check_namespace", "check_env", "check_environment", "check_team"),
+            "labels_from", "check", "labels_from", ".+"
           )
         for: 90s
         keep_firing_for: 2m
@@ -3066,8 +3116,8 @@ groups:
             {{ $labels.peer }}: the VPN tunnel to this peer is down{{ if gt $value 0.0 }} {{ $value | humanizePercentage }}
             of the time{{ end }}{{ if printf
             "ha_cause_info{cause='tunnel_mtu',who=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}"
-            $labels.peer $labels.namespace $labels.env $labels.environment $labels.team | query }} for large packets, while
-            small ones pass: check its MTU{{ end }}
+            $labels.peer $labels.exporter_namespace $labels.exporter_env $labels.exporter_environment $labels.exporter_team |
+            query }} for large packets, while small ones pass: check its MTU{{ end }}
           description: >-
             The tunnel does not carry all traffic. Replication and monitoring between the sites stall or stop, and the
             standby falls behind.
@@ -3223,45 +3273,60 @@ groups:
           )
           or (
             0
-            * group by (namespace, env, environment, team, target_site, check) (
-              (
-                (
-                  site_check_cause_info{cause="slow"}
-                  * on (namespace, env, environment, team, job, instance, target_site, check) group_left (fingerprint)
-                    topk by (namespace, env, environment, team, job, instance, target_site, check) (1, site_target_info)
-                )
-                or on (namespace, env, environment, team, job, instance, target_site, check)
-                  site_check_cause_info{cause="slow"}
-              )
-              and ignoring (fingerprint) present_over_time(site_check_cause_info[89s])
-              unless on (namespace, env, environment, team, target_site, check, fingerprint) (
+            *
+              group by (namespace, env, environment, team, target_site, check, check_namespace, check_env, check_environment, check_team) (
                 (
                   (
-                    (
-                      site_check_up
-                      * on (namespace, env, environment, team, job, instance, target_site, check) group_left (fingerprint)
-                        topk by (namespace, env, environment, team, job, instance, target_site, check) (1, site_target_info)
-                    )
-                    or on (namespace, env, environment, team, job, instance, target_site, check) site_check_up
-                  ) == 1
+                    site_check_cause_info{cause="slow"}
+                    * on (namespace, env, environment, team, job, instance, target_site, check) group_left (fingerprint, check_namespace, check_env, check_environment, check_team)
+                      topk by (namespace, env, environment, team, job, instance, target_site, check) (1, site_target_info)
+                  )
+                  or on (namespace, env, environment, team, job, instance, target_site, check)
+                    site_check_cause_info{cause="slow"}
                 )
-                unless on (namespace, env, environment, team, job, instance, target_site, check)
-                  site_check_cause_info{cause="slow"}
+                and ignoring (fingerprint, check_namespace, check_env, check_environment, check_team)
+                  present_over_time(site_check_cause_info[89s])
+                unless on (namespace, env, environment, team, target_site, check, fingerprint) (
+                  (
+                    (
+                      (
+                        site_check_up
+                        * on (namespace, env, environment, team, job, instance, target_site, check) group_left (fingerprint)
+                          topk by (namespace, env, environment, team, job, instance, target_site, check) (
+                            1,
+                            site_target_info
+                          )
+                      )
+                      or on (namespace, env, environment, team, job, instance, target_site, check) site_check_up
+                    ) == 1
+                  )
+                  unless on (namespace, env, environment, team, job, instance, target_site, check)
+                    site_check_cause_info{cause="slow"}
+                )
               )
-            )
           )
 
       # A slow server responds in time now and then, which does not end the alert.
       - alert: SiteSlow
         expr: >-
-          (
-            site:slow_response_seconds
-            or (
-              last_over_time(site:slow_response_seconds[4m])
-              and on (namespace, env, environment, team, target_site, check) ALERTS{alertname="SiteSlow",alertstate="firing"}
+          label_replace(label_join(label_replace(label_replace(label_replace(label_replace(label_join(label_join(label_join(label_join(
+            (
+              site:slow_response_seconds
+              or (
+                last_over_time(site:slow_response_seconds[4m])
+                and on (namespace, env, environment, team, target_site, check) label_join(label_join(label_join(label_join(
+                  ALERTS{alertname="SiteSlow",alertstate="firing"}, "namespace", "", "exporter_namespace"),
+                  "env", "", "exporter_env"), "environment", "", "exporter_environment"), "team", "", "exporter_team"
+                )
+              )
             )
+            unless on (namespace, env, environment, team, target_site) site:not_serving,
+            "exporter_namespace", "", "namespace"), "exporter_env", "", "env"), "exporter_environment", "", "environment"),
+            "exporter_team", "", "team"), "namespace", "$1", "check_namespace", "(.+)"), "env", "$1", "check_env", "(.+)"),
+            "environment", "$1", "check_environment", "(.+)"), "team", "$1", "check_team", "(.+)"),
+            "labels_from", "", "check_namespace", "check_env", "check_environment", "check_team"),
+            "labels_from", "check", "labels_from", ".+"
           )
-          unless on (namespace, env, environment, team, target_site) site:not_serving
         for: 5m
         keep_firing_for: 1m
         labels:
@@ -3274,9 +3339,9 @@ groups:
             {{ if ne $labels.target_site "none" }}{{ $labels.target_site }}: {{ end }}{{ if $labels.check }}{{ $labels.check
             }} is slow{{ with printf
             "site_check_cause_info{target_site=%q,check=%q,namespace=%q,env=%q,environment=%q,team=%q}" $labels.target_site
-            $labels.check $labels.namespace $labels.env $labels.environment $labels.team | query }}: {{ first . | label "is"
-            }}{{ with first . | label "address" }} ({{ . }}){{ end }}{{ end }}{{ else }}users wait {{ $value |
-            humanizeDuration }} for a response{{ end }}
+            $labels.check $labels.exporter_namespace $labels.exporter_env $labels.exporter_environment $labels.exporter_team
+            | query }}: {{ first . | label "is" }}{{ with first . | label "address" }} ({{ . }}){{ end }}{{ end }}{{ else
+            }}users wait {{ $value | humanizeDuration }} for a response{{ end }}
           description: >-
             The server still responds, but so slowly that requests may soon time out. site_check_phase_seconds shows which
             phase takes the time.
@@ -3287,12 +3352,37 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
+      # When each certificate that is overdue for renewal expires.
+      - record: site:overdue_certificates
+        expr: >-
+          min by (namespace, env, environment, team, target_site, check, check_namespace, check_env, check_environment, check_team) (
+            (
+              (
+                site_certificate_chain_expiry_timestamp_seconds
+                * on (namespace, env, environment, team, job, instance, target_site, check) group_left (fingerprint, check_namespace, check_env, check_environment, check_team)
+                  topk by (namespace, env, environment, team, job, instance, target_site, check) (1, site_target_info)
+              )
+              or on (namespace, env, environment, team, job, instance, target_site, check)
+                site_certificate_chain_expiry_timestamp_seconds
+            )
+            and on (namespace, env, environment, team, job, instance, target_site, check) (
+              site_certificate_warning_timestamp_seconds < time()
+            )
+          )
+
       - alert: SiteCertificateExpiring
         expr: >-
-          min by (namespace, env, environment, team, target_site) (
-            site_certificate_chain_expiry_timestamp_seconds and site_certificate_warning_timestamp_seconds < time()
+          label_replace(label_join(label_replace(label_replace(label_replace(label_replace(label_join(label_join(label_join(label_join(
+            min by (namespace, env, environment, team, target_site, check_namespace, check_env, check_environment, check_team) (
+              site:overdue_certificates
+            )
+            - time(), "exporter_namespace", "", "namespace"), "exporter_env", "", "env"),
+            "exporter_environment", "", "environment"), "exporter_team", "", "team"),
+            "namespace", "$1", "check_namespace", "(.+)"), "env", "$1", "check_env", "(.+)"),
+            "environment", "$1", "check_environment", "(.+)"), "team", "$1", "check_team", "(.+)"),
+            "labels_from", "", "check_namespace", "check_env", "check_environment", "check_team"),
+            "labels_from", "check", "labels_from", ".+"
           )
-          - time()
         for: 5m
         keep_firing_for: 2m
         labels:
@@ -3304,11 +3394,11 @@ groups:
           summary: >-
             {{ if ne $labels.target_site "none" }}{{ $labels.target_site }}: {{ end }}{{ if lt $value 0.0 }}a certificate has
             expired{{ else }}a certificate expires in {{ $value | humanizeDuration }}{{ end }}{{ range $i, $one := printf
-            "group by (check)
-            (site_certificate_warning_timestamp_seconds{target_site=%q,namespace=%q,env=%q,environment=%q,team=%q} < time())"
-            $labels.target_site $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "check"
-            }}{{ if lt $i 3 }}{{ if $i }},{{ else }}; checks:{{ end }} {{ $one.Labels.check }}{{ else if eq $i 3 }}, others{{
-            end }}{{ end }}
+            "site:overdue_certificates{target_site=%q,check_namespace=%q,check_env=%q,check_environment=%q,check_team=%q,namespace=%q,env=%q,environment=%q,team=%q}"
+            $labels.target_site $labels.check_namespace $labels.check_env $labels.check_environment $labels.check_team
+            $labels.exporter_namespace $labels.exporter_env $labels.exporter_environment $labels.exporter_team | query |
+            sortByLabel "check" }}{{ if lt $i 3 }}{{ if $i }},{{ else }}; checks:{{ end }} {{ $one.Labels.check }}{{ else if
+            eq $i 3 }}, others{{ end }}{{ end }}
           description: >-
             A certificate that was seen in the last ten minutes, or another one in its chain, is overdue for renewal. It may
             be on only one address or one server of a pool. On a standby site, renewal often fails because the name does not
@@ -3370,14 +3460,7 @@ groups:
           - (
             sum without (is_mark) (
               label_replace(
-                (
-                  0
-                  * (
-                    min by (namespace, env, environment, team, anchor) (
-                      site_anchor_up and present_over_time(site_anchor_up[89s])
-                    ) == 0
-                  )
-                ) + 1e9,
+                0 * max by (namespace, env, environment, team, anchor) (site_condition{condition="SiteAnchorDown"}) + 1e9,
                 "is_mark", "yes", "", ""
               )
               or time() - last_over_time(site:since_timestamp_seconds:site_anchor_down[2m])
@@ -3387,7 +3470,7 @@ groups:
       # Each exporter needs its own anchors, so no other one overrules it.
       - alert: SiteAnchorDown
         expr: >-
-          min by (namespace, env, environment, team, anchor) (site_anchor_up and present_over_time(site_anchor_up[89s])) == 0
+          max by (namespace, env, environment, team, anchor) (site_condition{condition="SiteAnchorDown"})
           unless (
             (
               abs(
@@ -3424,28 +3507,37 @@ groups:
       # An inconclusive check never fails, so it needs an alert of its own. With one site, no provider has to act.
       - alert: SiteCheckUnknown
         expr: >-
-          max by (namespace, env, environment, team, target_site, check, reason) (
-            (
+          label_replace(label_join(label_replace(label_replace(label_replace(label_replace(label_join(label_join(label_join(label_join(
+            max by (namespace, env, environment, team, target_site, check, reason, check_namespace, check_env, check_environment, check_team) (
               (
-                site_check_failure_info{check!="public"}
-                * on (namespace, env, environment, team, job, instance, target_site, check) group_left (fingerprint)
-                  topk by (namespace, env, environment, team, job, instance, target_site, check) (1, site_target_info)
+                (
+                  site_check_failure_info{check!="public"}
+                  * on (namespace, env, environment, team, job, instance, target_site, check) group_left (fingerprint, check_namespace, check_env, check_environment, check_team)
+                    topk by (namespace, env, environment, team, job, instance, target_site, check) (1, site_target_info)
+                )
+                or on (namespace, env, environment, team, job, instance, target_site, check)
+                  site_check_failure_info{check!="public"}
               )
-              or on (namespace, env, environment, team, job, instance, target_site, check)
-                site_check_failure_info{check!="public"}
-            )
-            and ignoring (fingerprint) present_over_time(site_check_failure_info[89s])
-            unless on (namespace, env, environment, team, target_site, check, fingerprint) (
-              (
-                site_check_up
-                * on (namespace, env, environment, team, job, instance, target_site, check) group_left (fingerprint)
-                  topk by (namespace, env, environment, team, job, instance, target_site, check) (1, site_target_info)
+              and ignoring (fingerprint, check_namespace, check_env, check_environment, check_team)
+                present_over_time(site_check_failure_info[89s])
+              unless on (namespace, env, environment, team, target_site, check, fingerprint) (
+                (
+                  site_check_up
+                  * on (namespace, env, environment, team, job, instance, target_site, check) group_left (fingerprint)
+                    topk by (namespace, env, environment, team, job, instance, target_site, check) (1, site_target_info)
+                )
+                or on (namespace, env, environment, team, job, instance, target_site, check) site_check_up
               )
-              or on (namespace, env, environment, team, job, instance, target_site, check) site_check_up
             )
-          )
-          unless on (namespace, env, environment, team, target_site, check) (
-            site_check_failure_info{check="provider"} unless on (namespace, env, environment, team) site_info{role="standby"}
+            unless on (namespace, env, environment, team, target_site, check) (
+              site_check_failure_info{check="provider"}
+              unless on (namespace, env, environment, team) site_info{role="standby"}
+            ), "exporter_namespace", "", "namespace"), "exporter_env", "", "env"),
+            "exporter_environment", "", "environment"), "exporter_team", "", "team"),
+            "namespace", "$1", "check_namespace", "(.+)"), "env", "$1", "check_env", "(.+)"),
+            "environment", "$1", "check_environment", "(.+)"), "team", "$1", "check_team", "(.+)"),
+            "labels_from", "", "check_namespace", "check_env", "check_environment", "check_team"),
+            "labels_from", "check", "labels_from", ".+"
           )
         for: 1h
         keep_firing_for: 1m
@@ -3459,8 +3551,8 @@ groups:
             {{ if ne $labels.target_site "none" }}{{ $labels.target_site }}: {{ end }}the result of check {{ $labels.check }}
             is unknown ({{ $labels.reason }}){{ with printf
             "site_check_cause_info{target_site=%q,check=%q,namespace=%q,env=%q,environment=%q,team=%q}" $labels.target_site
-            $labels.check $labels.namespace $labels.env $labels.environment $labels.team | query }}: {{ first . | label "is"
-            }}{{ with first . | label "address" }} ({{ . }}){{ end }}{{ end }}
+            $labels.check $labels.exporter_namespace $labels.exporter_env $labels.exporter_environment $labels.exporter_team
+            | query }}: {{ first . | label "is" }}{{ with first . | label "address" }} ({{ . }}){{ end }}{{ end }}
           description: >-
             The response is inconclusive: the server rejects the exporter, does not report the state of a dependency, or its
             name cannot be resolved. A failure of this check would raise no alert.
@@ -3539,12 +3631,33 @@ groups:
             label_join(
               label_replace(
                 (
-                  ALERTS{component="site",alertname!="SiteNeedsAttention"}
+                  (
+                    ALERTS{component="site",alertname!="SiteNeedsAttention",labels_from=""}
+                    or label_join(label_join(label_join(label_join(
+                      ALERTS{component="site",alertname!="SiteNeedsAttention",labels_from="check"},
+                      "namespace", "", "exporter_namespace"), "env", "", "exporter_env"),
+                      "environment", "", "exporter_environment"), "team", "", "exporter_team"
+                    )
+                  )
                   unless ignoring (alertstate) (
-                    changes(ALERTS_FOR_STATE{component="site",alertname!="SiteNeedsAttention"}[8m]) > 0
+                    (
+                      changes(ALERTS_FOR_STATE{component="site",alertname!="SiteNeedsAttention",labels_from=""}[8m])
+                      or label_join(label_join(label_join(label_join(
+                        changes(ALERTS_FOR_STATE{component="site",alertname!="SiteNeedsAttention",labels_from="check"}[8m]),
+                        "namespace", "", "exporter_namespace"), "env", "", "exporter_env"),
+                        "environment", "", "exporter_environment"), "team", "", "exporter_team"
+                      )
+                    ) > 0
                   )
                 )
-                or ALERTS{component="site",alertname!="SiteNeedsAttention",alertstate="firing"},
+                or (
+                  ALERTS{component="site",alertname!="SiteNeedsAttention",alertstate="firing",labels_from=""}
+                  or label_join(label_join(label_join(label_join(
+                    ALERTS{component="site",alertname!="SiteNeedsAttention",alertstate="firing",labels_from="check"},
+                    "namespace", "", "exporter_namespace"), "env", "", "exporter_env"),
+                    "environment", "", "exporter_environment"), "team", "", "exporter_team"
+                  )
+                ),
                 "scope", "$1", "target_site", "(.+)"
               ),
               "cause_alert", "", "alertname"
@@ -3576,7 +3689,7 @@ groups:
       # a whole site or exporter belongs to that page.
       - alert: SiteNeedsAttention
         expr: >-
-          label_replace(
+          label_replace(label_join(label_replace(label_replace(label_replace(label_replace(label_join(label_join(label_join(label_join(label_replace(
             group by (namespace, env, environment, team, scope) (
               ha_cause_level_info{cause_alert="SiteNeedsAttention",exported_service=""}
               and present_over_time(ha_cause_level_info[89s])
@@ -3591,7 +3704,12 @@ groups:
                   )
                   or label_join(
                     label_replace(
-                      ALERTS{component="site",alertstate="firing",alertname!="SiteNeedsAttention"},
+                      ALERTS{component="site",alertstate="firing",alertname!="SiteNeedsAttention",labels_from=""}
+                      or label_join(label_join(label_join(label_join(
+                        ALERTS{component="site",alertstate="firing",alertname!="SiteNeedsAttention",labels_from="check"},
+                        "namespace", "", "exporter_namespace"), "env", "", "exporter_env"),
+                        "environment", "", "exporter_environment"), "team", "", "exporter_team"
+                      ),
                       "scope", "$1", "target_site", "(.+)"
                     ),
                     "cause_alert", "", "alertname"
@@ -3603,67 +3721,118 @@ groups:
                 and present_over_time(ha_cause_level_info[89s])
                 unless on (namespace, env, environment, team, scope, cause_alert) label_join(
                   label_replace(
-                    ALERTS{component="site",alertstate="firing",alertname!="SiteNeedsAttention"},
+                    ALERTS{component="site",alertstate="firing",alertname!="SiteNeedsAttention",labels_from=""}
+                    or label_join(label_join(label_join(label_join(
+                      ALERTS{component="site",alertstate="firing",alertname!="SiteNeedsAttention",labels_from="check"},
+                      "namespace", "", "exporter_namespace"), "env", "", "exporter_env"),
+                      "environment", "", "exporter_environment"), "team", "", "exporter_team"
+                    ),
                     "scope", "$1", "target_site", "(.+)"
                   ),
                   "cause_alert", "", "alertname"
                 )
               )
               unless on (namespace, env, environment, team, scope) label_replace(
-                ALERTS{component="site",alertstate="firing",severity="critical"},
+                ALERTS{component="site",alertstate="firing",severity="critical",labels_from=""}
+                or label_join(label_join(label_join(label_join(
+                  ALERTS{component="site",alertstate="firing",severity="critical",labels_from="check"},
+                  "namespace", "", "exporter_namespace"), "env", "", "exporter_env"),
+                  "environment", "", "exporter_environment"), "team", "", "exporter_team"
+                ),
                 "scope", "$1", "target_site", "(.+)"
               )
             )
             or (
-              group by (namespace, env, environment, team, scope) (
-                ha_cause_level_info{service=~"site|site_path|site_check",cause_level!="note",cause_alert!~"SiteNeedsAttention",exported_service=""}
-                and present_over_time(ha_cause_level_info[89s])
-                unless (
-                  (
-                    ha_cause_level_info{service="site_check",exported_service=""}
-                    and on (namespace, env, environment, team, scope)
-                      label_join(ALERTS{component="site",check!=""}, "scope", "/", "target_site", "check")
-                  )
-                  or (
-                    ha_cause_level_info{service="site_check",cause_alert=~"SiteCheckUnknown|SiteNobodyLooking",exported_service=""}
-                    and on (namespace, env, environment, team, job, instance) (
-                      site_check_cause_info
-                      unless on (namespace, env, environment, team, job, instance, target_site, check) site_check_up
-                      and on (namespace, env, environment, team, target_site, check) site_check_up
-                    )
-                  )
-                )
-                unless on (namespace, env, environment, team, cause_alert) site:active_alerts
-                unless on (namespace, env, environment, team, scope, cause_alert) (
-                  site:active_alerts
-                  or (
-                    abs(
-                      site:cause_since_timestamp_seconds
-                      - on (namespace, env, environment, team) group_left () max by (namespace, env, environment, team) (
-                        (
-                          min_over_time(
-                            ALERTS_FOR_STATE{alertname=~"SiteDown|SitesDown|SiteLost|SiteLinkDown|SiteRequestsFail|SiteAddressDown|Postgres(NoLeader|PromoteByHand|WriteRouteDown|WriteRouteReadOnly)|Redis(NoMaster|WriteRouteDown)|PostgresOftenDown|RedisOftenDown"}[30m]
-                          )
-                          and ignoring (alertstate)
-                            ALERTS{alertname=~"SiteDown|SitesDown|SiteLost|SiteLinkDown|SiteRequestsFail|SiteAddressDown|Postgres(NoLeader|PromoteByHand|WriteRouteDown|WriteRouteReadOnly)|Redis(NoMaster|WriteRouteDown)|PostgresOftenDown|RedisOftenDown",alertstate="firing"}
-                        )
-                        or (
-                          min_over_time(ALERTS_FOR_STATE{component="site",severity="critical",target_site=""}[30m])
-                          and ignoring (alertstate)
-                            ALERTS{component="site",severity="critical",target_site="",alertstate="firing"}
+              group by (namespace, env, environment, team, scope, check_namespace, check_env, check_environment, check_team) (
+                label_replace(
+                  label_join(
+                    ha_cause_level_info{service=~"site|site_path|site_check",cause_level!="note",cause_alert!~"SiteNeedsAttention",exported_service=""}
+                    and present_over_time(ha_cause_level_info[89s])
+                    unless (
+                      (
+                        ha_cause_level_info{service="site_check",exported_service=""}
+                        and on (namespace, env, environment, team, scope) label_join(
+                          ALERTS{component="site",check!="",labels_from=""}
+                          or label_join(label_join(label_join(label_join(
+                            ALERTS{component="site",check!="",labels_from="check"}, "namespace", "", "exporter_namespace"),
+                            "env", "", "exporter_env"), "environment", "", "exporter_environment"),
+                            "team", "", "exporter_team"
+                          ),
+                          "scope", "/", "target_site", "check"
                         )
                       )
-                    ) < 240
-                  )
-                  or (
-                    ha_cause_level_info{service=~"site|site_path|site_check",cause_alert=~".+(NobodyLooking|NotMonitored)",exported_service=""}
-                    and on (namespace, env, environment, team, scope) (
-                      ha_service_up{service=~"site|site_path|site_check",exported_service=""}
-                      unless on (namespace, env, environment, team, job, instance, scope)
+                      or (
+                        ha_cause_level_info{service="site_check",cause_alert=~"SiteCheckUnknown|SiteNobodyLooking",exported_service=""}
+                        and on (namespace, env, environment, team, job, instance) (
+                          site_check_cause_info
+                          unless on (namespace, env, environment, team, job, instance, target_site, check) site_check_up
+                          and on (namespace, env, environment, team, target_site, check) site_check_up
+                        )
+                      )
+                    )
+                    unless on (namespace, env, environment, team, cause_alert) site:active_alerts
+                    unless on (namespace, env, environment, team, scope, cause_alert) (
+                      site:active_alerts
+                      or (
+                        abs(
+                          site:cause_since_timestamp_seconds
+                          - on (namespace, env, environment, team) group_left () max by (namespace, env, environment, team) (
+                            (
+                              min_over_time(
+                                ALERTS_FOR_STATE{alertname=~"SiteDown|SitesDown|SiteLost|SiteLinkDown|SiteRequestsFail|SiteAddressDown|Postgres(NoLeader|PromoteByHand|WriteRouteDown|WriteRouteReadOnly)|Redis(NoMaster|WriteRouteDown)|PostgresOftenDown|RedisOftenDown"}[30m]
+                              )
+                              and ignoring (alertstate)
+                                ALERTS{alertname=~"SiteDown|SitesDown|SiteLost|SiteLinkDown|SiteRequestsFail|SiteAddressDown|Postgres(NoLeader|PromoteByHand|WriteRouteDown|WriteRouteReadOnly)|Redis(NoMaster|WriteRouteDown)|PostgresOftenDown|RedisOftenDown",alertstate="firing"}
+                            )
+                            or (
+                              (
+                                min_over_time(
+                                  ALERTS_FOR_STATE{component="site",severity="critical",target_site="",labels_from=""}[30m]
+                                )
+                                or label_join(label_join(label_join(label_join(
+                                  min_over_time(
+                                    ALERTS_FOR_STATE{component="site",severity="critical",target_site="",labels_from="check"}[30m]
+                                  ), "namespace", "", "exporter_namespace"), "env", "", "exporter_env"),
+                                  "environment", "", "exporter_environment"), "team", "", "exporter_team"
+                                )
+                              )
+                              and ignoring (alertstate) (
+                                ALERTS{component="site",severity="critical",target_site="",alertstate="firing",labels_from=""}
+                                or label_join(label_join(label_join(label_join(
+                                  ALERTS{component="site",severity="critical",target_site="",alertstate="firing",labels_from="check"},
+                                  "namespace", "", "exporter_namespace"), "env", "", "exporter_env"),
+                                  "environment", "", "exporter_environment"), "team", "", "exporter_team"
+                                )
+                              )
+                            )
+                          )
+                        ) < 240
+                      )
+                      or (
                         ha_cause_level_info{service=~"site|site_path|site_check",cause_alert=~".+(NobodyLooking|NotMonitored)",exported_service=""}
+                        and on (namespace, env, environment, team, scope) (
+                          ha_service_up{service=~"site|site_path|site_check",exported_service=""}
+                          unless on (namespace, env, environment, team, job, instance, scope)
+                            ha_cause_level_info{service=~"site|site_path|site_check",cause_alert=~".+(NobodyLooking|NotMonitored)",exported_service=""}
+                        )
+                      )
+                    ),
+                    "subject", "", "who"
+                  ),
+                  "subject", "$1$2", "scope", "none/(.+)|(.+/.+)"
+                )
+                * on (namespace, env, environment, team, job, instance, subject) group_left (check_namespace, check_env, check_environment, check_team)
+                  topk by (namespace, env, environment, team, job, instance, subject) (
+                    1,
+                    label_replace(
+                      label_join(site_target_info, "subject", "", "who"),
+                      "subject", "$1$2", "scope", "none/(.+)|(.+/.+)"
+                    )
+                    or on (namespace, env, environment, team, job, instance, subject) label_replace(
+                      label_join(ha_cause_level_info{exported_service=""}, "subject", "", "who"),
+                      "subject", "$1$2", "scope", "none/(.+)|(.+/.+)"
                     )
                   )
-                )
               )
               unless on (namespace, env, environment, team, scope) (
                 (
@@ -3672,14 +3841,20 @@ groups:
                 )
                 or (
                   site:active_alerts{alertstate="firing",severity!="info",cause_alert!~".+(Failover|FailoverAborted|FailoverUnexpected|RtoMissed|SplitBrainOver|LeaderCrashing|NodeRestarting)"}
-                  unless on (namespace, env, environment, team, scope) label_replace(
-                    ALERTS{alertname="SiteNeedsAttention",alertstate="firing"},
-                    "scope", "$1", "target_site", "(.+)"
-                  )
+                  unless on (namespace, env, environment, team, scope)
+                    label_replace(label_join(label_join(label_join(label_join(
+                      ALERTS{alertname="SiteNeedsAttention",alertstate="firing"}, "namespace", "", "exporter_namespace"),
+                      "env", "", "exporter_env"), "environment", "", "exporter_environment"), "team", "", "exporter_team"),
+                      "scope", "$1", "target_site", "(.+)"
+                    )
                 )
               )
-            ),
-            "target_site", "$1", "scope", "(.+)"
+            ), "target_site", "$1", "scope", "(.+)"), "exporter_namespace", "", "namespace"), "exporter_env", "", "env"),
+            "exporter_environment", "", "environment"), "exporter_team", "", "team"),
+            "namespace", "$1", "check_namespace", "(.+)"), "env", "$1", "check_env", "(.+)"),
+            "environment", "$1", "check_environment", "(.+)"), "team", "$1", "check_team", "(.+)"),
+            "labels_from", "", "check_namespace", "check_env", "check_environment", "check_team"),
+            "labels_from", "check", "labels_from", ".+"
           )
         for: 10m
         keep_firing_for: 2m
@@ -3692,9 +3867,9 @@ groups:
           summary: >-
             {{ $labels.scope }}: needs attention{{ with printf "group by (cause, who, is)
             (last_over_time(ha_cause_level_info{service=~'site|site_path|site_check',cause_level!='note',scope=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}[8m]))"
-            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" |
-            sortByLabel "cause" }}{{ with first . }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}{{ end
-            }}
+            $labels.scope $labels.exporter_namespace $labels.exporter_env $labels.exporter_environment $labels.exporter_team
+            | query | sortByLabel "who" | sortByLabel "cause" }}{{ with first . }}; {{ with .Labels.who }}{{ . }}: {{ end
+            }}{{ .Labels.is }}{{ end }}{{ end }}
           description: >-
             A fault that no other alert reports persists, or several faults alternate. The status page lists them, and says
             what to do.
@@ -3750,6 +3925,7 @@ groups:
             or site_dependency_up{exported_dependency!=""}
             or site_address_up{exported_address!=""}
             or site_anchor_up{exported_anchor!=""}
+            or site_condition{exported_condition!=""}
             or site_wireguard_up{exported_peer!=""}
           )
         for: 1m

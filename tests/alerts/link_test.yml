@@ -52,10 +52,10 @@ tests:
       - eval_time: 150s
         alertname: SiteLinkDown
         exp_alerts:
-          - exp_labels: {env: a, target_site: home, site: home, severity: critical, priority: P1, component: site}
+          - exp_labels: {env: a, exporter_env: a, target_site: home, site: home, severity: critical, priority: P1, component: site}
             exp_annotations:
               summary: "home: the link to this site is down, and the site still serves its users; do not promote"
-          - exp_labels: {env: b, target_site: home, site: home, severity: critical, priority: P1, component: site}
+          - exp_labels: {env: b, exporter_env: b, target_site: home, site: home, severity: critical, priority: P1, component: site}
             exp_annotations:
               summary: "home: the link to this site is down, and the site still serves its users; do not promote"
       - {eval_time: 9m, alertname: SiteLinkDown}

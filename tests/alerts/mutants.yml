@@ -806,18 +806,18 @@
    old: "unless on () min_over_time(max(site:up:fresh)[5m:15s]) == 0", new: ""}
 - {rule: SiteFailoverOverdue, name: no margin,
    old: "on () group_left () max(site_failover_overdue_objective_seconds)", new: "0"}
-- {rule: SiteCertificateExpiring, name: of any certificate, old: " and site:overdue_certificates", new: ""}
+- {rule: "site:overdue_certificates", alert: SiteCertificateExpiring, name: of any certificate, old: "< time()", new: ""}
 - {rule: SiteResolverStale, name: also where the record leads, old: "unless on (target_site) site:record:fresh", new: ""}
 - {rule: SiteResolverStale, name: of any resolver, old: 'role="clients"', new: 'role=~".+"'}
 - {rule: "site:paging_check_down", alert: SiteCheckDown, name: one observer is enough, old: max by, new: min by}
 - {rule: "site:paging_check_down", alert: SiteCheckDown, name: every check pages,
-   old: "and on (target_site, check, fingerprint) site:paging_checks", new: ""}
+   old: "site:labelled_paging_checks", new: "site:check_results"}
 - {rule: "site:paging_check_down", alert: SiteCheckDown, name: a healthy namesake hides it, old: ", fingerprint", new: ""}
-- {rule: SiteDependencyDown, name: one observer is enough, old: max by, new: min by}
-- {rule: SiteDependencyDown, name: the exporter's own checks, old: '{check!~"public|provider"}', new: ""}
-- {rule: SiteDependencyDown, name: also of a dead site,
+- {rule: "site:failing_checks", alert: SiteDependencyDown, name: one observer is enough, old: "== 1", new: "== 2"}
+- {rule: "site:failing_checks", alert: SiteDependencyDown, name: the exporter's own checks, old: '{check!~"public|provider"}', new: ""}
+- {rule: "site:failing_checks", alert: SiteDependencyDown, name: also of a dead site,
    old: "unless on (target_site) site:not_serving", new: ""}
-- {rule: SiteVpnDown, name: another host's tunnel hides it, old: "min by (peer)", new: "max by (peer)"}
+- {rule: SiteVpnDown, name: another host's tunnel hides it, old: "min by (peer,", new: "max by (peer,"}
 - {rule: SiteNobodyLooking, name: down is not known,
    old: "fresh(ha_service_up{service=\"site\"})", new: "fresh(ha_service_up{service=\"site\"}) == 1"}
 - {rule: SiteNoExporter, name: of any job, old: 'up{job="site-probe"}', new: "up"}

@@ -222,18 +222,3 @@ tests:
             exp_annotations:
               summary: "home: the result of check app is unknown (denied)"
       - {eval_time: 110m, alertname: SiteCheckUnknown}
-
-  - name: "SiteAnchorDown: fires after an hour, if the anchor is silent; b responds, c is missing"
-    interval: 1m
-    input_series:
-      - {series: 'site_anchor_up{anchor="gateway",instance="x"}', values: 1x3 0x80 1x30}
-      - {series: 'site_anchor_up{anchor="b",instance="y"}', values: 1x120}
-    alert_rule_test:
-      - {eval_time: 63m, alertname: SiteAnchorDown}
-      - eval_time: 64m
-        alertname: SiteAnchorDown
-        exp_alerts:
-          - exp_labels: {anchor: gateway, severity: warning, priority: P2, component: site, site: all}
-            exp_annotations:
-              summary: "gateway: this reference address has not responded for an hour"
-      - {eval_time: 100m, alertname: SiteAnchorDown}

@@ -29,7 +29,8 @@ tests:
       - eval_time: 2m
         alertname: SiteCheckDown
         exp_alerts:
-          - exp_labels: {severity: critical, priority: P1, component: site, site: none, target_site: none, check: web, env: other}
+          - exp_labels: {severity: critical, priority: P1, component: site, site: none, target_site: none, check: web, env: other,
+                         exporter_env: other}
             exp_annotations:
               summary: "web fails; seen by x"
 
@@ -225,19 +226,16 @@ tests:
         exp_samples:
           - {labels: '{env="other"}', value: 1}
 
-  - name: "SiteVpnDown, SiteAnchorDown: another exporter's tunnel and anchor prove nothing"
+  - name: "SiteVpnDown: another exporter's tunnel proves nothing"
     interval: 15s
     input_series:
-      - {series: 'site_wireguard_up{peer="a",instance="x"}', values: 0x240}
-      - {series: 'site_wireguard_up{peer="a",instance="y"}', values: 1x240}
-      - {series: 'site_anchor_up{anchor="a",instance="x"}', values: 0x240}
-      - {series: 'site_anchor_up{anchor="a",instance="y"}', values: 1x240}
+      - {series: 'site_wireguard_up{peer="a",instance="x"}', values: 0x8}
+      - {series: 'site_wireguard_up{peer="a",instance="y"}', values: 1x8}
     promql_expr_test:
-      - eval_time: 1h
-        expr: 'count by (alertname) (ALERTS{alertname=~"SiteVpnDown|SiteAnchorDown",alertstate="firing"})'
+      - eval_time: 2m
+        expr: 'count by (alertname) (ALERTS{alertname="SiteVpnDown",alertstate="firing"})'
         exp_samples:
           - {labels: '{alertname="SiteVpnDown"}', value: 1}
-          - {labels: '{alertname="SiteAnchorDown"}', value: 1}
 
   - name: "SiteVpnDown: a healthy namesake does not hide a tunnel that keeps failing"
     interval: 15s

@@ -186,7 +186,7 @@ tests:
   - name: "SiteNeedsAttention: a failed anchor waits for its own alert"
     interval: 15s
     input_series:
-      - {series: 'site_anchor_up{anchor="outside"}', values: 0x80}
+      - {series: 'site_condition{condition="SiteAnchorDown",anchor="outside"}', values: 1x80}
       - series: 'ha_cause_level_info{service="site_check",scope="checks",cause_level="defect",cause_alert="SiteAnchorDown"}'
         values: 1x80
     alert_rule_test:

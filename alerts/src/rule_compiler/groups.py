@@ -14,7 +14,7 @@ import re
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 
-from rule_compiler import holds
+from rule_compiler import check_labels, holds
 from rule_compiler.promql import Literal, Matcher, Node, Selector, names_in, one_line, parse, walk
 from rule_compiler.pruning import without_site_probe
 from rule_compiler.rewrite import Rewriter
@@ -50,7 +50,10 @@ class Compiler:
             settings.keep_labels, settings.selector, settings.node_selector,
             tuple(one for one in settings.selector if one.label in settings.keep_labels), settings.jobs, file.prefix,
             {one.name: settings.thresholds.get(one.name, one.value) for one in rules if isinstance(one, Threshold)},
-            {one.name: one for one in rules if isinstance(one, Named)}, settings.renamed_labels, has_own_jobs)
+            {one.name: one for one in rules if isinstance(one, Named)}, settings.renamed_labels, has_own_jobs,
+            tuple(map(check_labels.of_check, settings.keep_labels)))
+        self.alerts_on_checks = [{"alertname": one.name, "severity": SEVERITIES[one.priority], "component": file.component}
+                                 for one in rules if isinstance(one, Alert) and one.is_on_check]
 
     def compile(self, rule: Rule) -> Compiled:
         try:
@@ -66,10 +69,11 @@ class Compiler:
     def _expression(self, rule: Named | Alert) -> Node:
         source = holds.source_of(rule, self.file.prefix, self.rewriter.named) if isinstance(rule, Alert) else rule.expr
         is_patient = isinstance(rule, Alert) and seconds(self.settings.for_.get(rule.name, rule.for_)) >= LOOKBACK_SECONDS
-        if is_patient or holds.SINCE in rule.name or self.file.group not in EXPORTERS:
-            return simplified(self.rewriter.rewrite(source))
-        may_be_late = isinstance(rule, Alert) and rule.priority != P0
-        return simplified(self.rewriter.rewrite(self.rewriter.with_fresh_records(source, rule.name, may_be_late)))
+        if not is_patient and holds.SINCE not in rule.name and self.file.group in EXPORTERS:
+            may_be_late = isinstance(rule, Alert) and rule.priority != P0
+            source = self.rewriter.with_fresh_records(source, rule.name, may_be_late)
+        expression = simplified(self.rewriter.rewrite(source))
+        return check_labels.in_exporters_environment(expression, self.settings.keep_labels, self.alerts_on_checks)
 
     def _alert(self, alert: Alert) -> Compiled:
         holds.check(alert, self.rewriter.named)
@@ -84,9 +88,11 @@ class Compiler:
                        "runbook_url": self._link("runbooks", f"runbooks/{alert.name}.md"),
                        "dashboard_url": self._link("dashboards", f"/d/{alert.dashboard}{shown}"),
                        "status_url": self._link("status", "")}
-        annotations = {name: text for name, text in annotations.items() if text}
+        kept = self.settings.keep_labels
+        annotations = {name: check_labels.querying_exporter(text, kept) if alert.is_on_check else text
+                       for name, text in annotations.items() if text}
         durations = {"for": self.settings.for_.get(alert.name, alert.for_), "keep_firing_for": alert.keep}
-        return Compiled("alert", alert.name, self._expression(alert), self._comment(alert),
+        return Compiled("alert", alert.name, check_labels.labelled(alert, self._expression(alert), kept), self._comment(alert),
                         {key: value for key, value in durations.items() if value},
                         {key: value for key, value in labels.items() if value}, annotations, frozenset(queried),
                         is_urgent=alert.is_urgent)

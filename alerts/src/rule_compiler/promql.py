@@ -254,6 +254,24 @@ def _operand_lines(prefix: str, operand: Node, parent: Binary, width: int) -> li
     return [prefix + first, *rest]
 
 
+def _relabellings(node: Node) -> list[Call]:
+    """The calls of label_join and label_replace that directly enclose each other, from the outermost."""
+    return [node, *_relabellings(node.arguments[0])] if isinstance(node, Call) and node.function.startswith("label_") else []
+
+
+def _relabelling_lines(calls: list[Call], width: int) -> list[str]:
+    """They are steps of one operation, so they share a level of indentation."""
+    *series, last = lines_of(calls[-1].arguments[0], width - 2)
+    body = [*series, last + ","]
+    for call in reversed(calls):
+        step = ", ".join(map(one_line, call.arguments[1:])) + ("" if call is calls[0] else "),")
+        if len(body[-1]) + len(step) < width - 2:
+            body[-1] += " " + step
+        else:
+            body.append(step)
+    return ["".join(f"{call.function}(" for call in calls), *_indented(body), ")"]
+
+
 def lines_of(node: Node, width: int) -> list[str]:
     """Prints the expression on as many lines as it needs."""
     text = one_line(node)
@@ -265,6 +283,8 @@ def lines_of(node: Node, width: int) -> list[str]:
         if isinstance(node.right, Literal) and len(left[-1]) + len(right[0]) < width:
             return [*left[:-1], f"{left[-1]} {right[0]}"]
         return left + right
+    if len(calls := _relabellings(node)) > 2:
+        return _relabelling_lines(calls, width)
     body: list[str] = []
     for before, argument in zip((None, *node.arguments), node.arguments):
         if isinstance(before, Literal) and isinstance(argument, Literal):

@@ -14,6 +14,7 @@ Expressions may use the following beyond PromQL:
     true_time(SERIES)           a timestamp that an exporter took, corrected for the error of its clock
     apart(SERIES, "LABELS")     the series, or fresh(SERIES), with the label `fingerprint` of what LABELS name in its exporter.
                                 Aggregate and join by that, too, so that a target is not overruled by another of the same name.
+                                With CHECK_LABELS as a third argument, the series also gets those.
     began(ALERTS{...}[10m])     when each of these alerts began. A restart of Prometheus dates it anew, so the earliest beginning
                                 within the range counts. That is not enough after a long pause: see dates.py.
     together(A, B, "LABELS")    those times of A that are within a few minutes of the latest time of B with the same labels
@@ -23,6 +24,7 @@ Expressions may use the following beyond PromQL:
     job="postgres-ha"           the name that the settings give to that job; job=~"JOBS" for all five
     on (ANY_ENVIRONMENT, ...)   a join or aggregation across environments
     KEPT                        all kept labels, in a list of labels, in a matcher, or in quotes for label_join
+    CHECK_LABELS                the kept labels that a check has itself, as check_NAME, in a list of labels or in a matcher
 """
 from __future__ import annotations
 
@@ -36,14 +38,14 @@ from typing import NamedTuple
 from rule_compiler.promql import SET_OPERATORS, Aggregation, Binary, Call, Literal, Matcher, Node, Selector, Shifted, one_line, parse
 from rule_compiler.rule import Named
 
-KEPT, ANY_ENVIRONMENT = "KEPT", "ANY_ENVIRONMENT"
+KEPT, ANY_ENVIRONMENT, CHECK_LABELS = "KEPT", "ANY_ENVIRONMENT", "CHECK_LABELS"
 # Recorded series without labels of an environment.
 SAME_EVERYWHERE = {"sentinel:links", "month:number", "month:rest_seconds", "month:target_ratio"}
 # Recorded series whose environment is read from the label series_key: see all_sites.py.
 KEYED = {"global:active_sample_timestamp_seconds", "global:newest_sample_timestamp_seconds"}
 TRUE_TIME = """({series}) - on (job, instance) group_left ()
     (sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)) or {series}"""
-APART = """{series} * on (job, instance, {name}) group_left (fingerprint) {prefix}_target_info
+APART = """{series} * on (job, instance, {name}) group_left ({copied}) {prefix}_target_info
     or on (job, instance, {name}) {series}"""
 TOGETHER = "abs(({own}) - on ({same}) group_left () ({others})) < scalar({prefix}:same_event_seconds)"
 WAS_RENAMED = Matcher("exported_service", "!=", '""')
@@ -130,6 +132,7 @@ class Rewriter:
     named: dict[str, Named] = field(default_factory=dict)
     renamed_labels: dict[str, str] = field(default_factory=dict)
     has_own_jobs: bool = False  # sentinel-rules wrote the scrape job of each exporter.
+    check_labels: tuple[str, ...] = ()  # What CHECK_LABELS stands for.
     _shapes: dict[str, Shape] = field(default_factory=dict, init=False)
 
     def rewrite(self, expression: str) -> Node:
@@ -168,7 +171,7 @@ class Rewriter:
         if isinstance(node, Call) and node.function == "true_time":
             return self.expand(parse(TRUE_TIME.format(series=one_line(node.arguments[0]))))
         if isinstance(node, Call) and node.function == "apart":
-            return self._apart(node.arguments[0], one_line(node.arguments[1])[1:-1])
+            return self._apart(node.arguments[0], one_line(node.arguments[1])[1:-1], ("fingerprint", *map(one_line, node.arguments[2:])))
         if isinstance(node, Call) and node.function == "began":
             return _began(node.arguments[0])
         if isinstance(node, Call) and node.function == "together":
@@ -186,12 +189,12 @@ class Rewriter:
         is_constant = isinstance(node, Call) and node.function == "scalar" and isinstance(node.arguments[0], Literal)
         return node.arguments[0] if is_constant and isinstance(node, Call) else node
 
-    def _apart(self, series: Node, name: str) -> Node:
+    def _apart(self, series: Node, name: str, copied: tuple[str, ...]) -> Node:
         """A series without a fingerprint stays as it is. One check of its age serves both cases."""
         if isinstance(series, Call) and series.function == "fresh":
             fresh = self._fresh(series.arguments[0])
-            return replace(fresh, left=self._apart(fresh.left, name), matching="ignoring", labels=("fingerprint",))
-        return self.expand(parse(APART.format(series=one_line(series), name=name, prefix=self.prefix)))
+            return replace(fresh, left=self._apart(fresh.left, name, copied), matching="ignoring", labels=copied)
+        return self.expand(parse(APART.format(series=one_line(series), name=name, copied=", ".join(copied), prefix=self.prefix)))
 
     def _fresh(self, series: Node) -> Binary:
         """A sample that is never marked stale, as behind a broken link between sites, stays visible for five minutes.
@@ -211,11 +214,8 @@ class Rewriter:
         passes_it_on = only_time_is_read and isinstance(node, Shifted)
         node = map_children(node, lambda child: self.select(child, reads_only_time or passes_it_on))
         if isinstance(node, (Aggregation, Binary)):
-            # Without honor_labels, a ServiceMonitor moves the address of an etcd member to exported_endpoint.
-            replaced = {KEPT: self.kept_labels, "endpoint": ("endpoint",) if self.has_own_jobs else ("endpoint", "exported_endpoint")}
-            labels = tuple(one for label in node.labels for one in replaced.get(label, (self._renamed(label),)))
-            node = replace(node, labels=labels)
-            return replace(node, copied=tuple(map(self._renamed, node.copied))) if isinstance(node, Binary) else node
+            node = replace(node, labels=self._listed(node.labels))
+            return replace(node, copied=self._listed(node.copied)) if isinstance(node, Binary) else node
         if isinstance(node, Call) and node.function in ("label_replace", "label_join"):
             return self._with_resolved_labels(node)
         if not isinstance(node, Selector) or node.name in SAME_EVERYWHERE | KEYED:
@@ -231,6 +231,12 @@ class Rewriter:
         if may_have_copy and not is_chosen_elsewhere and all(one.label != "exported_service" for one in matchers):
             matchers.append(Matcher("exported_service", "=", '""'))
         return replace(node, matchers=tuple(dict.fromkeys(matchers)))
+
+    def _listed(self, labels: tuple[str, ...]) -> tuple[str, ...]:
+        # Without honor_labels, a ServiceMonitor moves the address of an etcd member to exported_endpoint.
+        replaced = {KEPT: self.kept_labels, CHECK_LABELS: self.check_labels,
+                    "endpoint": ("endpoint",) if self.has_own_jobs else ("endpoint", "exported_endpoint")}
+        return tuple(one for label in labels for one in replaced.get(label, (self._renamed(label),)))
 
     def _renamed(self, label: str) -> str:
         """If the exporters' label is exported_LABEL, only a further clash would give exported_exported_LABEL."""
@@ -252,6 +258,8 @@ class Rewriter:
     def _resolved(self, matcher: Matcher) -> list[Matcher]:
         if matcher.label == KEPT:
             return [matcher._replace(label=label) for label in self.kept_labels]
+        if matcher.label == CHECK_LABELS:  # A template compares it with $labels.CHECK_LABELS.
+            return [Matcher(label, matcher.operator, matcher.value.replace(CHECK_LABELS, label)) for label in self.check_labels]
         if matcher == ("job", "=~", '"JOBS"'):
             names = (re.sub(r"[^\w/ -]", lambda sign: re.escape(sign[0]), job) for job in self.jobs.values())
             return [matcher._replace(value=json.dumps("|".join(names), ensure_ascii=False))]

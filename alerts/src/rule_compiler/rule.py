@@ -96,6 +96,8 @@ class Alert:
     why: str = ""
     when: str = ""  # Completes "fires when" in the table of PAGES.md. Each P0 and P1 needs it.
     is_urgent: bool = False  # A P1 that is evaluated as often as a P0.
+    is_on_check: bool = False  # Its expression passes CHECK_LABELS on, which then override the kept labels: see check_labels.py.
+    inhibits_checks: bool = False  # Alertmanager must be able to compare its environment with that of such an alert's exporter.
     # Alerts that already report the same incident, each with its reason. This one does not begin meanwhile: see holds.py.
     # A key may also be the name of an expression. With `Together`, its value is the time at which its fault began.
     covered_by: Mapping[str, Reason] = field(default_factory=dict)

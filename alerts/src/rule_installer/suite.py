@@ -6,6 +6,7 @@ from collections.abc import Sequence
 
 from rule_compiler.groups import groups_of, links_group
 from rule_compiler.output import MARK, prometheus_rule, rule_file
+from rule_compiler.rewrite import CHECK_LABELS
 from rule_compiler.rule import Alert, Rule, RuleFile, Threshold
 from rule_compiler.settings import EXPORTERS, Known, Settings
 from rule_installer.wiring import DISCARD, route, scrape_jobs
@@ -56,6 +57,7 @@ def _labels_of(exporter: str) -> set[str]:
                     if not isinstance(rule, Threshold))
     lists = re.findall(r"\b(?:by|without|on|ignoring|group_left) \(([^)]*)\)", text)
     used = {*re.findall(r"\w+", " ".join(lists)), *re.findall(r'(\w+)(?:=~?|!=|!~)"', text), *UNNAMED_LABELS}
+    used.discard(CHECK_LABELS)
     return used | {label.removeprefix("exported_") for label in used}
 
 

@@ -19,6 +19,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import NamedTuple
 
+from rule_compiler.check_labels import FROM_CHECK, FROM_EXPORTER, of_exporter
 from rule_compiler.output import comment, kubernetes_head
 from rule_compiler.promql import Matcher, parse_matchers
 from rule_compiler.rule import USUAL_KEEP, Alert, Rule
@@ -30,6 +31,7 @@ class Inhibition(NamedTuple):
     target: str
     equal: tuple[str, ...]  # They show that the ticket is on a part of what has failed. The kept labels are added.
     why: str = ""
+    covers_checks: bool = False  # Its source needs `inhibits_checks`.
 
 
 NO_LEADER = "PostgresNoLeader|PostgresPromoteByHand"
@@ -52,7 +54,7 @@ TICKETS = 'priority="P2", component=~"postgres|redis|dns|backup|site"'
 NO_LOSS = 'alertname!~".+DataMayBeLost", '
 INHIBITIONS = [
     Inhibition('alertname="SiteLost"', 'alertname=~"(Postgres|Redis|Backup|SiteCheck).+", ' + NO_LOSS + TICKETS,
-               ("site",), "A lost site takes all its servers with it."),
+               ("site",), "A lost site takes all its servers with it.", covers_checks=True),
     Inhibition('alertname="SiteLost", pg_cluster!=""', 'alertname="PostgresWeakened"', ("pg_cluster",),
                "The Prometheus on a site that returns in parts does not know that the site was lost."),
     Inhibition('alertname="SiteLost", master_name!=""', 'alertname=~"RedisWeakened|RedisSentinelMissing|RedisReplicaMissing"',
@@ -64,9 +66,10 @@ INHIBITIONS = [
     Inhibition('alertname="RedisLostWithSite"', f'alertname=~"Redis.+", {NO_LOSS}priority="P2", component="redis"', ("master_name",),
                "A Redis that was lost with its whole site has nothing left to repair."),
     Inhibition('alertname="SiteLinkDown"', 'alertname=~"(Postgres|Backup|SiteCheck|SiteDependency).+", ' + NO_LOSS + TICKETS, ("site",),
-               "A broken link hides all servers of the other site. What is measured at its public address still counts."),
+               "A broken link hides all servers of the other site. What is measured at its public address still counts.", covers_checks=True),
     Inhibition('alertname="RedisBehindLink"', 'alertname=~"RedisRtoMissed|RedisReplicationLag"', ("master_name",)),
-    Inhibition('alertname="SiteDown"', f'alertname=~"Site.+", alertname!~"SiteCertificateExpiring|{ON_DNS}", ' + TICKETS, ("site",)),
+    Inhibition('alertname="SiteDown"', f'alertname=~"Site.+", alertname!~"SiteCertificateExpiring|{ON_DNS}", ' + TICKETS, ("site",),
+               covers_checks=True),
     Inhibition('alertname="PiholesOftenDown"', 'alertname=~"PiholeNeedsAttention|PiholeDegraded"', ("component",)),
     Inhibition('alertname="PiholesDown"', 'alertname=~"PiholeDown|PiholeUpstreamDead|PiholeDnsEngineFailed|PiholeRtoMissed"', ("component",),
                "Each Pi-hole that does not resolve is a part of that page."),
@@ -129,8 +132,13 @@ def _chosen(settings: Settings, alerts: Sequence[dict[str, str]]) -> Iterator[tu
         if not rule.equal:
             raise ValueError(f"{rule.source} may inhibit {rule.target} only with equal labels")
         source, target = _narrowed(rule.source, alerts), _narrowed(rule.target, alerts)
-        if source and target:
-            yield rule.why, source, target, json.dumps([*settings.keep_labels, *rule.equal])
+        if not source or not target:
+            continue
+        on_checks = _narrowed(rule.target, [one for one in alerts if one["component"] == "site"]) if rule.covers_checks else []
+        yield rule.why, source, [*target, FROM_EXPORTER] if on_checks else target, json.dumps([*settings.keep_labels, *rule.equal])
+        if on_checks:
+            yield ("The same for a check with labels of its own.", source, [*on_checks, FROM_CHECK],
+                   json.dumps([*map(of_exporter, settings.keep_labels), *rule.equal]))
 
 
 def inhibit_entries(settings: Settings, alerts: Sequence[dict[str, str]]) -> str:

@@ -9,9 +9,10 @@ from rule_sources.common import (about_to_fire, cause_query, certificate_expirin
                                  first_names, freshness, labels_renamed, missed_outage, name_conflict, no_exporter, nothing_shared,
                                  one_cause, reportable_outage, reported_outage, rto_missed, same_event)
 from rule_sources.inhibitions import DATABASE_FAILS, POSTGRES_DOWN, SERVICE_DOWN
+from rule_sources.judged import Example, judged
 from rule_sources.namesakes import seen_by
-from rule_sources.undiagnosed import (counted_downtime, failing_again, fails_often, lowest, needs_attention, often_down, repeated_outages,
-                                      share_after_failure, with_latest_outage)
+from rule_sources.undiagnosed import (counted_downtime, declared_share, failing_again, fails_often, lowest, needs_attention, often_down,
+                                      repeated_outages, share_after_failure, with_latest_outage)
 
 FILE = RuleFile(
     "site-probe.yml", group="site-probe", interval="5s", prefix="site", component="site", services="site|site_path",
@@ -21,6 +22,7 @@ fires. README.md explains the conventions, and runbooks/ALERT.md what to do.
 
 - `scope` of service "site" is a site, or "all" for all clients. `scope` of service "site_path" is a resolver.
 - Exporters overrule each other only about a check or resolver with the same `fingerprint` in site_target_info.
+- A check's own kept labels, such as `check_env` in site_target_info, override those of its exporter on its alerts.
 - The active site is the one to which most resolvers send clients.
 - No Redis holds back a page on a site, because each site may have one of its own, and no user needs that of the standby.
 """)
@@ -89,24 +91,29 @@ def tunnel_scope(series: str) -> str:
     return f'label_replace({series}, "scope", "tunnel to $1", "peer", "(.+)")'
 
 
-def share_of_downtime(name: str, with_scope: Callable[[str], str], pattern: str, *labels: str, alert_name: str = "",
-                      begins: str = FOR_TICKET) -> str:
-    """The share where the exporters report a cause for the alert `name`, by the `labels` that `pattern` finds in the scope.
-
-    with_scope: it gives an alert that label. alert_name: another alert that this share keeps going."""
-    def alerts(state: str) -> str:
-        return with_scope(f'ALERTS{{alertname="{alert_name or name}",alertstate="{state}"}}')
-
-    # An alert that is pending for a single outage must not get past the thresholds.
-    share = repeated_outages(FILE, name, begins == FOR_PAGE, "site_check", begins=begins,
-                             continues=f"{alerts('firing')} or {alerts('pending')} and on (scope) ({begins})")
+def labelled_by_scope(share: str, pattern: str, *labels: str, more: str = ", CHECK_LABELS") -> str:
+    """Replaces the scope with the `labels` that `pattern` finds in it."""
     for number, label in enumerate(labels, 1):
         share = f'label_replace({share}, "{label}", "${number}", "scope", "{pattern}")'
-    return f"max by ({', '.join(labels)}) ({share})"
+    return f"max by ({', '.join(labels)}{more}) ({share})"
 
 
-def share_of_check(name: str, alert_name: str = "", begins: str = FOR_TICKET) -> str:
-    return share_of_downtime(name, check_scope, CHECK_SCOPE, "target_site", "check", alert_name=alert_name, begins=begins)
+def share_of_downtime(name: str, with_scope: Callable[[str], str], begins: str = FOR_TICKET, by: str = "scope, CHECK_LABELS") -> str:
+    """The share where the exporters report a cause for the alert `name`. with_scope: it gives that alert the label `scope`."""
+    return repeated_outages(FILE, name, begins == FOR_PAGE, "site_check", begins, with_scope, by=by)
+
+
+def share_of_check(name: str, begins: str) -> str:
+    return labelled_by_scope(share_of_downtime(name, check_scope, begins), CHECK_SCOPE, "target_site", "check")
+
+
+def with_labels_of_check(causes: str) -> str:
+    """A cause names its check in `scope` or in `who`. The latter leaves out the site "none"."""
+    def named(series: str) -> str:
+        return f'label_replace(label_join({series}, "subject", "", "who"), "subject", "$1$2", "scope", "none/(.+)|(.+/.+)")'
+
+    return f"""{named(causes)} * on (job, instance, subject) group_left (CHECK_LABELS) (
+        {named("site_target_info")} or on (job, instance, subject) {named("ha_cause_level_info")})"""
 
 
 # An exporter cannot see whether users reach its own site, nor the public name while that site is active.
@@ -286,7 +293,7 @@ RULES: list[Rule] = [
             unless on (target_site) site:up:fresh
             and on () max_over_time(site_anchor_up[1d]) * scalar(site:other_prometheus_servers) > 0"""),
     alert(
-        "SiteLost", FOR_ALERTMANAGER, keep="3m", site=TARGET_SITE,
+        "SiteLost", FOR_ALERTMANAGER, keep="3m", site=TARGET_SITE, inhibits_checks=True,
         labels={"others": """
             {{ if lt $value 0.0 }}unknown{{ else if query "site:up:fresh == 1 or ha_cause_info{cause='dependency_down'}"
             }}work{{ else }}fail{{ end }}"""},
@@ -324,7 +331,7 @@ RULES: list[Rule] = [
             and on (target_site) site:serving
             and on (target_site) {UNREACHED}"""),
     alert(
-        "SiteLinkDown", P1, keep="3m", site=TARGET_SITE,
+        "SiteLinkDown", P1, keep="3m", site=TARGET_SITE, inhibits_checks=True,
         when="a site has served its users for 30 s while none of its database servers responded from here",
         why="""
             The link to that site is probably down. A lost site seems to be up until its checks have failed, so only a request
@@ -423,7 +430,7 @@ RULES: list[Rule] = [
             site:down and on () site:all_down
             or together(time() - site:outage_seconds, {beginning("SitesDown")}, "")"""),
     alert(
-        "SiteDown", P0, site=TARGET_SITE, labels={"answers": "{{ $labels.answers }}"},
+        "SiteDown", P0, site=TARGET_SITE, inhibits_checks=True, labels={"answers": "{{ $labels.answers }}"},
         when="""
             the active site has been down for longer than `objectives.down`; a site that still responds gets 75 s more, and if
             PostgreSQL has failed too, the time that the database may take to recover (its RTO)""",
@@ -637,7 +644,8 @@ RULES: list[Rule] = [
               and on (target_site) last_over_time(site:single_failures:ratio[3m])
               and on (target_site) ALERTS{alertname="SiteRequestsFail",alertstate="firing"}
               and on (target_site) site:since_failure_seconds < scalar(site:repair_seconds)"""),
-    record("site:often_down:ratio", share_of_downtime("SiteRequestsFail", site_scopes, SITE_SCOPE, "target_site", begins=FOR_PAGE),
+    record("site:often_down:ratio",
+           labelled_by_scope(share_of_downtime("SiteRequestsFail", site_scopes, FOR_PAGE, by="scope"), SITE_SCOPE, "target_site", more=""),
            why="The share of downtime of a site or an address that keeps failing."),
     alert(
         "SiteRequestsFail", P1, for_="45s", keep="1m", site=TARGET_SITE,
@@ -678,12 +686,12 @@ RULES: list[Rule] = [
             min by (target_site) (fresh(site_check_duration_seconds{check="public"}))
             > on () group_left () max(site_slow_objective_seconds)
               and on (target_site) label_replace(ha_cause_info{service="site",cause="slow"}, "target_site", "$1", "scope", "(.+)")
-            or 0 * group by (target_site, check) (
-              apart(fresh(site_check_cause_info{cause="slow"}), "target_site, check")
+            or 0 * group by (target_site, check, CHECK_LABELS) (
+              apart(fresh(site_check_cause_info{cause="slow"}), "target_site, check", CHECK_LABELS)
               unless on (target_site, check, fingerprint) (
                 site:check_results == 1 unless on (job, instance, target_site, check) site_check_cause_info{cause="slow"}))"""),
     alert(
-        "SiteSlow", P2, for_="5m", site=TARGET_SITE,
+        "SiteSlow", P2, for_="5m", site=TARGET_SITE, is_on_check=True,
         why="A slow server responds in time now and then, which does not end the alert.",
         expr=f"""
             (site:slow_response_seconds or last_over_time(site:slow_response_seconds[4m]) and on (target_site, check) {firing("SiteSlow")})
@@ -739,13 +747,20 @@ RULES: list[Rule] = [
         dashboard=FAILOVER,
         covered_by={"site:returning": "target_site", "site:database_reported": Together(age="site:outage_seconds", age_by="target_site")}),
 
-    define("site:overdue_certificates", "site_certificate_warning_timestamp_seconds < time()"),
+    record(
+        "site:overdue_certificates",
+        why="When each certificate that is overdue for renewal expires.",
+        expr="""
+            min by (target_site, check, CHECK_LABELS) (
+              apart(site_certificate_chain_expiry_timestamp_seconds, "target_site, check", CHECK_LABELS)
+              and on (job, instance, target_site, check) site_certificate_warning_timestamp_seconds < time())"""),
     alert(
-        "SiteCertificateExpiring", P2, for_="5m", site=TARGET_SITE,
-        expr="min by (target_site) (site_certificate_chain_expiry_timestamp_seconds and site:overdue_certificates) - time()",
+        "SiteCertificateExpiring", P2, for_="5m", site=TARGET_SITE, is_on_check=True,
+        expr="min by (target_site, CHECK_LABELS) (site:overdue_certificates) - time()",
         summary=AT_SITE + """{{ if lt $value 0.0 }}a certificate has expired{{ else }}a certificate expires in {{ $value |
             humanizeDuration }}{{ end }}""" + first_names(
-                'printf "group by (check) (site:overdue_certificates{target_site=%q})" $labels.target_site', "check", "; checks:", ","),
+                'printf "site:overdue_certificates{target_site=%q,CHECK_LABELS=%q}" $labels.target_site $labels.CHECK_LABELS',
+                "check", "; checks:", ","),
         description="""
             A certificate that was seen in the last ten minutes, or another one in its chain, is overdue for renewal. It
             may be on only one address or one server of a pool. On a standby site, renewal often fails because the name
@@ -777,18 +792,21 @@ RULES: list[Rule] = [
         dashboard=FAILOVER),
 
     define("site:paging_checks", 'apart(site_check_pages, "target_site, check")'),
+    define("site:labelled_paging_checks", 'apart(site_check_pages, "target_site, check", CHECK_LABELS)'),
+    define("site:check_often_down:ratio", share_of_check("SiteCheckDown", FOR_PAGE)),
     record(
         "site:paging_check_down",
-        why="An overloaded server may reject the exporter between its errors, which is no success.",
+        why="""
+            The share of downtime of a paging check that keeps failing, or else 0 while it is down. An overloaded server may reject the
+            exporter between its errors, which is no success.""",
         expr="""
-            max by (target_site, check) (
-              max by (target_site, check, fingerprint) (
+            site:check_often_down:ratio
+            or 0 * group by (target_site, check, CHECK_LABELS) (
+              site:labelled_paging_checks
+              and on (target_site, check, fingerprint) max by (target_site, check, fingerprint) (
                 apart(fresh(site_check_up), "target_site, check")
                 or apart(last_over_time(site_check_up[90s]), "target_site, check") == 0 and ignoring (fingerprint) site_http_status_code
-              ) == 0
-              and on (target_site, check, fingerprint) site:paging_checks)"""),
-    record("site:check_often_down:ratio", share_of_check("SiteCheckDown", begins=FOR_PAGE),
-           why="The share of downtime of a paging check that keeps failing."),
+              ) == 0)"""),
     define(
         "site:database_may_return",
         why="""
@@ -800,12 +818,12 @@ RULES: list[Rule] = [
               < clamp_max(ha_rto_objective_seconds, 240) + scalar(site:database_margin_seconds))
             unless on (service, scope) ha_service_up == 1"""),
     alert(
-        "SiteCheckDown", P1, for_="105s", keep="1m", site=TARGET_SITE,
+        "SiteCheckDown", P1, for_="105s", keep="1m", site=TARGET_SITE, is_on_check=True,
         when="a check with `page: true` has failed all or many attempts for about 2 minutes, or for about a quarter of the time",
         why="""
             The configuration asks for this page. The first failure takes about 15 s to reach Prometheus. A check that fails with its
             whole site is a detail of that outage.""",
-        expr="site:check_often_down:ratio or site:paging_check_down",
+        expr="site:paging_check_down",
         summary=AT_SITE + "{{ $labels.check }} fails" + SHARE + CHECK_CAUSE + CHECK_SEEN_BY,
         description="""
             A check that is marked to page fails for every exporter that can judge it.
@@ -813,25 +831,29 @@ RULES: list[Rule] = [
         dashboard=HEALTH,
         covered_by={"SiteLost|SiteLinkDown|site:not_serving": "target_site", "site:database_may_return": Together()}),
 
-    alert(
-        "SiteDependencyDown", P2, for_="2m", site=TARGET_SITE,
+    record(
+        "site:failing_checks",
         why="""
-            SiteVpnDown reports the check that tests a tunnel. If outages keep recurring, this ticket stays open between
+            SiteVpnDown reports the check that tests a tunnel. If outages keep recurring, SiteDependencyDown stays open between
             them.""",
         expr=f"""
             (
-              {share_of_check("SiteCheckFailsOften", alert_name="SiteDependencyDown")}
+              {labelled_by_scope(declared_share("site_check", "SiteCheckFailsOften"), CHECK_SCOPE, "target_site", "check", more="")}
                 * on (target_site, check) group_right ()
-                group by (target_site, check, dependency) (ALERTS{{alertname="SiteDependencyDown",alertstate="firing"}})
-              or min by (target_site, check, dependency) (
-                max by (target_site, check, fingerprint, dependency) (apart(fresh(site_dependency_up), "target_site, check"))) == 0
-              or min by (target_site, check) (
-                max by (target_site, check, fingerprint) (apart(site_check_up{{check!~"public|provider"}}, "target_site, check"))
-                unless on (target_site, check, fingerprint) site:paging_checks) == 0
-              or 0 * max by (target_site, check) (fresh(site_check_cause_info{{cause="address_fails"}}))
+                group by (target_site, check, dependency, CHECK_LABELS) (ALERTS{{alertname="SiteDependencyDown",alertstate="firing"}})
+              or max by (target_site, check, dependency, CHECK_LABELS) (
+                apart(fresh(site_dependency_up), "target_site, check", CHECK_LABELS) == 0
+                unless on (target_site, check, fingerprint, dependency) apart(fresh(site_dependency_up), "target_site, check") == 1)
+              or 0 * group by (target_site, check, CHECK_LABELS) (
+                apart(site_check_up{{check!~"public|provider"}}, "target_site, check", CHECK_LABELS) == 0
+                  unless on (target_site, check, fingerprint) (site:check_results == 1 or site:paging_checks)
+                or apart(fresh(site_check_cause_info{{cause="address_fails"}}), "target_site, check", CHECK_LABELS))
             )
             unless on (target_site, check) site_check_cause_info{{cause=~"tunnel_down|tunnel_mtu"}}
-            unless on (target_site) site:not_serving""",
+            unless on (target_site) site:not_serving"""),
+    alert(
+        "SiteDependencyDown", P2, for_="2m", site=TARGET_SITE, is_on_check=True,
+        expr="site:failing_checks",
         summary=AT_SITE + "{{ $labels.check }} fails" + SHARE + """{{ if $labels.dependency }}, {{ $labels.dependency }} is down{{ else
             }}""" + CHECK_CAUSE + "{{ end }}" + CHECK_SEEN_BY,
         description="A check, or a dependency that it reports, fails. site_check_failure_info shows the reason.",
@@ -841,7 +863,7 @@ RULES: list[Rule] = [
         max by (target_site, check) (
           min by (target_site, check, fingerprint) (apart(fresh(site_check_failure_low_ratio), "target_site, check")))"""),
     alert(
-        "SiteCheckFailsOften", P2, for_="2m", site=TARGET_SITE,
+        "SiteCheckFailsOften", P2, for_="2m", site=TARGET_SITE, is_on_check=True,
         why="""
             The thresholds for outages do not hold back single failures between successes. The exporter reports no share below a
             twentieth, so the last part serves a threshold that is lower.""",
@@ -850,7 +872,10 @@ RULES: list[Rule] = [
               min by (scope) ({check_scope("site:check_failure_ratio")}) > scalar(site:failure_ratio),
               "service", "site_check", "", "")""") + """
             unless on (target_site) site:not_serving
-            or site:check_failure_ratio{check!~"public|provider"} > scalar(site:failure_ratio) <= 1 / 20
+            or max by (target_site, check, CHECK_LABELS) (
+              min by (target_site, check, fingerprint, CHECK_LABELS) (
+                apart(fresh(site_check_failure_low_ratio{check!~"public|provider"}), "target_site, check", CHECK_LABELS))
+            ) > scalar(site:failure_ratio) <= 1 / 20
               unless on (target_site) site:not_serving""",
         summary=AT_SITE + "{{ $labels.check }} fails {{ $value | humanizePercentage }} of the time" + CHECK_CAUSE,
         description="""
@@ -860,11 +885,13 @@ RULES: list[Rule] = [
         covered_by={"SiteDependencyDown|SiteCheckDown": "target_site, check", "SiteRequestsFail|SiteAddressDown": "target_site"}),
 
     alert(
-        "SiteVpnDown", P2, for_="90s",
+        "SiteVpnDown", P2, for_="90s", is_on_check=True,
         why="""
             Each exporter watches the tunnels of its own host. An idle one is known to be down only after minutes, so its fault dates
             from the last handshake.""",
-        expr=f'{share_of_downtime("SiteVpnDown", tunnel_scope, TUNNEL_SCOPE, "peer")} or min by (peer) (site_wireguard_up) == 0',
+        expr=f"""
+            {labelled_by_scope(share_of_downtime("SiteVpnDown", tunnel_scope), TUNNEL_SCOPE, "peer")}
+            or min by (peer, CHECK_LABELS) (apart({tunnel_scope("site_wireguard_up")}, "scope", CHECK_LABELS)) == 0""",
         summary="{{ $labels.peer }}: the VPN tunnel to this peer is down" + SHARE + """{{ if printf
             "ha_cause_info{cause='tunnel_mtu',who=%q}" $labels.peer | query }} for large packets, while small ones pass: check its
             MTU{{ end }}""",
@@ -877,21 +904,21 @@ RULES: list[Rule] = [
 
     # Blindness: the state is unknown.
 
-    alert(
-        "SiteAnchorDown", P2, for_="1h",
+    judged(
+        "site_condition", "SiteAnchorDown", for_="1h",
         why="Each exporter needs its own anchors, so no other one overrules it.",
-        expr="min by (anchor) (fresh(site_anchor_up)) == 0",
+        examples=[Example({"anchor": "gateway"}, 1, "gateway: this reference address has not responded for an hour")],
         summary="{{ $labels.anchor }}: this reference address has not responded for an hour",
         description="""
             The exporter uses reference addresses (anchors) to distinguish a site outage from a failure of its own
             network. With one fewer, that distinction is less reliable. Configure an address that always responds.""",
         dashboard=HEALTH, covered_by={"SiteLost|SiteLinkDown": Together()}),
     alert(
-        "SiteCheckUnknown", P2, for_="1h", site=TARGET_SITE,
+        "SiteCheckUnknown", P2, for_="1h", site=TARGET_SITE, is_on_check=True,
         why="An inconclusive check never fails, so it needs an alert of its own. With one site, no provider has to act.",
         expr="""
-            max by (target_site, check, reason) (
-              apart(fresh(site_check_failure_info{check!="public"}), "target_site, check")
+            max by (target_site, check, reason, CHECK_LABELS) (
+              apart(fresh(site_check_failure_info{check!="public"}), "target_site, check", CHECK_LABELS)
               unless on (target_site, check, fingerprint) site:check_results)
             unless on (target_site, check) (site_check_failure_info{check="provider"} unless on () site_info{role="standby"})""",
         summary=AT_SITE + "the result of check {{ $labels.check }} is unknown ({{ $labels.reason }})" + CHECK_CAUSE,
@@ -912,20 +939,21 @@ RULES: list[Rule] = [
         "site:paging_check_unknown",
         why="The checks with `page: true` that have no result, except those that await their first poll.",
         expr="""
-            group by (target_site, check, is) (
-              fresh(site_check_cause_info) and on (job, instance, target_site, check) (
-                site:paging_checks unless on (target_site, check, fingerprint) site:check_results))
+            group by (target_site, check, is, CHECK_LABELS) (
+              fresh(site_check_cause_info) * on (job, instance, target_site, check) group_left (CHECK_LABELS) (
+                site:labelled_paging_checks unless on (target_site, check, fingerprint) site:check_results))
             unless on (target_site) site:state == 0"""),
     alert(
-        "SiteNobodyLooking", P1, for_="90s", keep="1m",
+        "SiteNobodyLooking", P1, for_="90s", keep="1m", is_on_check=True,
         when="the state of a site, or of a check with `page: true`, has been unknown for 90 s",
-        why="All checks share one alert, because they usually become unknown together.",
+        why="All checks with the same labels share one alert, because they usually become unknown together.",
         expr="""
             max by (scope) (ha_look_interval_seconds{service="site"})
             unless on (scope) fresh(ha_service_up{service="site"})
-            or label_replace(count(site:paging_check_unknown), "scope", "none", "", "")""",
+            or label_replace(count by (CHECK_LABELS) (site:paging_check_unknown), "scope", "none", "", "")""",
         summary="""
-            {{ if eq "none" $labels.scope }}Checks that page have no result, such as {{ with query "site:paging_check_unknown" |
+            {{ if eq "none" $labels.scope }}Checks that page have no result, such as {{ with printf
+            "site:paging_check_unknown{CHECK_LABELS=%q}" $labels.CHECK_LABELS | query |
             sortByLabel "check" }}{{ first . | label "check" }}: {{ first . | label "is" }}{{ end }}{{ else
             }}{{ if eq "all" $labels.scope }}It is unknown whether the public name{{ else }}{{ $labels.scope }}: it is unknown
             whether the site{{ end }} serves users{{ with printf
@@ -941,7 +969,7 @@ RULES: list[Rule] = [
     exporter_down("Site", "site-probe", MARKER, "its own location."),
 
     *needs_attention(FILE, "Site", "target_site", more_services="site_check", by_name=True, excused=EXCUSED_CAUSES,
-                     held_by=f"SiteRequestsFail|SiteAddressDown|{DATABASE_FAILS}"),
+                     held_by=f"SiteRequestsFail|SiteAddressDown|{DATABASE_FAILS}", with_check_labels=with_labels_of_check),
 
     *exporter_faults("Site", MARKER),
     *certificate_expiring("site", MARKER, "only the exporter's `peers`. For sites and checks, set `objectives.certificate` in the exporter"),
@@ -949,7 +977,7 @@ RULES: list[Rule] = [
     labels_renamed(FILE, {
         **dict.fromkeys(("target_site", "role"), "site_info"), **dict.fromkeys(("record", "resolver"), "site_dns_active"),
         "check": "site_check_up", "reason": "site_check_failure_info", "dependency": "site_dependency_up",
-        "address": "site_address_up", "anchor": "site_anchor_up", "peer": "site_wireguard_up"}),
+        "address": "site_address_up", "anchor": "site_anchor_up", "condition": "site_condition", "peer": "site_wireguard_up"}),
 
     name_conflict(
         nothing_shared("site_dns_active", "", "record", ("resolver", "target_site"))

@@ -3,10 +3,12 @@
 - A lasting fault on the status page raises an alert.
 - What is often down is down.
 """
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
+from typing import Optional
 
 from rule_compiler.dates import firing
 from rule_compiler.holds import since
+from rule_compiler.rewrite import CHECK_LABELS
 from rule_compiler.rule import (FAILOVER, OVERVIEW, P2, TUNED_ALERTS, Alert, Reason, Rule, RuleFile, Together, alert, define, record,
                                 threshold)
 from rule_sources.common import IS, cause_query, declared, one_cause
@@ -15,7 +17,8 @@ from rule_sources.inhibitions import EVENTS
 LOST_SITE_OR_LINK = "SiteDown|SitesDown|SiteLost|SiteLinkDown"
 
 
-def _unreported_faults(file: RuleFile, name: str, label: str, services: str, by_name: bool, excused: str, held_by: str) -> list[Rule]:
+def _unreported_faults(file: RuleFile, name: str, label: str, services: str, by_name: bool, excused: str, held_by: str,
+                       with_check_labels: Optional[Callable[[str], str]]) -> list[Rule]:
     ours = f'component="{file.component}",alertname!="{name}"'
     active = record(
         f"{file.prefix}:active_alerts",
@@ -32,6 +35,14 @@ def _unreported_faults(file: RuleFile, name: str, label: str, services: str, by_
     incidents = f"""
         began({firing("|".join(filter(None, (LOST_SITE_OR_LINK, held_by))))}[30m])
         or began(ALERTS{{component="{file.component}",severity="critical",{label}="",alertstate="firing"}}[30m])"""
+    faults = f"""
+        fresh(ha_cause_level_info{{service=~"{services}",cause_level!="note",cause_alert!~"{exempt}"}})
+        {f"unless ({excused})" if excused else ""}
+        unless on (cause_alert) {active.name}{"" if by_name else '{scope=""}'}
+        unless on (scope, cause_alert) ({active.name} or together({beginnings.name}, {incidents}, ""))
+        unless on (scope, cause_alert) (
+          {blind} and on (scope) (ha_service_up{{service=~"{services}"}} unless on (job, instance, scope) {blind}))"""
+    by_scope = f"group by (scope, {CHECK_LABELS}) ({with_check_labels(faults)})" if with_check_labels else f"group by (scope) ({faults})"
     unreported = define(
         f"{file.prefix}:unreported_faults",
         why="""
@@ -39,13 +50,7 @@ def _unreported_faults(file: RuleFile, name: str, label: str, services: str, by_
             within its objective is no fault yet, nor is a blind exporter beside one that sees the service. A fault that began
             together with a page on a whole site or exporter belongs to that page.""",
         expr=f"""
-            group by (scope) (
-              fresh(ha_cause_level_info{{service=~"{services}",cause_level!="note",cause_alert!~"{exempt}"}})
-              {f"unless ({excused})" if excused else ""}
-              unless on (cause_alert) {active.name}{"" if by_name else '{scope=""}'}
-              unless on (scope, cause_alert) ({active.name} or together({beginnings.name}, {incidents}, ""))
-              unless on (scope, cause_alert) (
-                {blind} and on (scope) (ha_service_up{{service=~"{services}"}} unless on (job, instance, scope) {blind})))
+            {by_scope}
             unless on (scope) ha_open_outage_seconds{{service=~"{services}"}} < ha_rto_objective_seconds
             unless on (scope) (
               {active.name}{{alertstate="firing",severity!="info",cause_alert!~"{EVENTS}"}}
@@ -54,14 +59,16 @@ def _unreported_faults(file: RuleFile, name: str, label: str, services: str, by_
 
 
 def needs_attention(file: RuleFile, begin: str, label: str, covered_by: str = "", never_covered: str = "", *,
-                    more_services: str = "", by_name: bool = False, excused: str = "", held_by: str = "") -> list[Rule]:
+                    more_services: str = "", by_name: bool = False, excused: str = "", held_by: str = "",
+                    with_check_labels: Optional[Callable[[str], str]] = None) -> list[Rule]:
     """The exporter's one ticket for the faults that no other alert reports.
 
     label: what its other alerts call the scope. covered_by: alerts with that label that may report the same fault.
     never_covered: a pattern for the causes that have nothing to do with those alerts. more_services: further values of the
     causes' label `service`.
     by_name: the label of a cause's own alert need not be the cause's scope. excused: the causes that need no alert now.
-    held_by: further alerts that report a fault which began together with them."""
+    held_by: further alerts that report a fault which began together with them.
+    with_check_labels: it adds those to the causes of checks."""
     name = f"{begin}NeedsAttention"
     services = "|".join(filter(None, (file.services, more_services)))
     faults = "ha_cause_level_info{service=~'%s',cause_level!='note'%s}"
@@ -88,8 +95,8 @@ def needs_attention(file: RuleFile, begin: str, label: str, covered_by: str = ""
             unless on (scope) ALERTS{{alertname="{name}",alertstate="firing"}}
             unless on (scope) ha_cause_level_info{{cause_alert="{name}",cause=~"{never_covered}"}})"""
     quoted = cause_query(f"last_over_time({faults % (services, ',scope=%q')}[{window}])", arguments="$labels.scope")
-    return [alternating, *_unreported_faults(file, name, label, services, by_name, excused, held_by), alert(
-        name, P2, for_="10m",
+    return [alternating, *_unreported_faults(file, name, label, services, by_name, excused, held_by, with_check_labels), alert(
+        name, P2, for_="10m", is_on_check=bool(with_check_labels),
         expr=f'label_replace(({condition}) or {file.prefix}:unreported_faults, "{label}", "$1", "scope", "(.+)")',
         summary="{{ $labels.scope }}: needs attention" + one_cause(quoted),
         description="""
@@ -137,24 +144,36 @@ def failing_again(file: RuleFile, more_services: str = "", inside: str = "", apa
         share_after_failure(file, f"{file.prefix}:failing_again", services, inside, apart_by)]
 
 
-def repeated_outages(file: RuleFile, name: str, pages: bool, more_services: str = "", begins: str = "", continues: str = "",
-                     again: str = "") -> str:
-    """The share of downtime by scope, where the exporters report a cause for the alert `name`.
+def declared_share(services: str, name: str, by: str = "scope") -> str:
+    """The share of downtime where the exporters report a cause for the alert `name`. by: it may include CHECK_LABELS."""
+    shares = f'fresh(ha_downtime_ratio{{service=~"{services}"}})'
+    return f"""min by (service, {by}) (
+            {f'apart({shares}, "scope", {CHECK_LABELS})' if CHECK_LABELS in by else shares}
+            and on (job, instance, service, scope) ha_cause_level_info{{cause_alert="{name}"}})"""
+
+
+def repeated_outages(file: RuleFile, name: str, pages: bool, more_services: str = "", begins: str = "",
+                     with_scope: Optional[Callable[[str], str]] = None, again: str = "", by: str = "scope") -> str:
+    """The `declared_share` of each scope in which the alert `name` begins or continues.
 
     begins: a further condition for the beginning of the alert, with the labels `service` and `scope`.
-    continues: the scopes in which the alert has begun, if it lacks that label.
+    with_scope: it gives the label `scope` to an alert that lacks it, and that a single outage may raise, too.
     again: another record of `share_after_failure` than the file's."""
-    begun = continues or f'ALERTS{{alertname="{name}",component="{file.component}"}}'
     services = "|".join(filter(None, (file.services, more_services)))
     least = f"{file.prefix}:{'often_down' if pages else 'fails_often'}_ratio"
-    further = f"and on (service, scope) ({begins})" if begins else ""
+    beginning = f"{again or file.prefix + ':failing_again'} > scalar({least})"
+    if with_scope:
+        # An alert that is pending for a single outage must not get past the thresholds.
+        pending, begun = (with_scope(f'ALERTS{{alertname="{name}",alertstate="{state}"}}') for state in ("pending", "firing"))
+        beginning = f"({beginning} or {pending}) and on (scope) ({begins})"
+    else:
+        begun = f'ALERTS{{alertname="{name}",component="{file.component}"}}'
+        beginning += begins and f" and on (service, scope) ({begins})"
     return f"""
-        max by (scope) (
-          min by (service, scope) (
-            fresh(ha_downtime_ratio{{service=~"{services}"}})
-            and on (job, instance, service, scope) ha_cause_level_info{{cause_alert="{name}"}})
+        max by ({by}) (
+          {declared_share(services, name, by)}
           and on (scope) (
-            {again or file.prefix + ":failing_again"} > scalar({least}) {further}
+            {beginning}
             or {begun}))"""
 
 

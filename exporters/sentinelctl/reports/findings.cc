@@ -44,7 +44,10 @@ const Finding kFindings[] = {
      "users are sent there, but it is down",
      {"SiteUnreachable"}},
     {"site:paging_check_unknown{}", "{{$labels.check}}: {{$labels.is}}", {"SiteNobodyLooking"}},
-    {"site_certificate_warning_timestamp_seconds{} < time()", "check {{$labels.check}}", {"SiteCertificateExpiring"}},
+    // Earlier releases did not record the first series.
+    {"site:overdue_certificates{} or on (target_site, check) site_certificate_warning_timestamp_seconds{} < time()",
+     "check {{$labels.check}}",
+     {"SiteCertificateExpiring"}},
     {"site_check_cause_info{}",
      "{{$labels.check}}: {{$labels.is}}",
      {"SiteCheckDown", "SiteCheckFailsOften", "SiteCheckUnknown", "SiteDependencyDown", "SiteFailoverOverdue",

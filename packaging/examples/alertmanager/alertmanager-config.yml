@@ -13,7 +13,18 @@ spec:
         - {name: alertname, matchType: "!~", value: ".+DataMayBeLost"}
         - {name: priority, matchType: "=", value: "P2"}
         - {name: component, matchType: "=~", value: "postgres|redis|dns|backup|site"}
+        - {name: labels_from, matchType: "=", value: ""}
       equal: ["namespace", "env", "environment", "team", "site"]
+    # The same for a check with labels of its own.
+    - sourceMatch:
+        - {name: alertname, matchType: "=", value: "SiteLost"}
+      targetMatch:
+        - {name: alertname, matchType: "=~", value: "(SiteCheck).+"}
+        - {name: alertname, matchType: "!~", value: ".+DataMayBeLost"}
+        - {name: priority, matchType: "=", value: "P2"}
+        - {name: component, matchType: "=~", value: "postgres|redis|dns|backup|site"}
+        - {name: labels_from, matchType: "=", value: "check"}
+      equal: ["exporter_namespace", "exporter_env", "exporter_environment", "exporter_team", "site"]
     # The Prometheus on a site that returns in parts does not know that the site was lost.
     - sourceMatch:
         - {name: alertname, matchType: "=", value: "SiteLost"}
@@ -64,7 +75,18 @@ spec:
         - {name: alertname, matchType: "!~", value: ".+DataMayBeLost"}
         - {name: priority, matchType: "=", value: "P2"}
         - {name: component, matchType: "=~", value: "postgres|redis|dns|backup|site"}
+        - {name: labels_from, matchType: "=", value: ""}
       equal: ["namespace", "env", "environment", "team", "site"]
+    # The same for a check with labels of its own.
+    - sourceMatch:
+        - {name: alertname, matchType: "=", value: "SiteLinkDown"}
+      targetMatch:
+        - {name: alertname, matchType: "=~", value: "(SiteCheck|SiteDependency).+"}
+        - {name: alertname, matchType: "!~", value: ".+DataMayBeLost"}
+        - {name: priority, matchType: "=", value: "P2"}
+        - {name: component, matchType: "=~", value: "postgres|redis|dns|backup|site"}
+        - {name: labels_from, matchType: "=", value: "check"}
+      equal: ["exporter_namespace", "exporter_env", "exporter_environment", "exporter_team", "site"]
     - sourceMatch:
         - {name: alertname, matchType: "=", value: "RedisBehindLink"}
       targetMatch:
@@ -77,7 +99,18 @@ spec:
         - {name: alertname, matchType: "!~", value: "SiteCertificateExpiring|SiteProviderCheckMisleads|SiteFailoverUnexpected"}
         - {name: priority, matchType: "=", value: "P2"}
         - {name: component, matchType: "=~", value: "postgres|redis|dns|backup|site"}
+        - {name: labels_from, matchType: "=", value: ""}
       equal: ["namespace", "env", "environment", "team", "site"]
+    # The same for a check with labels of its own.
+    - sourceMatch:
+        - {name: alertname, matchType: "=", value: "SiteDown"}
+      targetMatch:
+        - {name: alertname, matchType: "=~", value: "Site.+"}
+        - {name: alertname, matchType: "!~", value: "SiteCertificateExpiring|SiteProviderCheckMisleads|SiteFailoverUnexpected"}
+        - {name: priority, matchType: "=", value: "P2"}
+        - {name: component, matchType: "=~", value: "postgres|redis|dns|backup|site"}
+        - {name: labels_from, matchType: "=", value: "check"}
+      equal: ["exporter_namespace", "exporter_env", "exporter_environment", "exporter_team", "site"]
     - sourceMatch:
         - {name: alertname, matchType: "=", value: "PiholesOftenDown"}
       targetMatch:

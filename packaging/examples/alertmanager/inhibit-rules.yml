@@ -3,8 +3,12 @@
 inhibit_rules:
   # A lost site takes all its servers with it.
   - source_matchers: ['alertname="SiteLost"']
-    target_matchers: ['alertname=~"(Postgres|Redis|Backup|SiteCheck).+"', 'alertname!~".+DataMayBeLost"', 'priority="P2"', 'component=~"postgres|redis|dns|backup|site"']
+    target_matchers: ['alertname=~"(Postgres|Redis|Backup|SiteCheck).+"', 'alertname!~".+DataMayBeLost"', 'priority="P2"', 'component=~"postgres|redis|dns|backup|site"', 'labels_from=""']
     equal: ["namespace", "env", "environment", "team", "site"]
+  # The same for a check with labels of its own.
+  - source_matchers: ['alertname="SiteLost"']
+    target_matchers: ['alertname=~"(SiteCheck).+"', 'alertname!~".+DataMayBeLost"', 'priority="P2"', 'component=~"postgres|redis|dns|backup|site"', 'labels_from="check"']
+    equal: ["exporter_namespace", "exporter_env", "exporter_environment", "exporter_team", "site"]
   # The Prometheus on a site that returns in parts does not know that the site was lost.
   - source_matchers: ['alertname="SiteLost"', 'pg_cluster!=""']
     target_matchers: ['alertname="PostgresWeakened"']
@@ -24,14 +28,22 @@ inhibit_rules:
     equal: ["namespace", "env", "environment", "team", "master_name"]
   # A broken link hides all servers of the other site. What is measured at its public address still counts.
   - source_matchers: ['alertname="SiteLinkDown"']
-    target_matchers: ['alertname=~"(Postgres|Backup|SiteCheck|SiteDependency).+"', 'alertname!~".+DataMayBeLost"', 'priority="P2"', 'component=~"postgres|redis|dns|backup|site"']
+    target_matchers: ['alertname=~"(Postgres|Backup|SiteCheck|SiteDependency).+"', 'alertname!~".+DataMayBeLost"', 'priority="P2"', 'component=~"postgres|redis|dns|backup|site"', 'labels_from=""']
     equal: ["namespace", "env", "environment", "team", "site"]
+  # The same for a check with labels of its own.
+  - source_matchers: ['alertname="SiteLinkDown"']
+    target_matchers: ['alertname=~"(SiteCheck|SiteDependency).+"', 'alertname!~".+DataMayBeLost"', 'priority="P2"', 'component=~"postgres|redis|dns|backup|site"', 'labels_from="check"']
+    equal: ["exporter_namespace", "exporter_env", "exporter_environment", "exporter_team", "site"]
   - source_matchers: ['alertname="RedisBehindLink"']
     target_matchers: ['alertname=~"RedisRtoMissed|RedisReplicationLag"']
     equal: ["namespace", "env", "environment", "team", "master_name"]
   - source_matchers: ['alertname="SiteDown"']
-    target_matchers: ['alertname=~"Site.+"', 'alertname!~"SiteCertificateExpiring|SiteProviderCheckMisleads|SiteFailoverUnexpected"', 'priority="P2"', 'component=~"postgres|redis|dns|backup|site"']
+    target_matchers: ['alertname=~"Site.+"', 'alertname!~"SiteCertificateExpiring|SiteProviderCheckMisleads|SiteFailoverUnexpected"', 'priority="P2"', 'component=~"postgres|redis|dns|backup|site"', 'labels_from=""']
     equal: ["namespace", "env", "environment", "team", "site"]
+  # The same for a check with labels of its own.
+  - source_matchers: ['alertname="SiteDown"']
+    target_matchers: ['alertname=~"Site.+"', 'alertname!~"SiteCertificateExpiring|SiteProviderCheckMisleads|SiteFailoverUnexpected"', 'priority="P2"', 'component=~"postgres|redis|dns|backup|site"', 'labels_from="check"']
+    equal: ["exporter_namespace", "exporter_env", "exporter_environment", "exporter_team", "site"]
   - source_matchers: ['alertname="PiholesOftenDown"']
     target_matchers: ['alertname=~"PiholeNeedsAttention|PiholeDegraded"']
     equal: ["namespace", "env", "environment", "team", "component"]

@@ -316,7 +316,7 @@ TICKET_FAULTS: dict[str, Fault] = {
     "SiteDependencyDown": becomes("site_check_up" + CHECK, 1, 0),
     "SiteCheckFailsOften": becomes("site_check_failure_low_ratio" + CHECK, 0, 0.2) + often_down("site_check", "SiteCheckFailsOften", "@/$"),
     "SiteVpnDown": becomes('site_wireguard_up{peer="@"}', 1, 0) + becomes('site_wireguard_handshake_timestamp_seconds{peer="@"}', clock, beginning),
-    "SiteAnchorDown": becomes('site_anchor_up{anchor="@"}', 1, 0),
+    "SiteAnchorDown": appears('site_condition{condition="SiteAnchorDown",anchor="@"}'),
     "BackupCopiesLate": appears(f'backup_condition{{{PLACE},condition="BackupCopiesLate"}}'),
     "BackupPlaceUnreadable": appears(f'backup_condition{{{PLACE},condition="BackupPlaceUnreadable"}}'),
     "BackupNoExporter": exporter_down("backup-status"),
