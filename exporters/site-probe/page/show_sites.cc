@@ -1,6 +1,7 @@
 #include "common/forecast/without.h"
 #include "common/metric_table.h"
 #include "common/verdict/condition.h"
+#include "common/verdict/present_causes.h"
 #include "exporters/site-probe/causes.h"
 #include "exporters/site-probe/forecast/forecast.h"
 #include "exporters/site-probe/page/page.h"
@@ -195,6 +196,9 @@ void ExportSites(const SitesSnapshot& snapshot, Samples& out) {
   else
     ShowCauses("site", "all", snapshot.PathCauses(is_unknown ? Tri() : Tri(false)), out);
   ShowCauses("site", "all", snapshot.name_server_faults, out);
+  for (auto& server : snapshot.resolvers)
+    if (server.role == ResolverRole::kAuthoritative && !server.fresh)
+      NoteUnobserved({.service = "site", .scope = "all", .who = server.name}, out);
   for (auto& resolver : snapshot.resolvers) ExportResolver(resolver, snapshot, out);
   ExportFailovers(snapshot, out);
 }
