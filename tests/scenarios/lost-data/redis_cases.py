@@ -223,7 +223,7 @@ def switchover_of_cache(trial: Trial) -> None:
 
 
 def accept_loss(trial: Trial, alert: str) -> None:
-    trial.set_variable(f"{Store.ACCEPTANCE}={time.strftime('%FT%TZ', time.gmtime())}")
+    trial.set_variable(f"{Store.ACCEPTANCE}={time.strftime('%FT%TZ', time.gmtime(time.time() + 1))}")
     until(f"{alert} ends", lambda: alert not in trial.alerts(), pause=2)
 
 
@@ -670,6 +670,8 @@ def manual_evicted_keys_replaced(trial: Trial) -> None:
     for batch in range(20):
         ask(server, "EVAL", f"for i = 1, 500 do redis.call('SET', 'junk {batch} ' .. i, string.rep('x', 1000)) end", 0)
     trial.expect_ticket(TICKET, "evicted keys")
+    ask(server, "CONFIG", "SET", "maxmemory", "64mb")  # A full server evicts again for each further connection.
+    trial.exporter.scrape()  # It polls the server.
     accept_loss(trial, TICKET)
 
 
