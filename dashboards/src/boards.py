@@ -2,6 +2,7 @@
 import itertools
 import json
 import re
+from dataclasses import replace
 from typing import Any
 
 from component_health import component_health
@@ -9,8 +10,9 @@ from failover import failover
 from grafana import ENVIRONMENT, Json, constant, variable
 from layout import OF_DATABASES, Exporters
 from overview import overview
-from rule_compiler.promql import one_line
-from rule_compiler.rewrite import Rewriter
+from rule_compiler.check_labels import FROM_CHECK, on_exporter
+from rule_compiler.promql import Node, Selector, one_line
+from rule_compiler.rewrite import Rewriter, map_children
 from rule_compiler.settings import EXPORTERS, Settings
 from rule_installer.suite import known
 from shorten import chosen_environments, shortened
@@ -19,10 +21,18 @@ from shorten import chosen_environments, shortened
 _adapted_queries: dict[tuple[str, str], str] = {}
 
 
+def _with_checks_by_exporter(node: Node, kept: tuple[str, ...]) -> Node:
+    """A selector of the alerts that have a check's labels finds them in the environment of the check's series."""
+    if isinstance(node, Selector) and FROM_CHECK in node.matchers:
+        return replace(node, matchers=on_exporter(node.matchers, kept))
+    return map_children(node, lambda child: _with_checks_by_exporter(child, kept))
+
+
 def _adapted_query(query: str, rewriter: Rewriter) -> str:
     key = (query, repr(rewriter))
     if key not in _adapted_queries:
-        _adapted_queries[key] = one_line(shortened(rewriter.rewrite(query), rewriter.kept_labels))
+        node = shortened(rewriter.rewrite(query), rewriter.kept_labels)
+        _adapted_queries[key] = one_line(_with_checks_by_exporter(node, rewriter.kept_labels))
     return _adapted_queries[key]
 
 

@@ -4,7 +4,7 @@ from collections.abc import Callable
 from grafana import (BROKEN, CALM, DURATION, EVENT, GRAPH_STEPS, LEADS, ORANGE, RED, TINY, UNKNOWN, WORKS, YELLOW, Column, Json, Query,
                      dashboard, days, duration, graph, limits, row, table, timeline, with_steps, words)
 from layout import BACKUP_STATUS, OF_DATABASES, PIHOLE_EXPORTER, POSTGRES_HA, REDIS_SENTINEL, SITE_PROBE, Exporters, needing
-from queries import (CLUSTER, MASTER, SCOPE, ago, firing, fresh, last_backup_run, last_seen, least, now_or_unknown,
+from queries import (CLUSTER, MASTER, SCOPE, ago, firing, fresh, last_backup_run, last_seen, least, now_or_unknown, objectives,
                      of_worst_namesake, once, pace, pihole_states, rate_in_graph, watched, what)
 from rule_compiler.rule import with_own
 from server_load import by_redis_node, dns_load, redis_load, sessions, usual_series
@@ -55,8 +55,8 @@ def postgres() -> list[Json]:
         graph("PostgreSQL sessions", """Client sessions as a share of each member's limit. At 100 % new sessions are
               rejected. Find the application that opens them.""", (9, 6),
               [Query(f"sum by ({member}) ({sessions()}) / on ({member}) {room}", "{{pg_cluster}} {{member}}"),
-               Query(f"max(postgres_ha_connections_objective_ratio{{{CLUSTER}}})", "objective", RED)], "percentunit", "no server responds",
-              steps=180),
+               Query(objectives(f"postgres_ha_connections_objective_ratio{{{CLUSTER}}}"), "objective{{of}}", RED)],
+              "percentunit", "no server responds", steps=180),
         table("PostgreSQL members", """The state of each member according to SQL, whatever Patroni reports. Red: check the
               logs of PostgreSQL and Patroni on that machine. Diverged: it has writes that no other member has; save them
               before it is rebuilt.""", (24, 5),
@@ -231,7 +231,7 @@ def certificates() -> list[Json]:
           or label_join({of_servers}, "id", " ", "tls_server"))"""
 
     checks = "(min by (target_site, check) (site_certificate_expiry_timestamp_seconds) - time())"
-    check_is_due = f"{checks} < bool on () group_left () max(site_certificate_objective_seconds)"
+    check_is_due = "min by (target_site, check) (site_certificate_warning_timestamp_seconds) < bool time()"
     servers = "min by (tls_server) (sentinel_exporter_certificate_remaining_seconds)"
     # The limit for servers is a threshold of the alert rules, and not a series.
     expiring = firing('alertname="ServerCertificateExpiring"')
@@ -248,11 +248,10 @@ def certificates() -> list[Json]:
 
 def backups() -> list[Json]:
     def point(source: str) -> str:
-        oldest = least(f'backup_recovery_point_timestamp_seconds{{from="{source}"}}', "backup")
-        return f"({oldest} unless on (backup) backup_restorable == 0)"
+        """Has no result if an exporter knows that its backup of this name cannot be restored in this way."""
+        points = f'backup_recovery_point_timestamp_seconds{{from="{source}"}}'
+        return f"({least(points, 'backup')} unless on (backup) (backup_restorable unless on (job, instance, backup) {points}))"
 
-    # If the WAL archive is older than the backup, the backup's recovery point still applies.
-    with_wal = f"{point('wal')} > {point('backup')} or {point('backup')} and {point('wal')}"
     return [
         row("Backups"),
         table("Backup success rate", """The runs that were due within the retention period, and how many of them were missed
@@ -271,7 +270,7 @@ def backups() -> list[Json]:
               archive, and from another site. A dash means that this kind of restore is impossible. If copies are
               late, run the copy again.""",
               (24, 4),
-              [Query(f"time() - {point('backup')}"), Query(f"time() - ({with_wal})"), Query(f"time() - {point('other_site')}"),
+              [Query(f"time() - {point('backup')}"), Query(f"time() - {point('wal')}"), Query(f"time() - {point('other_site')}"),
                Query("""max by (backup) (sum by (backup, job, instance) (backup_copies{state=~"late|different"}))
                      or max by (backup) (backup_deadline_timestamp_seconds or backup_retention_objective_seconds) * 0 - 1""")],
               [Column("backup", "Backup"), duration("Value #A", "Backup only"), duration("Value #B", "With WAL"),

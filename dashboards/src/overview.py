@@ -3,10 +3,10 @@ from grafana import (BROKEN, CALM, GRAPH_STEPS, ORANGE, RED, UNKNOWN, WORKS, YEL
                      duration, graph, highest_of, link, table, tiles, time_left, timeline, with_steps, words, worst_of_each)
 from budget import down_in_month, left_of_month
 from layout import BACKUP_STATUS, OF_DATABASES, OF_SERVICES, PIHOLE_EXPORTER, POSTGRES_HA, SITE_PROBE, Exporters, is_small, needing
-from queries import (CLUSTER, DATABASES, DNS_ROUTES, PUBLIC, SCOPE, SERVICE, active, ago, awaiting_promotion, down_for, earliest, firing,
-                     fresh, judged, last_backup_run, last_seen, leader_failures, leaderless, leaders, lost_in, of_ours, of_worst_namesake,
-                     once, outcome, overall, pihole_states, rules_run, split_brain, up, watched, what, without_forecast,
-                     without_standby, works, worst_history)
+from queries import (CLUSTER, DATABASES, DNS_ROUTES, OF_LABELLED_CHECKS, OURS, PUBLIC, SCOPE, SERVICE, active, ago, awaiting_promotion,
+                     down_for, earliest, firing, fresh, judged, last_backup_run, last_seen, leader_failures, leaderless, leaders, lost_in,
+                     objectives, of_ours, of_worst_namesake, once, outcome, overall, pihole_states, rules_run, split_brain, up, watched,
+                     what, without_forecast, without_standby, works, worst_history)
 from server_load import load_of_services
 from shared import (ANNOTATIONS, HISTORY, LINKS, NOT_DOWN, PIHOLE, PRIORITY, RUNBOOKS, SERVICE_NAMES, STATE, TO_COMPONENTS, TO_FAILOVER,
                     VARIABLES)
@@ -55,6 +55,7 @@ def overall_status() -> list[Json]:
     priorities = (('alertstate="firing", priority="P0"', P0), ('alertstate="firing", priority="P1"', P1),
                   ('alertstate="firing", priority="P2"', P2), (f'alertstate="pending", {WAKES}', DEGRADED))
     alerts = of_ours(" or ".join(f"ALERTS{{{match}}} * {rank}" for match, rank in priorities))
+    of_checks = " or ".join(f"ALERTS{{{match}, {OF_LABELLED_CHECKS}}} * {rank}" for match, rank in priorities if rank != P0)
     states = " or ".join((state_rank('service=~"postgres|postgres_rw|redis|redis_rw"', DOWN), state_rank(PUBLIC, DOWN)))
     # Only the rules can give OK, because no operator would be paged without them.
     faults = (states, dns_route_rank(), state_rank('service!~"site_path|postgres_clients"', ATTENTION),
@@ -64,7 +65,8 @@ def overall_status() -> list[Json]:
             "Overall status", """The most urgent alert. P0 or P1: an operator has been paged; open the runbook under
             Active alerts. DOWN, UNSTABLE, DEGRADED or ATTENTION: the fault is too recent for an alert. UNKNOWN: an exporter is down,
             so an outage would go unnoticed; see Component Health.""", (6, 5),
-            tile("worst alert", f"{alerts} or {rules_run()} * {OK}", *(f"({one}) > {OK}" for one in faults)),
+            tile("worst alert", f"{alerts} or {rules_run()} * {OK}", *(f"({one}) > {OK}" for one in faults),
+                 of_ours(of_checks, OF_LABELLED_CHECKS)),
             "NO RULES", name=False, letters=40, mappings=words({str(rank): shown for rank, shown in RANKS.items()}), links=[TO_COMPONENTS])),
     ]
 
@@ -80,11 +82,12 @@ def active_alerts() -> list[Json]:
             series = f'label_replace({series}, "{label}", "{text}", "", "")'
         return series
 
-    def since(match: str) -> str:
+    def since(match: str, only: str = "") -> str:
         """Returns each alert's age, or -1 where ALERTS was copied without ALERTS_FOR_STATE. If an alert names no target,
         `about` is its scope, or else its component."""
-        age = f"""(time() - ALERTS_FOR_STATE or ignoring (alertstate) ALERTS{{{match}}} * -1)
-            and ignoring (alertstate) {of_ours(f'ALERTS{{{match}}}')}"""
+        alerts = f"ALERTS{{{', '.join(filter(None, (match, only)))}}}"
+        age = f"""(time() - ALERTS_FOR_STATE{only and f"{{{only}}}"} or ignoring (alertstate) {alerts} * -1)
+            and ignoring (alertstate) {of_ours(alerts, only or OURS)}"""
         return f"""label_replace(label_replace(label_join(label_join({age}, "about", " ", {labels}),
             "names", "|", "about", "scope", "component"), "about", "$1", "names", " *[|](.+)[|].*"),
             "about", "$1", "names", " *(?:all)? *[|](?:all)?[|](.+)")"""
@@ -95,8 +98,11 @@ def active_alerts() -> list[Json]:
         row = labelled(f"{down} unless on () {paged}", priority="DOWN", alertname=runbook)
         return f'label_replace({row}, "about", "{about}", "scope", "(.+)")'
 
-    pending = since(f'alertstate="pending", {WAKES}')
-    rows = (since('alertstate="firing", priority=~"P[0-2]"'), f'label_replace({pending}, "priority", "$1 soon", "priority", "(.+)")',
+    def open_alerts(only: str = "") -> tuple[str, str]:
+        pending = since(f'alertstate="pending", {WAKES}', only)
+        return since('alertstate="firing", priority=~"P[0-2]"', only), f'label_replace({pending}, "priority", "$1 soon", "priority", "(.+)")'
+
+    rows = (*open_alerts(), *open_alerts(OF_LABELLED_CHECKS),
             early("PostgresNoLeader", "postgres", down_for(POSTGRES)),
             early("PostgresWriteRouteDown", "postgres", f"{down_for(WRITE_PORT)} unless on (scope) {up(POSTGRES, 'scope')} == 0"),
             early("RedisNoMaster", "redis", down_for(REDIS)),
@@ -246,7 +252,7 @@ def replication() -> list[Json]:
         "Replication lag", """How far each standby is behind. Above the dashed line, check the standby, its disk and
         the link. The lag of a standby that is down keeps growing.""", (12, 7),
         [Query(f"max by (pg_cluster, member) ({fresh(lag)})", "{{pg_cluster}} {{member}}"),
-         Query(f"max(postgres_ha_replication_lag_objective_seconds{{{CLUSTER}}} and on (pg_cluster) {lag})", "objective", RED)],
+         Query(objectives(f"postgres_ha_replication_lag_objective_seconds{{{CLUSTER}}} and on (pg_cluster) {lag}"), "objective{{of}}", RED)],
         "suffix:s", "needs a standby", logarithmic=True, links=[TO_COMPONENTS]))
 
 

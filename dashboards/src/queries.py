@@ -19,6 +19,8 @@ PUBLIC = 'service=~"site|dns", scope="all"'  # The public name and DNS as a whol
 DNS_ROUTES = 'service="dns_route"'
 # An installation's own alerts may have the suite's labels, or one of its names.
 OURS = 'alertname=~"$alerts", component=~"postgres|redis|dns|backup|site|node"'
+# These alerts have a check's own environment. They also appear in that of its exporter, which has the check's panels.
+OF_LABELLED_CHECKS = 'labels_from="check"'
 SERVICE, EXPORTER = "service, scope", "service, scope, job, instance"
 # The services of which two exporters watch the same target only if their fingerprints are equal.
 FINGERPRINTS = {"dns": "pihole_target_info", "dns_route": "pihole_target_info", "site_path": 'site_target_info{check="", scope!="all"}'}
@@ -64,8 +66,8 @@ def now_or_unknown(series: str, by: str) -> str:
 
 
 def earliest(series: str, by: str) -> str:
-    """Returns the lowest current value, or else the lowest last one within a day."""
-    return f"({least(fresh(series), by)} or {least(f'last_over_time({series}[1d:1m])', by)})"
+    """Returns the lowest current value, or else the last such value within a day. An exporter that had gone by then does not count."""
+    return f"({least(fresh(series), by)} or last_over_time({least(series, by)}[1d:1m]))"
 
 
 def pace(counter: str) -> str:
@@ -116,6 +118,12 @@ def merged(series: str, by: str, match: str, mildest: str, window: str = "") -> 
     not affect users, so the mildest report on each target counts, and the worst target. `window` includes exporters that have gone."""
     targets = _of_each_target(series, by, match, mildest, window)
     return f"{'min' if mildest == 'max' else 'max'} by ({by}) ({targets})" if _fingerprints(match) else targets
+
+
+def objectives(series: str) -> str:
+    """Returns the lowest objective of the clusters, and each other one with its cluster's name in the label `of`."""
+    others = f"{once(series, 'pg_cluster')} > on () group_left () min({series})"
+    return f'min({series}) or label_replace({others}, "of", " of $1", "pg_cluster", "(.+)")'
 
 
 def overall(operator: str, series: str) -> str:
@@ -169,11 +177,13 @@ def leaderless(match: str) -> str:
 
 def down_for(match: str) -> str:
     """Returns the duration in seconds of each open outage that all exporters agree on. An exporter behind a broken link
-    sees outages that do not affect users.
+    sees outages that do not affect users. Of several targets with one name, the longest outage counts.
 
     The duration runs until the last scrape. The exporter measures it, because its clock may differ from Prometheus'.
     """
-    return f"({least(fresh(f'ha_open_outage_seconds{{{match}}}'), SERVICE)} and {up(match, SERVICE)} == 0)"
+    seconds, state = f"ha_open_outage_seconds{{{match}}}", f"ha_service_up{{{match}}}"
+    of_exporters = f"(({state} - 1 == 0 or {fresh(seconds)}) and {_reported(state)})"
+    return f"({merged(of_exporters, SERVICE, match, 'min')} > 0)"
 
 
 def history(match: str) -> str:
@@ -274,9 +284,9 @@ def what(series: str, by: str = "what", operator: str = "max") -> str:
     return f'{operator} by ({by}) (label_join({series}, "what", " ", "service", "scope"))'
 
 
-def of_ours(alerts: str) -> str:
+def of_ours(alerts: str, ours: str = OURS) -> str:
     """Keeps the current samples of the suite's own alerts. A query does this once, because $alerts is long."""
-    return f"(({alerts}) and {_reported(f'ALERTS{{{OURS}}}')})"
+    return f"(({alerts}) and {_reported(f'ALERTS{{{ours}}}')})"
 
 
 def firing(match: str) -> str:

@@ -75,6 +75,7 @@ OVERVIEW = {
         only("", "sent to the standby", "* | DOWN<red>"), only("", "blind peer", "* | DOWN<red>"),
         only("", FAULTS, "* | P2<yellow>", **TODAY), only("", "no rules"),
         only("", "DNS of a namesake", "* | DOWN<red>"), only("", "DNS for one observer", "* | OK<green>"),
+        only("", "own settings", "* | P1<orange>", chosen={"namespace": ["production"]}),
         only("UNKNOWN: an exporter is down", "dead exporter", "* | UNKNOWN<purple>"),
         only("", "environments", "* | DOWN<red>"), only("", "environments", "* | OK<green>", chosen={"namespace": ["staging"]})],
     "Active alerts": [
@@ -85,6 +86,9 @@ OVERVIEW = {
         has("", "dead routes", "DOWN<red> | RedisWriteRouteDown | sessions | 2 minutes", "DOWN<red> | PiholesDown | vip | 2 minutes"),
         only("", "route without blocking"),
         only("", "DNS of a namesake", "DOWN<red> | PiholesDown | dns | 2 minutes"), only("", "DNS for one observer"),
+        only("", "unequal namesakes", "DOWN<red> | PiholesDown | dns | 10 minutes"),
+        only("", "own settings", "P1<orange> | SiteCheckDown | api | 5 minutes | staging", "P1 soon<orange> | SiteCheckDown | wiki | ...",
+             chosen={"namespace": ["production"]}),
         has("", "early outages", *(f"DOWN<red> | {alert} | {about} | 1 minute" for alert, about in (
             ("PostgresWriteRouteDown", "billing"), ("RedisNoMaster", "sessions"), ("SiteDown", "users"), ("PiholesDown", "dns")))),
         only("", "no data", "UNKNOWN<purple> | The rules are not loaded..."),
@@ -143,12 +147,14 @@ OVERVIEW = {
         has("", "environments", "ns1 | stopped<red> | * | production", "ns1 | up | * | staging qa")],
     "Replication lag": [
         has("How far each standby / Above the dashed line", LAG, "billing bob | 240*", "objective | 10* dashed"),
+        has("", "own settings", "objective (production) | 10* dashed", "objective of reports (production) | 300* dashed"),
         has("keeps growing", LOST_SITE, "billing ada | 120*"), only("", "one PostgreSQL"),
         has("", "environments", "billing bob (production) | *", "billing bob (staging qa) | *", "billing bob | *")],
     "Backup status": [
         only("Red: the last run failed / The age", NO_BACKUP, "ledger | FAILED<red> | 12 hours, 7 minutes | *", "photos | OK | 11 hours, 7 minutes | *"),
         has("", "fractions of a second", "ledger | OK | less than a minute | *"),
         has("", "namesakes", "ledger | FAILED<red> | 2 days* | overdue<red>"),
+        has("", "replaced exporter", "ledger | UNKNOWN<purple> | * | *hours*"),
         has("overdue", FAULTS, "photos | OK | * | overdue<red>"),
         has("", "environments", "ledger | FAILED<red> | * | * | production", "ledger | OK | * | * | staging qa"),
         only("", "environments", "ledger | OK ...", "photos | OK ...", chosen={"namespace": ["staging"]})],
@@ -264,6 +270,7 @@ COMPONENT_HEALTH = {
         only("0 is an outage", DEAD_LEADER, "billing | 0<red> | quorum | 0"),
         only("etcd quorum / Elections", FAULTS, "billing | 1 | NO QUORUM<red> | 4")],
     "PostgreSQL sessions": [has("Client sessions as a share / At 100 %", FAULTS, "billing ada | 100%", "objective | 90% dashed"),
+                            has("", "own settings", "objective (production) | 90% dashed", "objective of reports * | 100% dashed"),
                             only("", "dead servers", "objective | ...", span=15)],
     "PostgreSQL members": [
         only("The state of each member / Red:", DEAD_LEADER, "billing ada | north | refused<red> | - | - | - | -",
@@ -317,6 +324,7 @@ COMPONENT_HEALTH = {
         has("each server", "expiring certificate", "ada:5432 | 3 days | now<orange>", "bob:5432 | 80 days | no",
             "cleo:5432 | 1 day | *", "dan:5432 | expired | now<orange>"),
         has("How long the certificate / Orange", FAULTS, "north api | 2* | now<orange>", "north public | 39* | no"),
+        has("", "own settings", "north api | 39* | now<orange> | *", "north public | 39* | no | *"),
         has("", "environments", "north api | 2* | now<orange> | production")],
     "Backup success rate": [
         only("The runs that were due / Size and duration / Red:", NO_BACKUP, "ledger | 93% | 14 | 1<red> | 0 | 381 MiB | 14 minutes",
@@ -325,6 +333,7 @@ COMPONENT_HEALTH = {
     "Recovery points": [
         only("The age of the data / A dash", FAULTS, "ledger | 11 hours | 1 minute | 11 hours | 1<red>", "photos | - | - | - | -"),
         has("", "namesakes", "ledger | 2 days | 2 days | 2 days | 0", "photos | - | - | - | *"),
+        has("", "unequal namesakes", "ledger | 2 days | - | - | 0"),
         has("", "unseen parts", "ledger | * | * | * | 0", "photos | * | * | * | -")],
     "Backup history": [only("The result of the latest run / Red:", NO_BACKUP, "ledger | OK<green> *, FAILED<red> 120s", "photos | OK<green> *"),
                        has("", "namesakes", "ledger | FAILED<red> *")],

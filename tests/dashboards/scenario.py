@@ -347,6 +347,7 @@ def backups():
         yield "backup_last_success_timestamp_seconds", labels, stamp(hour * HOUR)
         yield "backup_deadline_timestamp_seconds", labels, stamp((hour + 25) * HOUR)
         yield "backup_retention_objective_seconds", labels, 14 * DAY
+        yield "backup_restorable", labels, 1
         yield "backup_runs_expected", labels, 14
         yield "backup_runs_missed", labels, lambda t, failed=failed: int(failed(t))
         yield "backup_runs_late", labels, 0
@@ -375,7 +376,7 @@ def sites():
                 yield "site_check_phase_seconds", {**labels, "phase": phase}, lambda t, site=site, s=seconds: (
                     None if site_down(t, site) else s)
             yield "site_certificate_expiry_timestamp_seconds", labels, stamp(40 * DAY)
-    yield "site_certificate_objective_seconds", {}, 14 * DAY
+            yield "site_certificate_warning_timestamp_seconds", labels, stamp(26 * DAY)
     for resolver, late in RESOLVERS.items():
         yield ("site_failover_propagation_seconds", {"resolver": resolver},
                lambda t, late=late: late if t > USERS_MOVE + late else None)

@@ -307,6 +307,7 @@ def environments():
     production.set("backup_last_run_success", 0, backup="ledger")
     production.set("backup_drill_success", 0, drill="ledger-restore")
     production.set("site_certificate_expiry_timestamp_seconds", 2 * DAY, target_site=NORTH, check="api")
+    production.set("site_certificate_warning_timestamp_seconds", -12 * DAY, target_site=NORTH, check="api")
     staging.add("backup_last_run_success", 0, job="node", backup="of-a-script")
     unlabelled.set("ha_active", 0, holder="ada")
     unlabelled.set("ha_active", 1, holder="bob")
@@ -339,7 +340,8 @@ def namesakes(fingerprint):
     north.set("backup_drill_last_success_timestamp_seconds", None, drill="ledger-restore")
     for name in ("last_success", "deadline", "recovery_point"):
         north.set(f"backup_{name}_timestamp_seconds", -2 * DAY, backup="ledger")
-    north.add("backup_restorable", 0, backup="photos")
+    north.set("backup_restorable", 0, backup="photos")
+    north.set("backup_recovery_point_timestamp_seconds", None, backup="photos")
     return [south, north]
 
 
@@ -347,6 +349,37 @@ def dns_down_beside(fingerprint):
     south, north = namesakes(fingerprint)
     north.down(120, **ALL_DNS)
     return [south, north]
+
+
+def unequal_namesakes():
+    """The DNS of both has failed, at different times. The north exporter's ledger has neither WAL nor a copy."""
+    south, north = dns_down_beside(NORTH)
+    south.down(600, **ALL_DNS)
+    for source in ("wal", "other_site"):
+        north.set("backup_recovery_point_timestamp_seconds", None, backup="ledger", **{"from": source})
+    return [south, north]
+
+
+def replaced_exporter():
+    """The new exporter has stopped, too, long after the old one."""
+    old, new = Situation(NORTH), Situation()
+    old.set("backup_deadline_timestamp_seconds", -HOUR)
+    old.stop("backup-status", -1100)
+    new.stop("backup-status", -400)
+    return [old, new]
+
+
+def own_settings():
+    """A second cluster has objectives of its own, and a check has its own objective and labels."""
+    one = Situation(namespace="production")
+    for name, value in (("replication_lag_seconds", 60), ("replication_lag_objective_seconds", 300), ("connections_objective_ratio", 1)):
+        one.add(f"postgres_ha_{name}", value, pg_cluster="reports")
+    one.set("site_certificate_warning_timestamp_seconds", -DAY, target_site=NORTH, check="api")
+    labelled = Situation(namespace="staging", exporter_namespace="production", labels_from="check")
+    labelled.keep(lambda name, labels: False)
+    labelled.alert("SiteCheckDown", "P1", "site", -300, check="api")
+    labelled.series.append(("ALERTS", labelled.series[0][1] | {"alertstate": "pending", "check": "wiki"}, 1))
+    return [one, labelled]
 
 
 def many_clusters():
@@ -386,6 +419,7 @@ def small_faults():
     one.set("site_check_up", 0, target_site=NORTH, check="api")
     one.set("site_check_phase_seconds", 2, target_site=NORTH, check="api", phase="wait")
     one.set("site_certificate_expiry_timestamp_seconds", 2 * DAY, target_site=NORTH, check="api")
+    one.set("site_certificate_warning_timestamp_seconds", -12 * DAY, target_site=NORTH, check="api")
     one.set("backup_deadline_timestamp_seconds", -HOUR, backup="photos")
     one.set("backup_recovery_point_timestamp_seconds", None, backup="photos")
     one.set("backup_copies", None, backup="photos")
@@ -552,6 +586,7 @@ SITUATIONS = {
     "fractions of a second": fractions_of_a_second,
     "namesakes": lambda: namesakes(NORTH), "two observers": lambda: namesakes(SOUTH),
     "DNS of a namesake": lambda: dns_down_beside(NORTH), "DNS for one observer": lambda: dns_down_beside(SOUTH),
+    "unequal namesakes": unequal_namesakes, "replaced exporter": replaced_exporter, "own settings": own_settings,
 }
 # The queries look back one day, so the situations lie two days apart.
 TIMES = {name: scenario.BASE + (4 + 2 * index) * DAY + 12 * HOUR + 600 for index, name in enumerate(SITUATIONS)}

@@ -81,7 +81,8 @@ def unrestricted(node, label, only_mixed=False):
     if isinstance(node, Literal):
         return set()
     if isinstance(node, Selector):
-        is_open = OF_ENVIRONMENT.fullmatch(node.name) and (label, "=~", f'"${label}"') not in node.matchers
+        chosen_by = f"exporter_{label}" if ("labels_from", "=", '"check"') in node.matchers else label
+        is_open = OF_ENVIRONMENT.fullmatch(node.name) and (chosen_by, "=~", f'"${label}"') not in node.matchers
         return {node.name} if is_open and not only_mixed else set()
     parts = [node.left, node.right] if isinstance(node, Binary) else [node.inner] if isinstance(node, Shifted) else node.arguments
     if not keeps(node, label):
@@ -89,7 +90,7 @@ def unrestricted(node, label, only_mixed=False):
         return set().union(*(unrestricted(part, label, only_mixed and is_filter and part is parts[0]) for part in parts))
     if isinstance(node, Binary) and node.operator != "or":
         for chosen, other in ((node.left, node.right), (node.right, node.left))[:1 if node.operator == "unless" else 2]:
-            names_it = any(isinstance(one, Selector) and (label, "=~", f'"${label}"') in one.matchers for one in walk(chosen))
+            names_it = any(isinstance(one, Selector) and f'"${label}"' in (each.value for each in one.matchers) for one in walk(chosen))
             if names_it and not unrestricted(chosen, label):
                 return unrestricted(other, label, only_mixed=True)
     return set().union(*(unrestricted(part, label, only_mixed) for part in parts))

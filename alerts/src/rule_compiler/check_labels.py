@@ -32,6 +32,11 @@ def of_exporter(label: str) -> str:
     return f"exporter_{label}"
 
 
+def on_exporter(matchers: Sequence[Matcher], kept: Sequence[str]) -> tuple[Matcher, ...]:
+    """Makes the matchers of kept labels apply to the exporter of an alert on a check."""
+    return tuple(one._replace(label=of_exporter(one.label)) if one.label in kept else one for one in matchers)
+
+
 def _relabelled(function: str, node: Node, *arguments: str) -> Node:
     return Call(function, (node, *(Literal(f'"{one}"') for one in arguments)))
 
@@ -67,21 +72,17 @@ def _with_matchers(node: Node, *matchers: Matcher) -> Node:
     return map_children(node, lambda child: _with_matchers(child, *matchers))
 
 
-def in_exporters_environment(node: Node, kept: Sequence[str], alerts: Sequence[dict[str, str]], restores: bool = True) -> Node:
-    """Makes an expression select the alerts on checks by their exporter's labels.
-
-    alerts: the fixed labels of each such alert. restores: the results also get those labels back, as a join with other series needs."""
+def in_exporters_environment(node: Node, kept: Sequence[str], alerts: Sequence[dict[str, str]]) -> Node:
+    """Makes an expression read the alerts on checks with their exporter's labels. alerts: the fixed labels of each."""
     selector = _alerts_in(node)
     if selector is None:
-        return map_children(node, lambda child: in_exporters_environment(child, kept, alerts, restores))
+        return map_children(node, lambda child: in_exporters_environment(child, kept, alerts))
     matchers = selector.matchers
     selected = [labels for labels in alerts if all(accepts(one, labels[one.label]) for one in matchers if one.label in labels)]
-    needs_exporter = bool(kept) if restores else any(one.label in kept for one in matchers)
-    if not selected or not needs_exporter:
+    if not selected or not kept:
         return node
-    is_only_of_checks = any(("alertname", "=", f'"{labels.get("alertname")}"') in matchers for labels in selected)
-    moved = [one._replace(label=of_exporter(one.label)) if one.label in kept else one for one in matchers]
-    of_checks = _with_matchers(node, *moved, *([] if is_only_of_checks else [FROM_CHECK]))
-    for label in kept if restores else ():
+    is_only_of_checks = any(("alertname", "=", f'"{labels["alertname"]}"') in matchers for labels in selected)
+    of_checks = _with_matchers(node, *on_exporter(matchers, kept), *([] if is_only_of_checks else [FROM_CHECK]))
+    for label in kept:
         of_checks = _relabelled("label_join", of_checks, label, "", of_exporter(label))
     return of_checks if is_only_of_checks else Binary("or", _with_matchers(node, *matchers, FROM_EXPORTER), of_checks)
