@@ -344,7 +344,7 @@ TEST_F(PiholeFaults, APauseHidesNoOtherFault) {
   EXPECT_THAT(Causes(), UnorderedElementsAre("b blocking_off", "b list_fails PiholeListFailing"));
   outcomes_["uncached"] = kServfail;
   Run(30);
-  EXPECT_THAT(Causes(), ElementsAre("b upstream_fails PiholeDown"));
+  EXPECT_THAT(Causes(), UnorderedElementsAre("b upstream_fails PiholeDown", "b list_fails PiholeListFailing"));
 }
 
 TEST_F(PiholeFaults, ThePageNamesADeadListWithoutItsSecrets) {
@@ -510,6 +510,8 @@ TEST_F(PiholeFaults, OnlyAnOutageDatesAHealthyPihole) {
 TEST_F(PiholeFaults, NoForecastIsGoodWhileItIsUnknownWhetherTheRouteBlocks) {
   holder_ = "a";
   Configure("routes: {vip: 10.0.0.53}");
+  for (auto& pihole : options_.piholes) pihole.upstreams = {{"192.0.2.53", 53}};
+  piholes_->Configure(options_);
   Run(30);
   EXPECT_EQ(OutcomeWithout(piholes_->Snapshot(NowAt(at_)), "b"), "works");
   Feed(*piholes_, Dns(at_, "vip", {{"blocked", kNxdomain}, {"blocked_aaaa", kNxdomain}}));

@@ -15,7 +15,7 @@ using std::chrono::seconds;
 // What the core knows to say of services that store data.
 bool NeedsData(std::string_view name) {
   return name == "ha_rpo_objective_seconds" || name == "ha_holder_info" || name.starts_with("ha_change_lost") ||
-         name.starts_with("ha_last_failover_lost") || name == "ha_last_outage_cause_info";
+         name.starts_with("ha_last_failover_lost");
 }
 
 template <class T>

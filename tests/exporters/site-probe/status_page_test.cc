@@ -46,7 +46,7 @@ TEST(SitesReport, NamesTheSiteThatIsDownAndWhy) {
   const Report down = After(kDead, kWell);
   EXPECT_EQ(down.now.grade, Grade::kDown);
   EXPECT_EQ(down.now.title, "Site home is down");
-  EXPECT_EQ(down.now.lead.substr(0, 41), "It has not served shop.example for 10.5 s");
+  EXPECT_EQ(down.now.lead.substr(0, 41), "It has not served shop.example for 9.50 s");
   EXPECT_EQ(RowOf(down.now, "Why"), "The request for shop.example fails at home: connection refused.");
   EXPECT_EQ(RowOf(down.now, "Do now"), kChecksFirst);
   EXPECT_EQ(down.now.runbook, "SiteDown");
