@@ -66,7 +66,7 @@ constexpr char kStyle[] =
     ".restore svg{display:block;height:20px;overflow:visible}\n"
     ".restore p{display:flex;justify-content:space-between}\n"
     ".restore line{stroke:var(--line)}\n"
-    ".restore .hole{fill:var(--bad)}\n"
+    ".restore .hole{fill:var(--bg);stroke:var(--bad);stroke-width:2}\n"
     ".restore .unverified{fill:var(--bg);stroke:var(--dim);stroke-dasharray:2 2}\n"
     ".restore circle.verified{fill:var(--text);stroke:var(--bg)}\n"
     "@media(max-width:44em){.restore li{display:block}}\n"

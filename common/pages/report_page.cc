@@ -114,7 +114,7 @@ std::string DayHtml(const Report& report, const Now& now) {
 // Renders everything except the headline card.
 std::string DetailsHtml(const Report& report, const Now& now) {
   std::string out = (report.next.survival == Survival::kNotJudged ? "" : CardHtml(report.next, "h2")) +
-                    RestoreRangesHtml(report.restore_ranges, now) + ForecastsHtml(report, now);
+                    ForecastsHtml(report, now) + RestoreRangesHtml(report.restore_ranges, now);
   for (auto& table : report.tables) out += TableHtml(table);
   return out + DayHtml(report, now);
 }

@@ -122,7 +122,8 @@ std::string RecoveryText(const Summary& backup, const Now& now) {
   if (!backup.point())
     return backup.snapshot.recovery.has_valid_backup.IsYes() ? "Partly: one of the databases has no valid backup."
                                                              : "Not possible: there is no valid backup.";
-  const std::string text = "As of " + AgoText(*backup.point(), now) + ".";
+  const bool is_beyond_wal = backup.snapshot.wal_gap && backup.point() > backup.snapshot.wal_recovery_point;
+  const std::string text = "As of " + AgoText(*backup.point(), now) + (is_beyond_wal ? ", without WAL." : ".");
   if (!backup.HasOffsitePlace()) return text;
   const auto& offsite = backup.snapshot.offsite_recovery_point;
   if (offsite) return text + " If its site is lost, as of " + AgoText(*offsite, now) + ".";

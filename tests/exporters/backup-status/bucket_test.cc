@@ -566,7 +566,7 @@ TEST(Bucket, ARestartChecksOnlyTheGroupsOfSegmentsThatHaveChanged) {
   const auto checks_after_start = [&] {
     FakeS3 s3([&, listing = ListingOf(keys, stored.size(), "")](const std::string& request) {
       checks += Has(request, "Range: bytes=48-");
-      return Has(request, "Range: ") ? RangeReply(request, stored, nullptr) : Reply("200 OK", listing);
+      return Has(request, "Range: ") ? RangeReply(request, stored, std::identity()) : Reply("200 OK", listing);
     });
     Watched watched("backups: [{name: a, wal: {s3: {url: 'https://s3.example', bucket: backups}}}]");
     EXPECT_TRUE(saved.empty() || watched.backup.Restore(saved, HourNow(1)).ok());

@@ -72,6 +72,8 @@ TEST_F(RestoreRangeTest, NeitherADumpNorABaseBackupWithoutWalMovesTheLimitPastAH
                                         "Hole: after 04:00:00 UTC, because the WAL archive lacks " + Segment(5),
                                         "Single points: the backup of 08:00:00 UTC"));
   EXPECT_EQ(watched_.Card(kNow).title, "orders cannot be recovered to a point in time after 04:00:00 UTC");
+  EXPECT_EQ(BackupsPage({MakeBoard(watched_.backup)}, nullptr).Describe(HourNow(kNow)).next.rows.at(0).second,
+            "As of 4 h 30 min ago, without WAL.");
   EXPECT_EQ(WalPoint(), At(4));
   AddBaseBackup(12);
   EXPECT_THAT(PolledRows(), testing::Contains("Single points: the backups of 08:00:00 UTC and 12:00:00 UTC"));

@@ -81,6 +81,9 @@ TEST_P(PhysicalBackupLab, IsGoodOnlyIfARealRestoreSucceeds) {
   auto restore = [&] { return lab.Run("physical", "restore", {kind}).output; };
   ASSERT_TRUE(is_good()) << polling.Result();
   ASSERT_THAT(restore(), testing::HasSubstr("whole\n"));
+  const BackupSnapshot intact = polling.Poll();
+  EXPECT_EQ(intact.wal_recovery_point.has_value(), intact.options.wal.has_value());
+  EXPECT_THAT(RestoreRangeOf(intact, Now::Read()).rows.at(0).first, testing::AnyOf("Any time", "Single points"));
 
   const auto groups = FilesOf(kind);
   const std::string kept = lab["HOME"] + "/kept";
