@@ -12,6 +12,12 @@ const char* GeneralTitle(Survival survival) {
   return "It is unknown whether it would survive the next failure";
 }
 
+bool IsException(const Forecast& forecast) { return forecast.after > After::kTakesOver; }
+
+bool HasNothingToLose(const Report& report) {
+  return report.now.grade == Grade::kDown && std::ranges::all_of(report.forecasts, IsException);
+}
+
 // Adds the row for an exception, unless the exporter has written one.
 void AddRowOfException(const Forecast& forecast, SurvivalCard& card) {
   const std::string heading = "If " + NameOfFailure(forecast) + " fails";
@@ -110,7 +116,7 @@ SurvivalCard NextFailure(const std::vector<Forecast>& forecasts, const std::stri
 void DoubtDuringOutage(Forecast& forecast) {
   if (forecast.after > After::kTakesOver || TraitsOf(forecast.service).shares_report) return;
   forecast.after = After::kUnknown;
-  forecast.why = "Its exporter reports an outage, and a further failure may delay the recovery.";
+  forecast.why = "The service has an outage, and a further failure may delay the recovery.";
   forecast.remedy = "Restore the service first.";
   forecast.seconds = forecast.measured_unix_seconds = forecast.lost_seconds = std::nullopt;
   if (forecast.within_objectives == true) forecast.within_objectives.reset();
@@ -118,10 +124,8 @@ void DoubtDuringOutage(Forecast& forecast) {
 
 void NameExceptions(Report& report) {
   SurvivalCard& next = report.next;
-  const auto is_exception = [](const Forecast& forecast) { return forecast.after > After::kTakesOver; };
-  if (report.forecasts.empty()) return;
+  if (report.forecasts.empty() || HasNothingToLose(report)) return;
   const bool is_down = report.now.grade == Grade::kDown;
-  if (is_down && std::ranges::all_of(report.forecasts, is_exception)) return;  // It has nothing more to lose.
   if (is_down) ReviseOutcomes(report, DoubtDuringOutage);
   if (!next.has_general_title) return;
   const bool may_be_down = is_down || report.now.grade == Grade::kUnknown;
@@ -132,7 +136,7 @@ void NameExceptions(Report& report) {
   std::vector<std::string> lost;
   std::vector<std::string> unknown;
   for (auto& forecast : report.forecasts)
-    if (is_exception(forecast)) (forecast.after == After::kUnknown ? unknown : lost).push_back(NameOfFailure(forecast));
+    if (IsException(forecast)) (forecast.after == After::kUnknown ? unknown : lost).push_back(NameOfFailure(forecast));
   const bool has_exceptions = !lost.empty() || !unknown.empty();
   if (unknown.size() == report.forecasts.size() || (next.survival == Survival::kNo && lost.empty())) {
     next = CardFor(Survival::kUnknown, next.rows, next.runbook);
@@ -142,13 +146,15 @@ void NameExceptions(Report& report) {
     if (!unknown.empty())
       next.title += (lost.empty() ? ", but perhaps not the loss of " : ", and perhaps not that of ") + Joined(unknown);
     for (const Forecast& forecast : report.forecasts)
-      if (is_exception(forecast)) AddRowOfException(forecast, next);
+      if (IsException(forecast)) AddRowOfException(forecast, next);
   }
 }
 
 void ReviseForecasts(Report& report, const std::function<void(Forecast&)>& revise) {
   if (!ReviseOutcomes(report, revise)) return;
+  // A yes is stated anew. /report does not say whether the title of a peer's card is general.
   SurvivalCard& next = report.next;
-  if (next.has_general_title && HasExceptions(report)) next = CardFor(Survival::kYes, next.rows, next.runbook);
+  if (next.survival == Survival::kYes || HasExceptions(report))
+    next = CardFor(HasNothingToLose(report) ? Survival::kUnknown : Survival::kYes, next.rows, next.runbook);
   NameExceptions(report);
 }

@@ -4,6 +4,7 @@
 #include <cstdlib>
 
 #include "common/forecast/next_failure.h"
+#include "common/pages/report_json.h"
 #include "common/pages/service_page.h"
 #include "tests/support/files.h"
 
@@ -115,7 +116,7 @@ TEST(ServiceMap, DoesNotLookSaferWhileAServiceIsDown) {
   const std::string page = world.Page("outage");
   EXPECT_THAT(BoxOf(page, "db2"), HasSubstr("unknown</b> <small>postgres orders</small>"));
   EXPECT_THAT(page, Not(HasSubstr("If it fails: <div><b>no impact")));
-  EXPECT_THAT(page, HasSubstr("reports an outage"));
+  EXPECT_THAT(page, HasSubstr("has an outage"));
   EXPECT_THAT(BoxOf(page, "db1"), HasSubstr("<b>leader, service down</b>"));
   EXPECT_THAT(BoxOf(page, "db2"), Not(HasSubstr("class=affected")));
 }
@@ -183,7 +184,9 @@ TEST(ServiceMap, TheStatusPageOfThePublicNameHasTheSameForecast) {
   const ExporterState probe{"site-probe-exporter"};
   const Now now{Instant(), 1000};
   const std::string status = ReportPage(WithOutcomesOfMap({PublicName()}, peers, probe, now), probe, false, now);
-  for (const std::string& page : {status, ServicePage({PublicName()}, peers, probe, false, now)}) {
+  World world;
+  world.redis.reports = ReadReportJson(ReportJson({PublicName()}, probe, now)).value().reports;
+  for (const std::string& page : {status, ServicePage({PublicName()}, peers, probe, false, now), world.Page("users")}) {
     EXPECT_THAT(page, HasSubstr("Users who need postgres orders are not served until it is restored."));
     EXPECT_THAT(page, HasSubstr("but not the loss of site north"));
     EXPECT_THAT(page, Not(HasSubstr("DNS follows.")));
