@@ -117,12 +117,13 @@
   };
 
   /**
-   * A browser breaks a line after a hyphen, but not after a slash. Names need the opposite.
+   * A browser breaks a line after a hyphen, but not after a slash. Names need the opposite. It would also break
+   * a long name beside the heading of its row.
    * @param {Document} page
    */
   const keepNamesWhole = (page) => {
     for (const { text, match, begin } of matchesIn(page, /[^\s/]+\/*/g)) {
-      if (!/\w-\w|\/$/.test(match[0])) continue;
+      if (!/\w-\w|\/$|.{16}/.test(match[0])) continue;
       const name = text.splitText(begin);
       name.splitText(match[0].length);
       const whole = page.createElement("span");

@@ -107,9 +107,9 @@ void CauseHistory::NotePresence(const PresentCauses::Entry& entry, std::size_t b
 
   const double save_interval = std::clamp(period.seconds / 4, kSaveAtMostEverySeconds, kSaveAtLeastEverySeconds);
   const bool is_news = !was_open || was_hidden || period.seconds - record.saved_seconds >= save_interval;
-  if (!is_news) return;
+  if (!is_news || IsStartUp(entry.cause, period)) return;
   record.saved_seconds = period.seconds;
-  if (!IsStartUp(entry.cause, period)) ++revision_;
+  ++revision_;
 }
 
 // It may leave the record without a period.
@@ -149,9 +149,11 @@ bool CauseHistory::MakeRoomFor(const PagingCause& cause) {
   return true;
 }
 
-// Every state is unknown until the first polls have ended, and that is no event.
+// Until the first polls have ended, every state is unknown and servers seem to be missing. That is no event.
 bool CauseHistory::IsStartUp(const PagingCause& cause, const CausePeriod& period) const {
-  if (!cause.is_blindness() || !first_observation_ || period.state != CausePeriod::State::kPresent) return false;
+  if (!first_observation_ || period.state != CausePeriod::State::kPresent) return false;
   const double begin_seconds = period.begin_unix_seconds - first_observation_->unix_seconds;
-  return std::abs(begin_seconds) < kFirstPollsBeginSeconds && period.seconds < kFirstPollsEndSeconds;
+  if (std::abs(begin_seconds) >= kFirstPollsBeginSeconds) return false;
+  if (cause.is_blindness()) return period.seconds < kFirstPollsEndSeconds;
+  return period.is_begin_unobserved && period.seconds < kFirstPollsBeginSeconds;
 }

@@ -44,10 +44,10 @@ bool BelongsTo(const Story& event, const PagingCause& cause, const CausePeriod& 
   if (outage.scope != cause.scope && !is_of_who) return false;
   const bool ends_with_it =
       !outage.end_unix_seconds || period.end_unix_seconds <= *outage.end_unix_seconds + kOutageMarginSeconds;
+  if (!ends_with_it || period.end_unix_seconds < event.unix_seconds) return false;
+  if (is_of_who || event.runbook == cause.label.runbook || Names(event, cause, period)) return true;
   const bool begins_in_it = !outage.end_unix_seconds || period.begin_unix_seconds <= *outage.end_unix_seconds;
-  const bool is_named = Names(event, cause, period);
-  if (!ends_with_it || period.end_unix_seconds < event.unix_seconds || (!begins_in_it && !is_named)) return false;
-  return is_named || is_of_who || outage.service == cause.service || event.runbook == cause.label.runbook;
+  return begins_in_it && outage.service == cause.service;
 }
 
 // One failure may be an outage of several services, such as a leader and its write port.
@@ -76,10 +76,11 @@ std::string LengthWords(const CausePeriod& period) {
   if (is_present) return times + " (ongoing)" + (period.is_begin_unobserved ? "; it may have begun earlier" : "");
 
   const bool is_lower_bound = is_hidden || period.is_begin_unobserved || period.is_end_unobserved;
-  const std::string length =
+  std::string length =
       absl::StrCat(times, ", for ", is_lower_bound ? "at least " : "about ",
                    RoundedInWords(is_lower_bound ? period.seconds : std::max(1.0, std::round(period.seconds))),
                    period.count > 1 ? " in all" : "");
+  if (is_lower_bound && period.seconds < 1) length = times;
   if (is_hidden) return length + "; it is unknown whether that continues";
   if (period.count > 1) return length;
   if (period.is_end_unobserved) return length + "; its end was not observed";
@@ -114,7 +115,9 @@ bool Spans(const Story& event, const CausePeriod& period) {
   if (!event.outage || !event.outage->end_unix_seconds || period.state != CausePeriod::State::kEnded) return false;
   constexpr double kSamplingSeconds = 5, kShare = 0.1;
   const double seconds = *event.outage->end_unix_seconds - event.unix_seconds;
-  return std::abs(period.seconds - seconds) <= kSamplingSeconds + kShare * seconds;
+  const double tolerance_seconds = kSamplingSeconds + kShare * seconds;
+  return std::abs(period.begin_unix_seconds - event.unix_seconds) <= tolerance_seconds &&
+         std::abs(period.seconds - seconds) <= tolerance_seconds;
 }
 
 // These causes accompany an outage, but do not explain it.
@@ -125,7 +128,8 @@ void AddExplanations(const std::vector<Explanation>& explanations, Story& event)
   for (const auto& [cause, period] : TotalsOf(explanations)) {
     const std::string words = CauseWords(*cause, period, outage);
     const bool is_named = outage != nullptr && Names(event, *cause, period);
-    const bool is_first_cause = outage != nullptr && !outage->has_cause && event.cause_name.empty() && !IsSymptom(*cause);
+    const bool is_first_cause =
+        outage != nullptr && !outage->has_cause && event.cause_name.empty() && !IsSymptom(*cause);
     if (!is_named && !is_first_cause) {
       event.causes.push_back({words + (Spans(event, period) ? "" : LengthWords(period)), cause->label});
       continue;

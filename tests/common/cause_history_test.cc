@@ -160,7 +160,8 @@ TEST(CauseHistory, EndsWhileOtherEvidenceIsMissing) {
 
 TEST(CauseHistory, UnknownStateBeforeTheFirstPollsIsNoEvent) {
   Process process;
-  process.Run(30, {.causes = {{&kBlind}}, .result = Result::kVoid});
+  process.Run(10, {.causes = {{&kBlind}, {&kLag, "pg2"}}, .result = Result::kVoid});
+  process.Run(20, {.causes = {{&kBlind}}, .result = Result::kVoid});
   process.Run(10);
   EXPECT_THAT(process.History(), IsEmpty());
   EXPECT_THAT(process.log, IsEmpty());
@@ -220,6 +221,16 @@ TEST(CauseHistory, OutageKeepsTheRunbookOfACauseThatDoesNotPage) {
   EXPECT_THAT(Process(next.at, next.saved).History(), ElementsAre(HasSubstr("[test_ticket PostgresStandbyMissing]")));
 }
 
+TEST(CauseHistory, CauseThatLastsUntilTheEndIsConfirmedBelongsToTheOutage) {
+  Process process;
+  process.Run(100);
+  process.Run(60, {.result = Result::kFail, .explanation = &kFull});
+  process.Run(10, {.causes = {{&kFull, "pg2"}}});
+  process.Run(10);
+  EXPECT_THAT(process.History(),
+              ElementsAre(HasSubstr("no leader for"), HasSubstr("- pg2: its disk is full, for about")));
+}
+
 TEST(CauseHistory, CauseThatOutlastsAnOutageIsAnEventOfItsOwn) {
   Process process;
   process.Run(100);
@@ -274,6 +285,7 @@ TEST(CauseHistory, IsBoundedAndFitsIntoAFullStateFile) {
     present.causes.push_back({{"redis", "master" + std::to_string(i), "", {"lag", "A"}, "it lags", "A"}, "it lags"});
   CauseHistory history;
   history.Observe(present, NowAt(0));
+  history.Observe(present, NowAt(100));
   EXPECT_THAT(history.AddTo({}), SizeIs(CauseHistory::kMaxCauses));
   EXPECT_THAT(history.AddTo({}, "master7"), SizeIs(1));
 
