@@ -113,7 +113,7 @@ std::vector<std::pair<const PagingCause*, CausePeriod>> TotalsOf(const std::vect
 // Causes are sampled, so one that lasted about as long as its outage gets no length beside the measured one.
 bool Spans(const Story& event, const CausePeriod& period) {
   if (!event.outage || !event.outage->end_unix_seconds || period.state != CausePeriod::State::kEnded) return false;
-  constexpr double kSamplingSeconds = 5, kShare = 0.1;
+  constexpr double kSamplingSeconds = 8, kShare = 0.1;
   const double seconds = *event.outage->end_unix_seconds - event.unix_seconds;
   const double tolerance_seconds = kSamplingSeconds + kShare * seconds;
   return std::abs(period.begin_unix_seconds - event.unix_seconds) <= tolerance_seconds &&

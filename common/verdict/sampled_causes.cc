@@ -12,6 +12,8 @@
 namespace {
 
 constexpr Duration kShortestSampleInterval = std::chrono::seconds(2);
+// A healthy service should cost next to nothing, and hardly any cause pages sooner.
+constexpr Duration kHealthySampleInterval = std::chrono::seconds(6);
 constexpr Duration kLongestSampleInterval = std::chrono::seconds(60);
 constexpr int kSampleIntervalPerCpuTime = 500;
 constexpr int kPageSamplesPerInterval = 8;
@@ -29,9 +31,10 @@ void SampledCauses::Sample(const Now& now, const Render& render, Samples& out) {
   out.present_causes = &present;
   const absl::Cleanup detach = [&out] { out.present_causes = nullptr; };
   render(out);
+  const Duration shortest = present.causes.empty() ? kHealthySampleInterval : kShortestSampleInterval;
   history_->Observe(std::move(present), now);
-  interval_ = std::clamp(kSampleIntervalPerCpuTime * (ThreadCpuTime() - cpu_time_before), kShortestSampleInterval,
-                         kLongestSampleInterval);
+  interval_ =
+      std::clamp(kSampleIntervalPerCpuTime * (ThreadCpuTime() - cpu_time_before), shortest, kLongestSampleInterval);
 }
 
 void SampledCauses::SampleIfDue(const Now& now, const Render& render) { SampleIfOlderThan(interval_, now, render); }
