@@ -12,12 +12,15 @@ const Metric kCondition("backup_condition", Type::kGauge,
                         "The value of a ticket whose condition holds, or -1 if the exporter finds the subject healthy.",
                         "condition", "backup", "drill", "place", "target_site");
 
-// A fault does not end in the history because its source has become unreadable.
-void NoteUnobservedCauses(const BackupSnapshot& backup, Samples& out) {
+// A fault does not end in the history because its source has become unreadable, or a worse one takes its place.
+void NoteUnobservedCauses(const BackupSnapshot& backup, const Now& now, Samples& out) {
+  const bool has_worse_fault =
+      (backup.last_run && backup.last_run->failed()) || backup.recovery.has_valid_backup.IsNo();
+  const bool judges_schedule = backup.punctuality && !(has_worse_fault && IsPastDeadline(backup, now));
   for (const auto& [cause, is_observed] : {std::pair(&cause::kRunFailed, backup.last_run.has_value()),
                                            {&cause::kNoValidBackup, !backup.recovery.has_valid_backup.IsUnknown()},
-                                           {&cause::kRunOverdue, backup.punctuality.has_value()},
-                                           {&cause::kFirstRunOverdue, backup.punctuality.has_value()},
+                                           {&cause::kRunOverdue, judges_schedule},
+                                           {&cause::kFirstRunOverdue, judges_schedule},
                                            {&cause::kWalGap, backup.wal.has_value()},
                                            {&cause::kWalOld, backup.wal.has_value()}})
     if (!is_observed)
@@ -41,7 +44,7 @@ void AddCauses(const BackupSnapshot& backup, const Now& now, Samples& out) {
   ShowCauses("backup", name, causes, out);
   ShowCauses("backup", name, EmptiedDatabasesOf(backup), out);
   ShowConditions(kCondition, {{"backup", name}}, conditions, {}, out);
-  NoteUnobservedCauses(backup, out);
+  NoteUnobservedCauses(backup, now, out);
 }
 
 void AddCauses(const DrillSnapshot& drill, const Now& now, Samples& out) {

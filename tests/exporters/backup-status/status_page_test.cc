@@ -84,6 +84,21 @@ TEST(BackupPage, TheHistoryKeepsAGapAndAMissedRunAfterTheirEnd) {
                                                                 testing::Field(&Story::text, HasSubstr(length)))));
 }
 
+TEST(BackupPage, AFailedRunDoesNotEndAMissedOneInTheHistory) {
+  Watched watched;
+  watched.Read(8, FileOf(0));
+  watched.List(8, "disk", {FileOf(0)});
+  const auto board = BoardOf(watched);
+  BackupsPage page({board}, nullptr);
+  for (const double hour : {8.0, 8.005}) page.Describe(HourNow(hour));
+  const Now now = HourNow(8.01);
+  const RunReport failure{.started = now.unix_seconds, .finished = now.unix_seconds, .exit_code = 1};
+  board->With([&](Backup& backup) { backup.Step({{"report", now.at, now.at}, failure}, now); });
+  EXPECT_THAT(page.Describe(now).events,
+              testing::Contains(testing::AllOf(testing::Field(&Story::runbook, "BackupMissed"),
+                                               testing::Field(&Story::text, HasSubstr("whether that continues")))));
+}
+
 TEST(BackupPage, OnlyABackupThatHasShrunkAsksForACheckOfTheDatabase) {
   auto advice = [](std::int64_t bytes, FileState state) {
     Watched w;
