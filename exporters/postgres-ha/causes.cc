@@ -72,7 +72,7 @@ const Cause kNoSessionLeft = RefusedWrites("new_sessions", "has reached max_conn
                                            kFindClients, "PostgresConnectionsNearLimit");
 const Cause kCertificateExpired =
     RefusedWrites("new_sessions", "its TLS certificate has expired, so clients that verify it cannot connect",
-                  "Install a new certificate, and run `pg_reload_conf()`. No restart is needed.");
+                  "Install a new certificate, and run `select pg_reload_conf()`. No restart is needed.");
 const Cause kDatabaseDamaged =
     RefusedWrites("new_sessions", "a new session finds the application's database damaged",
                   "Read in its log which file is damaged, check its disk, and keep the older backups.");

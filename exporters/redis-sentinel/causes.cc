@@ -50,7 +50,7 @@ const Cause kEmptied{
     kNoMaster};
 
 const Cause kExpiredCertificate{"certificate_expired", "its TLS certificate has expired, so new clients reject it",
-                                "Renew the certificate, and load it with `CONFIG SET tls-cert-file`.", kNoMaster,
+                                "Renew the certificate, and load it with `CONFIG SET tls-cert-file FILE`.", kNoMaster,
                                 FaultLevel::kOutage};
 const Cause kNotAccepting{
     "not_accepting",
