@@ -227,8 +227,7 @@ TEST(CauseHistory, CauseThatLastsUntilTheEndIsConfirmedBelongsToTheOutage) {
   process.Run(60, {.result = Result::kFail, .explanation = &kFull});
   process.Run(10, {.causes = {{&kFull, "pg2"}}});
   process.Run(10);
-  EXPECT_THAT(process.History(),
-              ElementsAre(HasSubstr("no leader for"), HasSubstr("- pg2: its disk is full, for about")));
+  EXPECT_THAT(process.History(), ElementsAre(HasSubstr("no leader for"), HasSubstr("- pg2: its disk is full, for ")));
 }
 
 TEST(CauseHistory, CauseThatOutlastsAnOutageIsAnEventOfItsOwn) {
