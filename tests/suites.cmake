@@ -293,6 +293,12 @@ checks(postgres-ha_shared_login servers common/postgres exporters/postgres-ha/ey
   COMMAND ${tests}/exporters/postgres-ha/shared_login_test $<TARGET_FILE:postgres-ha-exporter>)
 checks(backup-status_wal_server ${lab} exporters/backup-status tests/exporters/backup-status/wal_server_test
   COMMAND ${tests}/exporters/backup-status/wal_server_test ${PROJECT_BINARY_DIR} PROPERTIES PROCESSORS ${lab_slots})
+checks(backup-status_real_recovery ${lab} exporters/backup-status common/pages tests/exporters/backup-status/real_recovery_test
+  COMMAND ${tests}/exporters/backup-status/real_recovery_test ${PROJECT_BINARY_DIR} PROPERTIES PROCESSORS ${lab_slots})
+checks(postgres-ha_own_objectives servers exporters/postgres-ha/config.cc tests/exporters/postgres-ha/own_objectives_test
+  COMMAND ${tests}/exporters/postgres-ha/own_objectives_test ${PROJECT_BINARY_DIR} PROPERTIES PROCESSORS ${lab_slots})
+checks(check_labels servers alerts/src/rule_compiler/check_labels.py alerts/src/rule_sources/inhibitions.py tests/alerts/check_labels_lab
+  COMMAND ${tests}/alerts/check_labels_lab ${PROJECT_BINARY_DIR})
 checks(postgres-ha_lasting_sessions servers common/postgres exporters/postgres-ha/eyes exporters/postgres-ha/probe
   tests/exporters/postgres-ha/lasting_sessions_test
   COMMAND ${tests}/exporters/postgres-ha/lasting_sessions_test $<TARGET_FILE:postgres-ha-exporter>)
