@@ -70,18 +70,13 @@ def halved_while_firing(name: str, by: str, limit: str, subjects: str) -> str:
     return f"scalar({limit}) * (group by ({by}) ({firing(name)}) / 2 or group by ({by}) ({subjects}))"
 
 
-def above_objective(name: str, by: str, series: str, objective: str, *, peak: str = "", ends_at: float = 0.5) -> str:
-    """A value that swings around its objective is one fault. So the alert `name` ends at the share `ends_at` of the objective, or after
+def above_objective(name: str, by: str, series: str, objective: str, *, peak: str = "") -> str:
+    """A value that swings around its objective is one fault. So the alert `name` ends at half of the objective, or after
     five minutes below it. objective: with its modifiers for the comparison. peak: the highest value of those minutes, unless `series`
     is recorded."""
     return f"""(
         {series} > {objective}
-        or {series} > {objective} * {ends_at} and on ({by}) {firing(name)} and {peak or f"max_over_time({series}[5m])"} > {objective})"""
-
-
-def near_limit(name: str, by: str, series: str, objective: str) -> str:
-    """Ordinary work may use half of a limit, so the ticket on a cured fault must end above that."""
-    return above_objective(name, by, series, objective, ends_at=0.9)
+        or {series} > {objective} * 0.5 and on ({by}) {firing(name)} and {peak or f"max_over_time({series}[5m])"} > {objective})"""
 
 
 def with_failed_machine(rules: list[Rule], service: str, window: str, needs: dict[str, str]) -> list[Rule]:
