@@ -352,8 +352,9 @@ Report Describe(const ClusterSnapshot& cluster) {
   AddDifferencesTable(ComparisonsOf(cluster), report);
   report.strips = {cluster.postgres.Day("Writes", cluster.now)};
   for (auto& [kind, port] : cluster.routes.services) report.strips.push_back(port.Day(PortName(kind), cluster.now));
+  // The application also fails during the outages above, which this strip does not count again.
   if (cluster.client_outages)
-    if (ReportStrip strip = cluster.client_outages->Day("Application", cluster.now); !strip.outages.empty())
+    if (ReportStrip strip = cluster.client_outages->Day("Blocked clients", cluster.now); !strip.outages.empty())
       report.strips.push_back(std::move(strip));
   report.events = NewestFirst(EventsOf(cluster));
   return report;

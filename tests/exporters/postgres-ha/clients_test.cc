@@ -120,6 +120,7 @@ TEST(ClientOutages, StandingQueueIsOneOutageWithBoundsAlsoAcrossARestart) {
     EXPECT_GE(outages[0].high_seconds, 160);
     EXPECT_NEAR(outages[0].mid_seconds.value(), 160, 5);
     EXPECT_THAT(c.Snapshot().postgres.outages(), IsEmpty());
+    EXPECT_EQ(c.Page().strips.back().name, "Blocked clients");
     EXPECT_THAT(c.Page().strips.back().words, HasSubstr("1 outage"));
   }
 }
