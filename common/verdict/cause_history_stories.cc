@@ -31,7 +31,8 @@ bool IsAbout(const Story::Outage& outage, const std::string& who) {
 bool Names(const Story& event, const PagingCause& cause, const CausePeriod& period) {
   const auto has = [&](const std::string& words) { return event.text.find(words) != event.text.npos; };
   const bool names_cause = event.cause_name == cause.label.name || has(period.wording) || has(cause.is);
-  return names_cause && (has(cause.who) || (event.outage && IsAbout(*event.outage, cause.who)));
+  return names_cause &&
+         (has(cause.who) || cause.who == cause.scope || (event.outage && IsAbout(*event.outage, cause.who)));
 }
 
 bool BelongsTo(const Story& event, const PagingCause& cause, const CausePeriod& period) {
@@ -73,7 +74,8 @@ std::string LengthWords(const CausePeriod& period) {
   const bool is_present = period.state == CausePeriod::State::kPresent;
   const bool is_hidden = period.state == CausePeriod::State::kHidden;
   const std::string times = period.count > 1 ? absl::StrCat(", ", period.count, " times") : "";
-  if (is_present) return times + " (ongoing)" + (period.is_begin_unobserved ? "; it may have begun earlier" : "");
+  const char* const earlier = period.is_begin_unobserved ? "; it may have begun earlier" : "";
+  if (is_present) return times + " (ongoing)" + earlier;
 
   const bool is_lower_bound = is_hidden || period.is_begin_unobserved || period.is_end_unobserved;
   std::string length =
@@ -84,7 +86,7 @@ std::string LengthWords(const CausePeriod& period) {
   if (is_hidden) return length + "; it is unknown whether that continues";
   if (period.count > 1) return length;
   if (period.is_end_unobserved) return length + "; its end was not observed";
-  return length + (period.is_begin_unobserved ? "; its beginning was not observed" : "");
+  return length + earlier;
 }
 
 Story StoryOfCause(const PagingCause& cause, const CausePeriod& period) {
@@ -124,20 +126,20 @@ bool Spans(const Story& event, const CausePeriod& period) {
 bool IsSymptom(const PagingCause& cause) { return cause.is_blindness() || cause.alert.ends_with("OftenDown"); }
 
 void AddExplanations(const std::vector<Explanation>& explanations, Story& event) {
-  const Story::Outage* outage = event.outage ? &*event.outage : nullptr;
+  Story::Outage* outage = event.outage ? &*event.outage : nullptr;
   for (const auto& [cause, period] : TotalsOf(explanations)) {
     const std::string words = CauseWords(*cause, period, outage);
-    const bool is_named = outage != nullptr && Names(event, *cause, period);
-    const bool is_first_cause =
-        outage != nullptr && !outage->has_cause && event.cause_name.empty() && !IsSymptom(*cause);
-    if (!is_named && !is_first_cause) {
-      event.causes.push_back({words + (Spans(event, period) ? "" : LengthWords(period)), cause->label});
-      continue;
+    const bool fits_name = event.cause_name.empty() || event.cause_name == cause->label.name;
+    if (outage != nullptr && !outage->has_cause && fits_name && !IsSymptom(*cause)) {
+      event.text += "; cause: " + words;
+      outage->has_cause = true;
     }
-    if (!is_named) event.text += "; cause: " + words;
-    if (!event.cause_name.empty()) continue;
-    event.cause_name = cause->label.name;
-    event.runbook = cause->label.runbook;
+    if (outage == nullptr || !Names(event, *cause, period)) {
+      event.causes.push_back({words + (Spans(event, period) ? ", throughout" : LengthWords(period)), cause->label});
+    } else if (event.cause_name.empty()) {
+      event.cause_name = cause->label.name;
+      event.runbook = cause->label.runbook;
+    }
   }
 }
 

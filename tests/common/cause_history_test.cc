@@ -201,6 +201,8 @@ TEST(CauseHistory, CauseOfAnOutageIsReportedOnceWithItsRunbook) {
     process.Run(100);
     Situation down{.causes = {{&kFull, "pg1"}}, .result = Result::kFail, .explanation = explanation};
     process.Run(40, down);
+    EXPECT_THAT(process.History(),
+                ElementsAre("shop: no leader (ongoing); cause: pg1: its disk is full [test_full PostgresNoLeader]"));
     down.causes.push_back({&kManual, "pg2"});
     process.Run(20, down);
     process.Run(100);
