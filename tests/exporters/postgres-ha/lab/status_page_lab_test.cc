@@ -59,7 +59,7 @@ TEST_F(StatusPageLab, TellsInABrowserHowItIsAndWhatHappened) {
   EXPECT_TRUE(exporter.Says("sentinel: switchover from " + leader + " to " + replica));
   for (std::string member : {"pg1", "pg2", "pgc1"})
     for (std::string eye : {"PostgreSQL", "new login", "Patroni"})
-      EXPECT_TRUE(Finds(after, "sentinel/" + member + "</th><td>" + eye + "</td>"));
+      EXPECT_TRUE(Finds(after, "sentinel/</span>" + member + "</th><td>" + eye + "</td>"));
 }
 
 }  // namespace status_page_lab_test
