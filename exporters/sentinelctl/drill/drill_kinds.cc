@@ -116,7 +116,11 @@ DrillKind SiteFailover() {
   // A database without a failover has lost nothing, provided that it is up in the end.
   const std::string state = Selector("ha_service_up", kDatabases);
   Criterion lost = Optional(Rpo(kDatabases));
-  lost.measured += " or max(" + state + " == 1) * 0";
+  const std::string objectives = Selector("ha_rpo_objective_seconds", kDatabases);
+  lost.limit = "min by (scope) (" + objectives + ")";
+  lost.measured = "max(" + Selector("ha_last_failover_lost_high_seconds", kDatabases) + " and " +
+                  AfterStart("ha_last_failover_timestamp_seconds", kDatabases) + " unless on (scope) min by (scope) (" +
+                  objectives + " @ $start) > $limit) or max(" + state + " == 1) * 0";
   return {"site-failover",
           "Disconnect the preferred site, as in step 5 of test-2-site-failover.md",
           "Check that no standby has replaced a leader of that site, then reconnect it, as in step 7",

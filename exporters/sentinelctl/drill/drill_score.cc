@@ -1,8 +1,10 @@
 #include "exporters/sentinelctl/drill/parts.h"
 
 #include <algorithm>
+#include <set>
 
 #include "absl/strings/str_format.h"
+#include "absl/strings/str_replace.h"
 
 #include "common/verdict/words.h"
 
@@ -87,13 +89,13 @@ absl::StatusOr<DrillScore> BeginScore(const DrillKind& kind, const DrillQueries&
     }
     const auto limit = queries.Run(criterion.limit);
     if (!limit.ok()) return limit.status();
-    if (!limit->empty())
-      score.measurements.push_back({&criterion, limit->front().last()});
-    else if (criterion.is_optional)
-      score.skipped.push_back(criterion.name);
-    else
+    if (limit->empty() && !criterion.is_optional)
       return absl::NotFoundError("Prometheus has no objective for '" + criterion.name +
                                  "'. Check the exporter's scrape");
+    if (limit->empty()) score.skipped.push_back(criterion.name);
+    std::set<double> objectives;
+    for (const Series& objective : *limit) objectives.insert(objective.last());
+    for (const double objective : objectives) score.measurements.push_back({&criterion, objective});
   }
   return score;
 }
@@ -106,7 +108,8 @@ absl::Status UpdateScore(const DrillKind& kind, DrillQueries& queries, DrillScor
     score.fault_seen = !fault->empty();
   }
   for (Measurement& measurement : score.measurements) {
-    const auto measured = queries.Run(measurement.criterion->measured);
+    const std::string limit = absl::StrFormat("%.17g", measurement.limit.value_or(0));
+    const auto measured = queries.Run(absl::StrReplaceAll(measurement.criterion->measured, {{"$limit", limit}}));
     if (!measured.ok()) return measured.status();
     for (const Series& series : *measured) KeepWorst(series, measurement);
     if (measurement.criterion->events.empty()) continue;

@@ -17,8 +17,9 @@ namespace sentinelctl {
 // Something that a drill must demonstrate.
 struct Criterion {
   std::string name;
-  std::string measured;    // A query that has no result until the value is known.
-  std::string limit = {};  // A query for the objective. Without one, any result passes.
+  std::string measured;  // A query that has no result until the value is known.
+  // A query for the objective. Without one, any result passes. Each different result is measured apart, as $limit.
+  std::string limit = {};
   std::string unit = " s";
   bool at_least = false;
   // A query for the time of each scope's newest event. One that `measured` leaves out has the label `unmeasured`.
