@@ -1843,19 +1843,27 @@ groups:
                     (
                       (
                         (site:failing_again and present_over_time(site:failing_again[89s])) > 0.12
-                        or label_join(label_join(label_join(label_join(label_join(
-                          ALERTS{alertname="SiteCheckDown",alertstate="pending"}, "namespace", "", "exporter_namespace"),
-                          "env", "", "exporter_env"), "environment", "", "exporter_environment"),
-                          "team", "", "exporter_team"), "scope", "/", "target_site", "check"
+                        or label_join(
+                          ALERTS{alertname="SiteCheckDown",alertstate="pending",labels_from=""}
+                          or label_join(label_join(label_join(label_join(
+                            ALERTS{alertname="SiteCheckDown",alertstate="pending",labels_from="check"},
+                            "namespace", "", "exporter_namespace"), "env", "", "exporter_env"),
+                            "environment", "", "exporter_environment"), "team", "", "exporter_team"
+                          ),
+                          "scope", "/", "target_site", "check"
                         )
                       )
                       and on (namespace, env, environment, team, scope) (
                         (site:lowest_downtime and present_over_time(site:lowest_downtime[89s])) > 0.12
                       )
                     )
-                    or label_join(label_join(label_join(label_join(label_join(
-                      ALERTS{alertname="SiteCheckDown",alertstate="firing"}, "namespace", "", "exporter_namespace"),
-                      "env", "", "exporter_env"), "environment", "", "exporter_environment"), "team", "", "exporter_team"),
+                    or label_join(
+                      ALERTS{alertname="SiteCheckDown",alertstate="firing",labels_from=""}
+                      or label_join(label_join(label_join(label_join(
+                        ALERTS{alertname="SiteCheckDown",alertstate="firing",labels_from="check"},
+                        "namespace", "", "exporter_namespace"), "env", "", "exporter_env"),
+                        "environment", "", "exporter_environment"), "team", "", "exporter_team"
+                      ),
                       "scope", "/", "target_site", "check"
                     )
                   )
@@ -1934,9 +1942,13 @@ groups:
             site:paging_check_down and present_over_time(site:paging_check_down[89s])
             unless on (namespace, env, environment, team, target_site) (
               (ALERTS{alertname=~"SiteLost|SiteLinkDown",alertstate="firing"} or site:not_serving)
-              unless on (namespace, env, environment, team, target_site) label_join(label_join(label_join(label_join(
-                ALERTS{alertname="SiteCheckDown",alertstate="firing"}, "namespace", "", "exporter_namespace"),
-                "env", "", "exporter_env"), "environment", "", "exporter_environment"), "team", "", "exporter_team"
+              unless on (namespace, env, environment, team, target_site) (
+                ALERTS{alertname="SiteCheckDown",alertstate="firing",labels_from=""}
+                or label_join(label_join(label_join(label_join(
+                  ALERTS{alertname="SiteCheckDown",alertstate="firing",labels_from="check"},
+                  "namespace", "", "exporter_namespace"), "env", "", "exporter_env"),
+                  "environment", "", "exporter_environment"), "team", "", "exporter_team"
+                )
               )
             )
             unless (
@@ -1955,9 +1967,13 @@ groups:
                   )
                 ) < 240
               )
-              unless on (namespace, env, environment, team) label_join(label_join(label_join(label_join(
-                ALERTS{alertname="SiteCheckDown",alertstate="firing"}, "namespace", "", "exporter_namespace"),
-                "env", "", "exporter_env"), "environment", "", "exporter_environment"), "team", "", "exporter_team"
+              unless on (namespace, env, environment, team) (
+                ALERTS{alertname="SiteCheckDown",alertstate="firing",labels_from=""}
+                or label_join(label_join(label_join(label_join(
+                  ALERTS{alertname="SiteCheckDown",alertstate="firing",labels_from="check"},
+                  "namespace", "", "exporter_namespace"), "env", "", "exporter_env"),
+                  "environment", "", "exporter_environment"), "team", "", "exporter_team"
+                )
               )
             ), "exporter_namespace", "", "namespace"), "exporter_env", "", "env"),
             "exporter_environment", "", "environment"), "exporter_team", "", "team"),
@@ -2019,9 +2035,11 @@ groups:
               )
               * on (namespace, env, environment, team, target_site, check) group_right ()
                 group by (namespace, env, environment, team, target_site, check, dependency, check_namespace, check_env, check_environment, check_team) (
-                  label_join(label_join(label_join(label_join(
-                    ALERTS{alertname="SiteDependencyDown",alertstate="firing"}, "namespace", "", "exporter_namespace"),
-                    "env", "", "exporter_env"), "environment", "", "exporter_environment"), "team", "", "exporter_team"
+                  ALERTS{alertname="SiteDependencyDown",alertstate="firing",labels_from=""}
+                  or label_join(label_join(label_join(label_join(
+                    ALERTS{alertname="SiteDependencyDown",alertstate="firing",labels_from="check"},
+                    "namespace", "", "exporter_namespace"), "env", "", "exporter_env"),
+                    "environment", "", "exporter_environment"), "team", "", "exporter_team"
                   )
                 )
             )
@@ -2418,9 +2436,13 @@ groups:
                   )
                 ) < 240
               )
-              unless on (namespace, env, environment, team) label_join(label_join(label_join(label_join(
-                ALERTS{alertname="SiteNobodyLooking",alertstate="firing"}, "namespace", "", "exporter_namespace"),
-                "env", "", "exporter_env"), "environment", "", "exporter_environment"), "team", "", "exporter_team"
+              unless on (namespace, env, environment, team) (
+                ALERTS{alertname="SiteNobodyLooking",alertstate="firing",labels_from=""}
+                or label_join(label_join(label_join(label_join(
+                  ALERTS{alertname="SiteNobodyLooking",alertstate="firing",labels_from="check"},
+                  "namespace", "", "exporter_namespace"), "env", "", "exporter_env"),
+                  "environment", "", "exporter_environment"), "team", "", "exporter_team"
+                )
               )
             ), "exporter_namespace", "", "namespace"), "exporter_env", "", "env"),
             "exporter_environment", "", "environment"), "exporter_team", "", "team"),
@@ -2784,9 +2806,13 @@ groups:
             site:failing_checks and present_over_time(site:failing_checks[89s])
             unless on (namespace, env, environment, team, target_site) (
               ALERTS{alertname="SiteLinkDown",alertstate="firing"}
-              unless on (namespace, env, environment, team, target_site) label_join(label_join(label_join(label_join(
-                ALERTS{alertname="SiteDependencyDown",alertstate="firing"}, "namespace", "", "exporter_namespace"),
-                "env", "", "exporter_env"), "environment", "", "exporter_environment"), "team", "", "exporter_team"
+              unless on (namespace, env, environment, team, target_site) (
+                ALERTS{alertname="SiteDependencyDown",alertstate="firing",labels_from=""}
+                or label_join(label_join(label_join(label_join(
+                  ALERTS{alertname="SiteDependencyDown",alertstate="firing",labels_from="check"},
+                  "namespace", "", "exporter_namespace"), "env", "", "exporter_env"),
+                  "environment", "", "exporter_environment"), "team", "", "exporter_team"
+                )
               )
             )
             unless (
@@ -2810,9 +2836,13 @@ groups:
                   )
                 ) < 240
               )
-              unless on (namespace, env, environment, team) label_join(label_join(label_join(label_join(
-                ALERTS{alertname="SiteDependencyDown",alertstate="firing"}, "namespace", "", "exporter_namespace"),
-                "env", "", "exporter_env"), "environment", "", "exporter_environment"), "team", "", "exporter_team"
+              unless on (namespace, env, environment, team) (
+                ALERTS{alertname="SiteDependencyDown",alertstate="firing",labels_from=""}
+                or label_join(label_join(label_join(label_join(
+                  ALERTS{alertname="SiteDependencyDown",alertstate="firing",labels_from="check"},
+                  "namespace", "", "exporter_namespace"), "env", "", "exporter_env"),
+                  "environment", "", "exporter_environment"), "team", "", "exporter_team"
+                )
               )
             ), "exporter_namespace", "", "namespace"), "exporter_env", "", "env"),
             "exporter_environment", "", "environment"), "exporter_team", "", "team"),
@@ -2881,10 +2911,13 @@ groups:
                           (
                             (
                               (site:failing_again and present_over_time(site:failing_again[89s])) > 0.025
-                              or label_join(label_join(label_join(label_join(label_join(
-                                ALERTS{alertname="SiteCheckFailsOften",alertstate="pending"},
-                                "namespace", "", "exporter_namespace"), "env", "", "exporter_env"),
-                                "environment", "", "exporter_environment"), "team", "", "exporter_team"),
+                              or label_join(
+                                ALERTS{alertname="SiteCheckFailsOften",alertstate="pending",labels_from=""}
+                                or label_join(label_join(label_join(label_join(
+                                  ALERTS{alertname="SiteCheckFailsOften",alertstate="pending",labels_from="check"},
+                                  "namespace", "", "exporter_namespace"), "env", "", "exporter_env"),
+                                  "environment", "", "exporter_environment"), "team", "", "exporter_team"
+                                ),
                                 "scope", "/", "target_site", "check"
                               )
                             )
@@ -2917,10 +2950,13 @@ groups:
                               )
                             )
                           )
-                          or label_join(label_join(label_join(label_join(label_join(
-                            ALERTS{alertname="SiteCheckFailsOften",alertstate="firing"},
-                            "namespace", "", "exporter_namespace"), "env", "", "exporter_env"),
-                            "environment", "", "exporter_environment"), "team", "", "exporter_team"),
+                          or label_join(
+                            ALERTS{alertname="SiteCheckFailsOften",alertstate="firing",labels_from=""}
+                            or label_join(label_join(label_join(label_join(
+                              ALERTS{alertname="SiteCheckFailsOften",alertstate="firing",labels_from="check"},
+                              "namespace", "", "exporter_namespace"), "env", "", "exporter_env"),
+                              "environment", "", "exporter_environment"), "team", "", "exporter_team"
+                            ),
                             "scope", "/", "target_site", "check"
                           )
                         )
@@ -2966,16 +3002,24 @@ groups:
                   "environment", "", "exporter_environment"), "team", "", "exporter_team"
                 )
               )
-              unless on (namespace, env, environment, team, target_site, check) label_join(label_join(label_join(label_join(
-                ALERTS{alertname="SiteCheckFailsOften",alertstate="firing"}, "namespace", "", "exporter_namespace"),
-                "env", "", "exporter_env"), "environment", "", "exporter_environment"), "team", "", "exporter_team"
+              unless on (namespace, env, environment, team, target_site, check) (
+                ALERTS{alertname="SiteCheckFailsOften",alertstate="firing",labels_from=""}
+                or label_join(label_join(label_join(label_join(
+                  ALERTS{alertname="SiteCheckFailsOften",alertstate="firing",labels_from="check"},
+                  "namespace", "", "exporter_namespace"), "env", "", "exporter_env"),
+                  "environment", "", "exporter_environment"), "team", "", "exporter_team"
+                )
               )
             )
             unless on (namespace, env, environment, team, target_site) (
               ALERTS{alertname=~"SiteRequestsFail|SiteAddressDown",alertstate="firing"}
-              unless on (namespace, env, environment, team, target_site) label_join(label_join(label_join(label_join(
-                ALERTS{alertname="SiteCheckFailsOften",alertstate="firing"}, "namespace", "", "exporter_namespace"),
-                "env", "", "exporter_env"), "environment", "", "exporter_environment"), "team", "", "exporter_team"
+              unless on (namespace, env, environment, team, target_site) (
+                ALERTS{alertname="SiteCheckFailsOften",alertstate="firing",labels_from=""}
+                or label_join(label_join(label_join(label_join(
+                  ALERTS{alertname="SiteCheckFailsOften",alertstate="firing",labels_from="check"},
+                  "namespace", "", "exporter_namespace"), "env", "", "exporter_env"),
+                  "environment", "", "exporter_environment"), "team", "", "exporter_team"
+                )
               )
             ), "exporter_namespace", "", "namespace"), "exporter_env", "", "env"),
             "exporter_environment", "", "environment"), "exporter_team", "", "team"),
@@ -3036,19 +3080,27 @@ groups:
                       (
                         (
                           (site:failing_again and present_over_time(site:failing_again[89s])) > 0.025
-                          or label_replace(label_join(label_join(label_join(label_join(
-                            ALERTS{alertname="SiteVpnDown",alertstate="pending"}, "namespace", "", "exporter_namespace"),
-                            "env", "", "exporter_env"), "environment", "", "exporter_environment"),
-                            "team", "", "exporter_team"), "scope", "tunnel to $1", "peer", "(.+)"
+                          or label_replace(
+                            ALERTS{alertname="SiteVpnDown",alertstate="pending",labels_from=""}
+                            or label_join(label_join(label_join(label_join(
+                              ALERTS{alertname="SiteVpnDown",alertstate="pending",labels_from="check"},
+                              "namespace", "", "exporter_namespace"), "env", "", "exporter_env"),
+                              "environment", "", "exporter_environment"), "team", "", "exporter_team"
+                            ),
+                            "scope", "tunnel to $1", "peer", "(.+)"
                           )
                         )
                         and on (namespace, env, environment, team, scope) (
                           (site:lowest_downtime and present_over_time(site:lowest_downtime[89s])) > 0.05
                         )
                       )
-                      or label_replace(label_join(label_join(label_join(label_join(
-                        ALERTS{alertname="SiteVpnDown",alertstate="firing"}, "namespace", "", "exporter_namespace"),
-                        "env", "", "exporter_env"), "environment", "", "exporter_environment"), "team", "", "exporter_team"),
+                      or label_replace(
+                        ALERTS{alertname="SiteVpnDown",alertstate="firing",labels_from=""}
+                        or label_join(label_join(label_join(label_join(
+                          ALERTS{alertname="SiteVpnDown",alertstate="firing",labels_from="check"},
+                          "namespace", "", "exporter_namespace"), "env", "", "exporter_env"),
+                          "environment", "", "exporter_environment"), "team", "", "exporter_team"
+                        ),
                         "scope", "tunnel to $1", "peer", "(.+)"
                       )
                     )
@@ -3093,9 +3145,13 @@ groups:
                   )
                 ) < 240
               )
-              unless on (namespace, env, environment, team, peer) label_join(label_join(label_join(label_join(
-                ALERTS{alertname="SiteVpnDown",alertstate="firing"}, "namespace", "", "exporter_namespace"),
-                "env", "", "exporter_env"), "environment", "", "exporter_environment"), "team", "", "exporter_team"
+              unless on (namespace, env, environment, team, peer) (
+                ALERTS{alertname="SiteVpnDown",alertstate="firing",labels_from=""}
+                or label_join(label_join(label_join(label_join(
+                  ALERTS{alertname="SiteVpnDown",alertstate="firing",labels_from="check"},
+                  "namespace", "", "exporter_namespace"), "env", "", "exporter_env"),
+                  "environment", "", "exporter_environment"), "team", "", "exporter_team"
+                )
               )
             ), "exporter_namespace", "", "namespace"), "exporter_env", "", "env"),
             "exporter_environment", "", "environment"), "exporter_team", "", "team"),
@@ -3314,9 +3370,13 @@ groups:
               site:slow_response_seconds
               or (
                 last_over_time(site:slow_response_seconds[4m])
-                and on (namespace, env, environment, team, target_site, check) label_join(label_join(label_join(label_join(
-                  ALERTS{alertname="SiteSlow",alertstate="firing"}, "namespace", "", "exporter_namespace"),
-                  "env", "", "exporter_env"), "environment", "", "exporter_environment"), "team", "", "exporter_team"
+                and on (namespace, env, environment, team, target_site, check) (
+                  ALERTS{alertname="SiteSlow",alertstate="firing",labels_from=""}
+                  or label_join(label_join(label_join(label_join(
+                    ALERTS{alertname="SiteSlow",alertstate="firing",labels_from="check"},
+                    "namespace", "", "exporter_namespace"), "env", "", "exporter_env"),
+                    "environment", "", "exporter_environment"), "team", "", "exporter_team"
+                  )
                 )
               )
             )
@@ -3825,7 +3885,7 @@ groups:
                   topk by (namespace, env, environment, team, job, instance, subject) (
                     1,
                     label_replace(
-                      label_join(site_target_info, "subject", "", "who"),
+                      label_join(site_target_info{check!=""}, "subject", "", "who"),
                       "subject", "$1$2", "scope", "none/(.+)|(.+/.+)"
                     )
                     or on (namespace, env, environment, team, job, instance, subject) label_replace(
@@ -3841,12 +3901,15 @@ groups:
                 )
                 or (
                   site:active_alerts{alertstate="firing",severity!="info",cause_alert!~".+(Failover|FailoverAborted|FailoverUnexpected|RtoMissed|SplitBrainOver|LeaderCrashing|NodeRestarting)"}
-                  unless on (namespace, env, environment, team, scope)
-                    label_replace(label_join(label_join(label_join(label_join(
-                      ALERTS{alertname="SiteNeedsAttention",alertstate="firing"}, "namespace", "", "exporter_namespace"),
-                      "env", "", "exporter_env"), "environment", "", "exporter_environment"), "team", "", "exporter_team"),
-                      "scope", "$1", "target_site", "(.+)"
-                    )
+                  unless on (namespace, env, environment, team, scope) label_replace(
+                    ALERTS{alertname="SiteNeedsAttention",alertstate="firing",labels_from=""}
+                    or label_join(label_join(label_join(label_join(
+                      ALERTS{alertname="SiteNeedsAttention",alertstate="firing",labels_from="check"},
+                      "namespace", "", "exporter_namespace"), "env", "", "exporter_env"),
+                      "environment", "", "exporter_environment"), "team", "", "exporter_team"
+                    ),
+                    "scope", "$1", "target_site", "(.+)"
+                  )
                 )
               )
             ), "target_site", "$1", "scope", "(.+)"), "exporter_namespace", "", "namespace"), "exporter_env", "", "env"),

@@ -118,6 +118,24 @@ tests:
                          env: c, labels_from: check, check_env: c, exporter_env: prod}
             exp_annotations: {summary: "Checks that page have no result, such as c: rejects the exporter"}
 
+  - name: "SiteNeedsAttention: a site's fault does not get the labels of a tunnel's check"
+    interval: 15s
+    input_series:
+      - {series: 'site_target_info{scope="tunnel to d",check_env="d",env="prod"}', values: 1x48}
+      - {series: 'ha_cause_level_info{service="site",scope="home",cause_alert="SiteFailoverOverdue",env="prod"}', values: 1x48}
+    promql_expr_test:
+      - {eval_time: 12m, expr: 'count by (env) (ALERTS{alertname="SiteNeedsAttention"})', exp_samples: [{labels: '{env="prod"}', value: 1}]}
+
+  - name: "SiteCheckDown: the alerts of the last release in two environments, which lack the exporter's labels, fail no rule"
+    interval: 15s
+    input_series:
+      - {series: 'ALERTS{alertname="SiteCheckDown",alertstate="firing",target_site="none",check="web",env="a"}', values: 1x20}
+      - {series: 'ALERTS{alertname="SiteCheckDown",alertstate="firing",target_site="none",check="web",env="b"}', values: 1x20}
+      - {series: 'site_check_up{target_site="none",check="api",env="a"}', values: 0x20}
+      - {series: 'site_check_pages{target_site="none",check="api",env="a"}', values: 1x20}
+    promql_expr_test:
+      - {eval_time: 4m, expr: 'count(ALERTS{alertname="SiteCheckDown",check="api"})', exp_samples: [{labels: '{}', value: 1}]}
+
   - name: "SiteCertificateExpiring: each set of labels has a ticket, which lists only its own checks"
     interval: 15s
     input_series:

@@ -81,8 +81,7 @@ def in_exporters_environment(node: Node, kept: Sequence[str], alerts: Sequence[d
     selected = [labels for labels in alerts if all(accepts(one, labels[one.label]) for one in matchers if one.label in labels)]
     if not selected or not kept:
         return node
-    is_only_of_checks = any(("alertname", "=", f'"{labels["alertname"]}"') in matchers for labels in selected)
-    of_checks = _with_matchers(node, *on_exporter(matchers, kept), *([] if is_only_of_checks else [FROM_CHECK]))
+    of_checks = _with_matchers(node, *on_exporter(matchers, kept), FROM_CHECK)
     for label in kept:
         of_checks = _relabelled("label_join", of_checks, label, "", of_exporter(label))
-    return of_checks if is_only_of_checks else Binary("or", _with_matchers(node, *matchers, FROM_EXPORTER), of_checks)
+    return Binary("or", _with_matchers(node, *matchers, FROM_EXPORTER), of_checks)

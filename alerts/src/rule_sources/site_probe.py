@@ -113,7 +113,7 @@ def with_labels_of_check(causes: str) -> str:
         return f'label_replace(label_join({series}, "subject", "", "who"), "subject", "$1$2", "scope", "none/(.+)|(.+/.+)")'
 
     return f"""{named(causes)} * on (job, instance, subject) group_left (CHECK_LABELS) (
-        {named("site_target_info")} or on (job, instance, subject) {named("ha_cause_level_info")})"""
+        {named('site_target_info{check!=""}')} or on (job, instance, subject) {named("ha_cause_level_info")})"""
 
 
 # An exporter cannot see whether users reach its own site, nor the public name while that site is active.
