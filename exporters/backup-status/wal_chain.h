@@ -18,6 +18,7 @@ struct BaseBackup {
   double complete = 0;
   bool restorable = true;   // False if it lacks the WAL that it needs to become consistent.
   bool is_foreign = false;  // It is of another cluster than the WAL, so equal segment numbers mean nothing.
+  std::uint64_t last = 0;   // The number of the segment in which it ends, or 0 if that is unknown.
 };
 
 using SegmentId = std::pair<std::uint32_t, std::uint64_t>;  // The timeline and the number.

@@ -43,7 +43,9 @@ std::optional<std::uint64_t> FirstSegmentAfter(std::uint32_t timeline, const Wal
 std::optional<WalReach> ReachOf(const BaseBackup& base, const WalObstacles& obstacles, const WalArchive& archive,
                                 const WalChain& chain, double settled) {
   const WalPath& path = chain.path;
-  const bool is_on_path = !base.is_foreign && TimelineAt(path, base.number) == base.timeline;
+  // After a recovery to a time at which the backup was running, the path leaves its timeline before its end.
+  const bool is_on_path = !base.is_foreign && TimelineAt(path, base.number) == base.timeline &&
+                          TimelineAt(path, base.last) <= base.timeline;
   if (!is_on_path || !archive.Has({base.timeline, base.number}) || IsAfterStrayBranch(base, archive, chain.timeline))
     return std::nullopt;
 
@@ -69,14 +71,18 @@ std::optional<WalReach> ReachOf(const BaseBackup& base, const WalObstacles& obst
   };
   reach.is_exact = archive.last_commits.contains(last);
   reach.until = reach.is_exact ? std::min(archive.last_commits.at(last), archived_before(end)) : archived_before(end);
-  const auto until_first_of = [&](const std::set<std::uint64_t>& numbers) -> std::optional<double> {
-    const auto first = numbers.lower_bound(base.number);
-    if (first == numbers.end() || *first >= end) return reach.until;
-    if (*first == base.number) return std::nullopt;
-    return std::min(reach.until, archived_before(*first));
+  // A file that is later than the last commit was archived late or copied, so its time says nothing.
+  const auto until_segment = [&](std::uint64_t number) -> std::optional<double> {
+    if (number >= end) return reach.until;
+    if (number == base.number || archived_before(number) > reach.until) return std::nullopt;
+    return archived_before(number);
   };
-  reach.until_pending = until_first_of(obstacles.pending);
-  reach.until_unchecked = until_first_of(obstacles.unchecked);
+  const auto first_of = [&](const std::set<std::uint64_t>& numbers) {
+    const auto first = numbers.lower_bound(base.number);
+    return first == numbers.end() ? end : *first;
+  };
+  reach.until_pending = until_segment(first_of(obstacles.pending));
+  reach.until_unchecked = until_segment(std::min(first_of(obstacles.unchecked), reach.is_exact ? end : end - 1));
   return reach;
 }
 

@@ -12,7 +12,7 @@ struct WalReach {
   // `until` is the time of the last commit. Otherwise the last segment was archived then, which may be much later.
   bool is_exact = false;
   std::optional<double> until_pending = {};    // It stops before a segment that has yet to be checked.
-  std::optional<double> until_unchecked = {};  // It also stops before one that cannot be checked.
+  std::optional<double> until_unchecked = {};  // Also before an opaque one, or a last one that is not exact.
   bool is_cut = false;                         // The archive goes on, but the recovery does not.
   std::string missing = {};                    // The file that it then lacks. Empty if it enters a dead end.
 };

@@ -1,5 +1,6 @@
 #include "exporters/backup-status/eyes/last_commits.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "exporters/backup-status/eyes/wal_segment.h"
@@ -8,7 +9,7 @@ namespace {
 
 constexpr std::size_t kMaxDatedEnds = 16;
 // A quiet server also fills segments that have only checkpoints, or the marks of a base backup.
-constexpr std::uint64_t kSegmentsSearched = 4;
+constexpr std::uint64_t kSegmentsSearched = 64, kSegmentsDownloaded = 4;
 
 // Returns the segments without a successor on their timeline, the latest first.
 std::vector<SegmentId> LatestEndsOf(const WalArchive& archive) {
@@ -27,14 +28,17 @@ std::vector<SegmentId> LatestEndsOf(const WalArchive& archive) {
 std::map<SegmentId, double> LastCommits::Of(const WalArchive& archive, const std::vector<const ArchivedFile*>& whole,
                                             const Deadline& deadline) {
   std::vector<SegmentId> ends = LatestEndsOf(archive);
+  // The end of the archive is new at each poll, and must not use up the time of the others.
+  if (!ends.empty()) std::rotate(ends.begin(), ends.begin() + 1, ends.end());
   if (spares_downloads_)
     std::erase_if(ends, [&](const SegmentId& end) {
       const auto& [number, archived] = *archive.segments.at(end.first).rbegin();
       return end.second == number && (end.first == archive.segments.rbegin()->first || archived >= archive.newest);
     });
+  const std::uint64_t searched = spares_downloads_ ? kSegmentsDownloaded : kSegmentsSearched;
   std::map<SegmentId, const ArchivedFile*> files;
   for (const auto& [timeline, last] : ends)
-    for (std::uint64_t back = 0; back < kSegmentsSearched; ++back) files[{timeline, last - back}] = nullptr;
+    for (std::uint64_t back = 0; back < searched; ++back) files[{timeline, last - back}] = nullptr;
   for (const ArchivedFile* file : whole)
     if (const auto wanted = files.find({file->wal.timeline, file->wal.Number(archive.segment_bytes)});
         wanted != files.end())
@@ -53,7 +57,7 @@ std::map<SegmentId, double> LastCommits::Of(const WalArchive& archive, const std
   };
   std::map<SegmentId, double> commits;
   for (const SegmentId& end : ends)
-    for (std::uint64_t back = 0; back < kSegmentsSearched && !commits.contains(end); ++back) {
+    for (std::uint64_t back = 0; back < searched && !commits.contains(end); ++back) {
       const std::optional<double>* commit = commit_in(files.at({end.first, end.second - back}));
       if (commit == nullptr) break;
       if (*commit) commits.emplace(end, **commit);

@@ -44,9 +44,8 @@ void AddPeriods(const BackupSnapshot& backup, const Now& now, RangeRows& rows) {
     if (period.kind == RestorePeriod::kHole)
       rows.emplace_back("Hole", HoleInWords(period, restorable, now));
     else
-      rows.emplace_back(period.kind == RestorePeriod::kVerified ? kAnyTime : "Not verified",
-                        FromTo(period.from, period.to, now) +
-                            (period.kind == RestorePeriod::kVerified ? "" : ", if the base backup and WAL are intact"));
+      rows.emplace_back(period.kind == RestorePeriod::kVerified ? kAnyTime : "Any time, not verified",
+                        FromTo(period.from, period.to, now));
   }
   if (const std::string why = WhyNoPeriod(backup); periods.empty() && !why.empty()) rows.emplace_back(kAnyTime, why);
 }

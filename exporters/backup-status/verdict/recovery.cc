@@ -155,14 +155,16 @@ std::vector<StoredBackup> StoredBackupsOf(const std::vector<Item>& items, const 
   if (snapshot.recovery.has_valid_backup.IsNo()) return {};
   const BackupOptions& options = snapshot.options;
   const WalArchive* archive = snapshot.wal ? sources.wal.Last().get() : nullptr;
-  const auto base_of = [&](const std::string& first_wal, double complete,
+  const auto base_of = [&](const std::string& first_wal, const std::string& last_wal, double complete,
                            std::uint64_t system_id) -> std::optional<BaseBackup> {
     const auto first = archive != nullptr ? ParseWalName(first_wal) : std::nullopt;
     if (!first) return std::nullopt;
+    const auto last = ParseWalName(last_wal);
     return BaseBackup{.timeline = first->timeline,
                       .number = first->Number(archive->segment_bytes),
                       .complete = complete,
-                      .is_foreign = IsOtherCluster(system_id, archive->system_id)};
+                      .is_foreign = IsOtherCluster(system_id, archive->system_id),
+                      .last = last ? last->Number(archive->segment_bytes) : 0};
   };
   std::vector<StoredBackup> backups;
   if (snapshot.pgbackrest)
@@ -170,7 +172,7 @@ std::vector<StoredBackup> StoredBackupsOf(const std::vector<Item>& items, const 
       if (const Tri restorable = IsRestorable(backup, options, sources, now); !restorable.IsNo())
         backups.push_back({.data_at = backup.start,
                            .is_verified = restorable.IsYes() && options.wal,
-                           .base = base_of(backup.first_wal, backup.stop, backup.system_id)});
+                           .base = base_of(backup.first_wal, backup.last_wal, backup.stop, backup.system_id)});
   for (const Item& item : items) {
     const bool is_useless = item.lacks_wal || item.is_of_earlier_cluster || item.has_lasting_data.IsNo();
     if (item.places.none() || is_useless || IsBroken(item.state) || item.state == FileState::kWriting) continue;
@@ -180,7 +182,7 @@ std::vector<StoredBackup> StoredBackupsOf(const std::vector<Item>& items, const 
                        .is_only_copy = !item.listed && sources.primary() != nullptr});
     if (item.finding == nullptr) continue;
     std::optional<BaseBackup>& base = backups.back().base;
-    base = base_of(item.finding->first_wal, item.file->modified, item.finding->system_id);
+    base = base_of(item.finding->first_wal, item.finding->last_wal, item.file->modified, item.finding->system_id);
     if (base && options.places[0].source.s3 && !item.file->data) base->complete = EndOfStreamedBackup(*base, *archive);
   }
   if (archive != nullptr) AddRecordedBackups(items, snapshot, *archive, backups);

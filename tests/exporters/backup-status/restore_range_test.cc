@@ -38,7 +38,11 @@ class RestoreRangeTest : public testing::Test {
       listed.push_back(file);
       watched_.Post(kNow, ContentsLook{file, finding});
     }
-    watched_.Post(kNow, WalLook{{}, std::make_shared<WalArchive>(archive_)});
+    const auto archive = std::make_shared<WalArchive>(archive_);
+    for (const auto& [timeline, segments] : archive_.segments)
+      for (const auto& [number, archived] : segments)
+        if (reads_commits_) archive->last_commits.emplace(SegmentId(timeline, number), archived);
+    watched_.Post(kNow, WalLook{{}, archive});
     watched_.List(kNow, "disk", listed);
   }
   std::vector<std::string> Rows(double hour = kNow) const {
@@ -60,6 +64,7 @@ class RestoreRangeTest : public testing::Test {
       "backups: [{name: orders, time_zone: UTC, files: {names: 'orders_%Y%m%d_%H%M.sql.gz'}, "
       "places: [{name: disk, directory: /b}], wal: {directory: /wal}}]"};
   WalArchive archive_;
+  bool reads_commits_ = true;  // Unless a test says otherwise, each segment has one at its very end.
   std::vector<std::pair<BackupFile, Finding>> files_;
 };
 
@@ -96,7 +101,9 @@ TEST_F(RestoreRangeTest, APeriodEndsWithItsLastCommitOrSaysThatItMayEndEarlier) 
   const auto has_note = testing::Contains(testing::Pair("Note", HasSubstr("if archiving was behind")));
   Archive(1, 12);
   AddBaseBackup(1);
-  Poll();
+  reads_commits_ = false;
+  EXPECT_THAT(PolledRows(), ElementsAre("Any time: from 01:10:01 UTC to 11:00:00 UTC",
+                                        "Any time, not verified: from 11:00:00 UTC to 12:00:00 UTC"));
   EXPECT_THAT(rows(), has_note);
   archive_.last_commits[{1, 12}] = At(7) + 0.9;
   AddBaseBackup(9);
@@ -106,8 +113,7 @@ TEST_F(RestoreRangeTest, APeriodEndsWithItsLastCommitOrSaysThatItMayEndEarlier) 
 }
 
 TEST_F(RestoreRangeTest, ASegmentThatIsNotKnownToBeWholeEndsTheVerifiedPeriod) {
-  const std::string unverified =
-      "Not verified: from 04:00:00 UTC to 12:00:00 UTC, if the base backup and WAL are intact";
+  const std::string unverified = "Any time, not verified: from 04:00:00 UTC to 12:00:00 UTC";
   AddBaseBackup(1);
   for (const auto& [state, row] :
        {std::pair(SegmentState::kPending, unverified),
@@ -150,11 +156,28 @@ TEST_F(RestoreRangeTest, APeriodFollowsTheTimelinesAsARecoveryDoes) {
                             "Hole: after 05:00:00 UTC, because a recovery follows a timeline that has ended"}));
 }
 
+TEST_F(RestoreRangeTest, ABaseBackupThatEndsBeyondTheBranchBeginsNoPeriod) {
+  Archive(1, 7);
+  Archive(6, 12, 2);
+  archive_.branches[2] = {1, 6 * kSegmentBytes};
+  Add(4, {.state = FileState::kValid, .first_wal = Segment(5), .last_wal = Segment(7)});
+  EXPECT_THAT(PolledRows(), ElementsAre(HasSubstr("Any time: none"), "Single points: the backup of 04:00:00 UTC"));
+  EXPECT_EQ(WalPoint(), std::nullopt);
+}
+
+TEST_F(RestoreRangeTest, TheTimesOfACopiedArchiveVerifyNothingBeyondAnUncheckedSegment) {
+  for (std::uint64_t n = 1; n <= 9; ++n)
+    archive_.Add({1, n}, {n == 5 ? SegmentState::kPending : SegmentState::kWhole, At(12)});
+  archive_.last_commits[{1, 9}] = At(9);
+  AddBaseBackup(1);
+  EXPECT_THAT(PolledRows(), ElementsAre("Any time, not verified: from 01:10:01 UTC to 09:00:00 UTC"));
+}
+
 TEST_F(RestoreRangeTest, ADumpDoesNotVouchForTheArchivesRecordOfABaseBackup) {
   Archive(1, 12);
   archive_.backups = {{1, 2, At(1.5)}};
   Add(8);
-  EXPECT_THAT(PolledRows(), ElementsAre(HasSubstr("Not verified: from 01:30:01 UTC to 12:00:00 UTC"),
+  EXPECT_THAT(PolledRows(), ElementsAre(HasSubstr("Any time, not verified: from 01:30:01 UTC to 12:00:00 UTC"),
                                         "Single points: the backup of 08:00:00 UTC"));
   EXPECT_EQ(WalPoint(), std::nullopt);
 }
@@ -163,7 +186,7 @@ TEST_F(RestoreRangeTest, AnEncryptedBackupBeginsAnUnverifiedPeriodAndADeletedOne
   Archive(1, 12);
   archive_.backups = {{1, 2, At(1.1)}, {1, 6, At(5.1)}};
   Add(5, {.state = FileState::kNotCheckable, .kind = FindingKind::kEncrypted});
-  EXPECT_THAT(PolledRows(), ElementsAre(HasSubstr("Not verified: from 05:06:01 UTC to 12:00:00 UTC"),
+  EXPECT_THAT(PolledRows(), ElementsAre(HasSubstr("Any time, not verified: from 05:06:01 UTC to 12:00:00 UTC"),
                                         "Single points, not verified: the backup of 05:00:00 UTC"));
 }
 
@@ -185,7 +208,8 @@ TEST_F(RestoreRangeTest, PgbackrestGivesPeriodsOnlyWithItsArchive) {
   watched_ = Watched("backups: [{name: orders, pgbackrest: {stanza: a}, wal: {directory: /wal}}]");
   watched_.Pgbackrest(kNow, info);
   watched_.Wal(kNow, {1, 2, 3});
-  EXPECT_THAT(Rows(), ElementsAre("Any time: from 01:30:01 UTC to 03:00:00 UTC"));
+  EXPECT_THAT(Rows(), ElementsAre("Any time: from 01:30:01 UTC to 02:00:00 UTC",
+                                  "Any time, not verified: from 02:00:00 UTC to 03:00:00 UTC"));
 }
 
 TEST_F(RestoreRangeTest, CopiesCountAndABrokenFileDoesNot) {
