@@ -76,11 +76,16 @@ bool BeginsWithStep(std::string_view advice, const FirstStep& step) {
   return given.size() >= wanted.size() && std::equal(wanted.begin(), wanted.end(), given.begin(), is_same);
 }
 
+// From such a row on, a card has only remarks, or the faults of other services.
+bool BeginsAside(const std::string& heading) { return heading == "Also" || heading == "Drill" || heading == "Note"; }
+
 // A card names its worst fault first, so the earliest quotation wins, and then the longest.
 const FirstStep* StepFor(const ReportCard& card, const std::vector<FirstStep>& steps) {
   std::string shown = card.title + "\n" + card.lead;
-  for (const auto& [heading, text] : card.rows)
-    if (heading != "Note" && !heading.starts_with(kAdviceHeading)) shown.append("\n").append(text);
+  for (const auto& [heading, text] : card.rows) {
+    if (BeginsAside(heading)) break;
+    if (!heading.starts_with(kAdviceHeading)) shown.append("\n").append(text);
+  }
   shown = AsciiLower(shown);
 
   const FirstStep* best = nullptr;
@@ -109,7 +114,7 @@ void AddFirstStep(std::string_view runbook, ReportCard& card) {
   const FirstStep* step = StepFor(card, steps);
   if (step == nullptr) return;
   const auto follows_step = [](auto& row) {
-    return row.first.starts_with(kAdviceHeading) || row.first.starts_with("If ") || row.first == "Note";
+    return row.first.starts_with(kAdviceHeading) || row.first.starts_with("If ") || BeginsAside(row.first);
   };
   card.rows.emplace(std::ranges::find_if(card.rows, follows_step), kAdviceHeading, step->sentence);
 }

@@ -234,7 +234,7 @@ const Cause kLoadingData{"loading",
                          kNoMaster};
 const Cause kAofUnwritable{"aof",
                            "it cannot write its append-only file, most often because the disk is full",
-                           "Free space on its disk.",
+                           "Free space on its disk, but delete no `.aof`, `.rdb` or `.manifest` file.",
                            "RedisAofWriteFailing",
                            FaultLevel::kOutage,
                            kNoMaster};

@@ -120,6 +120,8 @@ TEST(FirstStep, ACardBeginsItsAdviceAsItsRunbookDoes) {
       {{{"Why", "a is silent again."}}, {{"Do now", "Compare the times."}}},
       {{{"Why", "a hangs. b is silent again."}}, {ask}},
       {{{"Why", "a is full."}, {"Note", "b hangs."}}, {read, {"Note", "b hangs."}}},
+      {{{"Why", "a is full."}, {"Also", "b failed."}, {"b", "It hangs."}},
+       {read, {"Also", "b failed."}, {"b", "It hangs."}}},
       {{{"Why", "a hangs."}, {"Do now", "Fix the cause."}}, {ask, {"Do now", "Fix the cause."}}},
       {{{"Why", "a hangs."}, {"Do now on a", "Ask its owner for a.log."}},
        {{"Do now on a", "Ask its owner for a.log."}}},

@@ -186,7 +186,7 @@ TEST(RedisReport, NamesTheFullDiskAlsoAfterTheFailover) {
   EXPECT_EQ(after.now.grade, Grade::kWarn);
   EXPECT_THAT(RowOf(after.now, "Why"),
               HasSubstr(k2 + ": it cannot write its append-only file, most often because the disk is full"));
-  EXPECT_EQ(RowOf(after.now, "Do now on " + k2), "Free space on its disk.");
+  EXPECT_THAT(RowOf(after.now, "Do now on " + k2), HasSubstr("Free space on its disk, but delete no"));
   EXPECT_EQ(after.now.runbook, "RedisAofWriteFailing");
 }
 
