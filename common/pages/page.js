@@ -78,11 +78,13 @@
    * Has the date unless it is today both in UTC and for the reader.
    * @param {Date} date
    * @param {Date} now
+   * @param {boolean} hasSeconds
    */
-  const localText = (date, now) => {
+  const localText = (date, now, hasSeconds) => {
     const isToday = date.toDateString() === now.toDateString() && date.getUTCDate() === now.getUTCDate();
     const day = isToday ? "" : `${date.getDate()} ${MONTHS[date.getMonth()]} `;
-    return `${day}${twoDigits(date.getHours())}:${twoDigits(date.getMinutes())} local`;
+    const clock = [date.getHours(), date.getMinutes(), ...(hasSeconds ? [date.getSeconds()] : [])];
+    return `${day}${clock.map(twoDigits).join(":")} local`;
   };
 
   /**
@@ -110,9 +112,11 @@
       if (!date.getTimezoneOffset()) continue; // The reader's time is UTC, or the text is no valid time.
       const local = page.createElement("small");
       local.className = "local";
-      local.textContent = `(${localText(date, now)})`;
+      // A time in a text may be the limit of a restore, so it keeps its seconds.
+      const element = text.parentElement?.closest("time");
+      local.textContent = `(${localText(date, now, !element && /:\d\d:/.test(match[0]))})`;
       text.splitText(begin + match[0].length);
-      (text.parentElement?.closest("time") ?? text).after(" ", local);
+      (element ?? text).after(" ", local);
     }
   };
 

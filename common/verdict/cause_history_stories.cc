@@ -82,7 +82,7 @@ std::string LengthWords(const CausePeriod& period) {
       absl::StrCat(times, ", for ", is_lower_bound ? "at least " : "about ",
                    RoundedInWords(is_lower_bound ? period.seconds : std::max(1.0, std::round(period.seconds))),
                    period.count > 1 ? " in all" : "");
-  if (is_lower_bound && period.seconds < 1) length = times;
+  if (is_lower_bound && period.seconds < 1) length = times + ", seen for a moment";
   if (is_hidden) return length + "; it is unknown whether that continues";
   if (period.count > 1) return length;
   if (period.is_end_unobserved) return length + "; its end was not observed";

@@ -1,6 +1,7 @@
 #include "common/verdict/sampled_causes.h"
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include "absl/cleanup/cleanup.h"
@@ -17,6 +18,17 @@ constexpr Duration kHealthySampleInterval = std::chrono::seconds(6);
 constexpr Duration kLongestSampleInterval = std::chrono::seconds(60);
 constexpr int kSampleIntervalPerCpuTime = 500;
 constexpr int kPageSamplesPerInterval = 8;
+
+// The first report also gets the causes of a service that is gone, or of a group whose services were not known yet.
+void AddCausesWithoutReport(const CauseHistory& history, std::vector<Report>& reports) {
+  std::set<std::pair<double, std::string>> reported;
+  for (const Report& report : reports)
+    for (const Story& story : history.AddTo({}, report.name)) reported.emplace(story.unix_seconds, story.text);
+  std::vector<Story>& events = reports.at(0).events;
+  for (Story& story : history.AddTo({}))
+    if (!reported.contains({story.unix_seconds, story.text})) events.push_back(std::move(story));
+  events = NewestFirst(std::move(events));
+}
 
 }  // namespace
 
@@ -54,6 +66,7 @@ std::vector<Report> SampledCauses::AddTo(std::vector<Report> reports) const {
     const auto scope = reports.size() > 1 ? std::optional(report.name) : std::nullopt;
     report.events = history_->AddTo(std::move(report.events), scope);
   }
+  if (reports.size() > 1) AddCausesWithoutReport(*history_, reports);
   return reports;
 }
 

@@ -274,6 +274,20 @@ TEST(CauseHistory, SurvivesARestart) {
   }
 }
 
+TEST(CauseHistory, EachCauseIsInOneOfSeveralReports) {
+  SampledCauses causes;
+  const auto render = [](Samples& out) {
+    for (const char* scope : {"deployment", "queue"}) ShowCauses("redis", scope, {{&kLag}}, out);
+  };
+  for (const int at : {0, 100}) causes.SampleIfDue(NowAt(at), render);
+  std::vector<Report> reports(2);
+  reports.at(0).name = "cache";
+  reports.at(1).name = "queue";
+  reports = causes.AddTo(std::move(reports));
+  EXPECT_THAT(reports.at(0).events, ElementsAre(testing::Field(&Story::text, HasSubstr("deployment: it lags"))));
+  EXPECT_THAT(reports.at(1).events, ElementsAre(testing::Field(&Story::text, HasSubstr("queue: it lags"))));
+}
+
 TEST(CauseHistory, OpensStateFilesWithoutCausesOrWithDamagedOnes) {
   for (const char* causes :
        {"", R"(,"causes":7)", R"(,"causes":[{},{"periods":[{"begin":9,"end":1e300,"seconds":1}]}])"})
