@@ -86,7 +86,7 @@ def waiting_clients() -> list[Json]:
         return current(name, f"{member}, application, state")
 
     def of_pool(name: str) -> str:
-        return once(with_own(fresh(f"postgres_ha_pgbouncer_{name}{{{CLUSTER}}}"), "database", "user"), pool)
+        return once(with_own(fresh(f"postgres_ha_pgbouncer_{name}{{{CLUSTER}}}"), "pgbouncer", "database", "user"), pool)
 
     def by_queue(of_locks: str, of_pools: str) -> Query:
         locks = f'''label_replace(label_join({of_locks}, "detail", ", ", "application", "state"),

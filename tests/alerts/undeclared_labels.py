@@ -68,6 +68,7 @@ def promtool_test(catalogue: Catalogue) -> dict[str, Any]:
     for label in sorted(harmless):  # An alert may pass a label of its target on.
         labelled = f'label_replace({labelled}, "{label}", "", "{label}", "mine")'
     plain = 'ALERTS{env="plain"}'
+    lacks = "unless ignoring (env, exporter_env)"
 
     def same(honor_labels: bool) -> dict[str, Any]:
         series = []
@@ -76,7 +77,7 @@ def promtool_test(catalogue: Catalogue) -> dict[str, Any]:
             series += scraped(exporter, {"env": "plain"}, False)
             series += scraped(exporter, {"env": "labelled"} | dict.fromkeys(sorted(labels), "mine"), honor_labels)
         return {"name": f"honor_labels: {honor_labels}", "input_series": series, "promql_expr_test": [
-            {"expr": f"({plain} unless ignoring (env) {labelled}) or ({labelled} unless ignoring (env) {plain})", "eval_time": "1m"},
+            {"expr": f"({plain} {lacks} {labelled}) or ({labelled} {lacks} {plain})", "eval_time": "1m"},
             {"expr": 'group by (name) (ALERTS{env="labelled",alertname="ConfigurationUnmatched"})', "eval_time": "1m",
              "exp_samples": [{"labels": '{name="db1"}', "value": 1}]}]}
 

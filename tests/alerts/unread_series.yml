@@ -9,8 +9,8 @@ explained:
   ha_without_{seconds,lost_seconds}: sentinelctl whatif compares them with the objectives.
   process_{open,max}_fds: Without descriptors, polls prove nothing, and the NobodyLooking alerts fire.
   sentinel_exporter_certificate_expiry_timestamp_seconds: The alert reads the time that remained at the last handshake.
-  sentinel_exporter_collector_{success,failures_total,last_success_timestamp_seconds}: >-
-    They include single failures. Alerts read the state of the service, and sentinel_exporter_collector_doubted.
+  sentinel_exporter_collector_{success,doubted,failures_total,last_success_timestamp_seconds}: >-
+    They include single failures. Alerts read the state of the service, and the exporter's judgement of a silent target.
 
   backup_recovery_point_timestamp_seconds: >-
     BackupMissed, BackupWalOld and BackupCopiesLate report what makes it old. Without `wal` or `max_data_age`, only the status
