@@ -181,7 +181,11 @@ ReportCard DownCard(const ClusterSnapshot& cluster, const std::vector<Found>& ca
   if (cluster.IsSingleServer() && std::ranges::all_of(causes, [](auto& found) { return found.cause->do_now.empty(); }))
     card.rows.emplace_back("Do now", "Check on its machine whether PostgreSQL runs, and read its log.");
   auto reads = cluster.routes.services.find(RouteKind::kReadOnly);
-  if (reads != cluster.routes.services.end() && reads->second.Summary(cluster.now).up == true)
+  // An outage of the port begins only after several failures, but the card must agree with the port's row.
+  const bool has_just_read = std::ranges::any_of(cluster.routes.sessions, [](auto& session) {
+    return session.kind == RouteKind::kReadOnly && session.fresh && session.current && session.right;
+  });
+  if (has_just_read && reads != cluster.routes.services.end() && reads->second.Summary(cluster.now).up == true)
     card.rows.emplace_back("Still available", "Reads, through the read port.");
   return card;
 }

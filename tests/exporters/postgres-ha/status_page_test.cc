@@ -279,6 +279,26 @@ TEST(PostgresReport, NoRowOutlivesItsCheck) {
   for (auto& row : unpolled.tables.at(0).rows) EXPECT_THAT(row.at(1).text, testing::StartsWith("Not checked"));
 }
 
+TEST(PostgresReport, ReadsAreStillAvailableOnlyIfTheLastLoginThroughThePortSucceeded) {
+  for (const bool port_fails : {false, true}) {
+    DataSetOptions options = TwoSites();
+    options.sites[0].routes = {{RouteKind::kReadOnly, "lb", 5001}};
+    options.sites[0].route_interval = std::chrono::seconds(5);
+    DataSet set(options);
+    for (double at = 0; at < 20; at += 0.25) {
+      DeliverSql(set, "pg1", at, 0.005, at < 10 ? Primary(1000) : Failed(Answer::kRefused));
+      for (const char* standby : {"pg2", "pgc1"}) DeliverSql(set, standby, at, 0.005, Standby(1000));
+      const SqlLook landed = port_fails && at >= 19.75 ? Failed(Answer::kRefused) : Standby(1000);
+      for (const bool fresh : {true, false})
+        Deliver(set, EvidenceOf(RouteEyeName("on-premise", RouteKind::kReadOnly, fresh), kOnPremise, at, 0.01,
+                                RouteLook{RouteKind::kReadOnly, fresh, landed}));
+    }
+    const ReportCard card = Describe(set, NowAt(20)).now;
+    EXPECT_EQ(std::ranges::count(card.rows, "Still available", [](auto& row) { return row.first; }),
+              port_fails ? 0 : 1);
+  }
+}
+
 TEST(PostgresReport, ApplicationIsNotCheckedWithoutAWayToTheLeader) {
   for (const Answer answer : {Answer::kRefused, Answer::kDenied}) {
     PlainServers pair = WithEveryRow();
