@@ -257,8 +257,8 @@ ReportCard NowCard(const SetSnapshot& set, const std::string& sentinel_errors) {
   const Cause* obstacle = set.quorum ? set.quorum->obstacle : nullptr;
   std::vector<Found> causes = CausesWithObstacles(set);
   // The obstacle does not explain why the service is down or unknown.
-  if (line.up != true && obstacle != nullptr)
-    std::erase_if(causes, [&](auto& found) { return found.cause->name == obstacle->name; });
+  const auto is_obstacle = [&](auto& found) { return found.cause->name == obstacle->name; };
+  if (line.up != true && obstacle != nullptr && std::erase_if(causes, is_obstacle) == 0) obstacle = nullptr;
   const bool is_up = line.up == true && !line.split_brain;
   const std::optional<ReportCard> route = RouteCard(set);
   const std::vector<Found> recent = RecentFaultsOf(set);

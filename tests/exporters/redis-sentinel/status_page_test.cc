@@ -405,6 +405,30 @@ TEST(RedisReport, WarnsThatAnEmptyReplicaMayStillBePromoted) {
   EXPECT_THAT(RowOf(card, "Do now"), HasSubstr("replica-priority 0"));
 }
 
+TEST(RedisReport, DeniesNoFailoverBetweenThePromotionAndItsAnnouncement) {
+  for (const bool is_promoted : {false, true}) {
+    Replay replay;
+    for (int at = 0; at < 8; ++at) {
+      replay.Step(AllSentinels(at, k1));
+      replay.Step(Healthy(at + 0.1));
+    }
+    for (int at = 8; at < 14; ++at) {
+      for (auto& sentinel : {kS1, kS2, kS3}) {
+        MasterView view = ViewOf(sentinel, k1);
+        view.master.flags.s_down = true;
+        view.master.last_ok_ping = Milliseconds(10'000);
+        for (auto& replica : view.replicas) replica.flags.s_down = true;
+        replay.Step(SentinelEvidence(at, at + 0.01, sentinel, {view}));
+      }
+      replay.Step(NodeFailed(at, at + 0.1, k1, absl::DeadlineExceededError("timeout")));
+      replay.Step(NodeEvidence(at + 0.2, at + 0.3, k2, is_promoted && at == 13 ? MasterInfo() : ReplicaInfo()));
+    }
+    const ReportCard card = replay.Status().now;
+    EXPECT_EQ(std::ranges::count(card.rows, "No failover", [](auto& row) { return row.first; }), is_promoted ? 0 : 1);
+    EXPECT_EQ(RowOf(card, "Do now").starts_with("Wait for the failover."), is_promoted);
+  }
+}
+
 TEST(RedisReport, SilentSiteMayOnlyBeBehindABrokenLink) {
   Replay replay;
   for (double at = 0; at < 8; ++at) {

@@ -316,7 +316,13 @@ std::vector<Found> CausesOf(const SetSnapshot& set) {
   if (up.IsYes())
     for (auto& found : DegradationsOf(set)) add(found.cause, found.who, found.judged_as, found.wording);
   if (up.IsYes()) std::ranges::move(UnwatchedOf(set), std::back_inserter(causes));
-  if (const Cause* obstacle = set.quorum ? set.quorum->obstacle : nullptr) {
+  // A replica that has just been promoted is no longer eligible, but the failover is about to end.
+  const bool is_failing_over = up.IsNo() && std::ranges::any_of(OtherMasters(set.nodes), [&](const std::string& name) {
+                                 const WatchedNode& node = set.nodes.all.at(name);
+                                 return node.master_since && WasJustPromoted(node, set.nodes.now.at);
+                               });
+  const Cause* obstacle = set.quorum ? set.quorum->obstacle : nullptr;
+  if (obstacle != nullptr && !(is_failing_over && obstacle == &kNoEligibleReplica)) {
     const bool is_alone = set.quorum->replicas == 0 && set.options.expected_replicas == 0 && set.node_names.size() == 1;
     // Sentinels that cannot query the master never learn of its replicas. See also the rule redis:alone.
     const bool hides_replicas = obstacle == &kSentinelsRejected || obstacle == &kSentinelsCutOff;
