@@ -116,7 +116,7 @@ TEST(Cause, TheFaultThatItIsJudgedAsGivesLevelAndAlert) {
       << page;
 }
 
-const Metric kCondition("test_cause_condition", Type::kGauge, "A ticket's condition.", "condition", "cluster",
+const Metric kCondition("test_cause_condition", Type::kGauge, "A ticket's condition.", "condition", "pg_cluster",
                         "member");
 
 TEST(Condition, ACheckedSubjectVetoesUnlessItHasACause) {
