@@ -132,7 +132,7 @@ TEST(Condition, ACheckedSubjectVetoesUnlessItHasACause) {
   EXPECT_EQ(samples.count(), 3);
   const std::string page = RenderPage({&samples}, Format::kText);
   for (const char* line : {R"({condition="Blocked",pg_cluster="shop",member="a"} 3)",
-                           R"({condition="Blocked",cluster="shop",member="b"} -1)",
+                           R"({condition="Blocked",pg_cluster="shop",member="b"} -1)",
                            R"({condition="NeedsAttention",pg_cluster="shop",member="c"} 0)"})
     EXPECT_NE(page.find(line), std::string::npos) << page;
 }
