@@ -312,13 +312,14 @@ SurvivalCard NextCard(const SetSnapshot& set, const std::vector<Forecast>& forec
   if (set.headline.split_brain) return {};  // The split brain has to be resolved first.
   if (set.options.standalone()) return {};  // No redundancy is intended, so its absence is not a warning.
   const auto of_master = std::ranges::find(forecasts, set.nodes.announced, &Forecast::gone);
+  const std::string runbook(set.quorum && set.quorum->obstacle != nullptr ? set.quorum->obstacle->runbook : "");
   if (of_master == forecasts.end())
-    return CardFor(Survival::kUnknown, {{"Why", "No Sentinel reports on this master."}});
+    return CardFor(Survival::kUnknown, {{"Why", "No Sentinel reports on this master."}}, runbook);
   // The first precondition is the present state. If that is not met, all forecasts are the same.
   SurvivalCard card = of_master->preconditions.at(0).met.IsYes()
                           ? NextFailure(forecasts, set.nodes.announced, "the master", ExpectedLoss)
                           : CardFor(SurvivalAfter(of_master->after), {{"Why", of_master->why}});
-  if (set.quorum && set.quorum->obstacle != nullptr) card.runbook = set.quorum->obstacle->runbook;
+  if (!runbook.empty()) card.runbook = runbook;
   if (of_master->after == After::kTakesOver) card.rows.emplace_back("If a Sentinel fails", WithoutOneSentinelText(set));
   if (const std::string successor = set.headline.up == false ? SuccessorText(set) : ""; !successor.empty())
     card.rows.emplace_back("Failover", successor);
