@@ -98,10 +98,11 @@ tests:
     promql_expr_test:
       - eval_time: 12m
         expr: >-
-          count by (alertname, env) (ALERTS{exporter_env="prod",
+          count by (alertname, env, dependency) (ALERTS{exporter_env="prod",
           alertname=~"SiteDependencyDown|SiteSlow|SiteCheckFailsOften|SiteCheckUnknown|SiteVpnDown|SiteNeedsAttention"})
         exp_samples:
-          - {labels: '{alertname="SiteDependencyDown",env="a"}', value: 2}
+          - {labels: '{alertname="SiteDependencyDown",env="a"}', value: 1}
+          - {labels: '{alertname="SiteDependencyDown",env="a",dependency="db"}', value: 1}
           - {labels: '{alertname="SiteSlow",env="a"}', value: 1}
           - {labels: '{alertname="SiteCheckFailsOften",env="b"}', value: 1}
           - {labels: '{alertname="SiteCheckUnknown",env="c"}', value: 1}
