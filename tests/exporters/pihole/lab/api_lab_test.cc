@@ -126,13 +126,16 @@ TEST(PiholeApiLab, ADeadOneTakesItsOwnSeriesAlone) {
   for (auto& name : left) {
     const bool of_dns = name.starts_with("pihole_probe") || name.starts_with("pihole_state") ||
                         name.starts_with("pihole_dns_") || name.starts_with("pihole_upstream_") ||
-                        name == "pihole_ftl_info" || name == "pihole_degraded";
+                        name == "pihole_ftl_info" || name == "pihole_degraded" || name == "pihole_condition";
     EXPECT_TRUE(of_dns || own.count(name)) << name;
   }
   for (std::string name : {"pihole_queries", "pihole_dns_replies_total", "pihole_upstream_queries",
                            "pihole_blocking_state", "pihole_config_items", "pihole_lists",
                            "pihole_api_endpoint_up", "pihole_api_sessions"})
     EXPECT_EQ(left.count(name), 0u) << name;
+  program.Await(30 * kSlower, "the condition of its ticket, once a crash is ruled out",
+                [](const Page& p) { return p.Is("pihole_condition", {{"condition", "PiholeApiDead"}}, 1); });
+  EXPECT_FALSE(page.Has("pihole_condition", {{"condition", "PiholeGravityStale"}})) << "a blind exporter has no veto";
   EXPECT_EQ(left.count("pihole_target_info"), 1u);  // The rules need it most while the Pi-hole fails.
   const auto after = SeriesOf(page, "pi");
   for (auto& series : before) {
