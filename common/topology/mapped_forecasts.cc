@@ -12,7 +12,7 @@ namespace {
 constexpr std::size_t kMaxForecasts = 10'000;
 constexpr std::size_t kMaxForecastsRead = 8'000'000;
 
-// Two sites may each have a pg1, so parts are told apart by their machines.
+// Two sites may each have a pg1, so the name of a part includes its machine.
 void AddFailuresOfParts(const Topology& topology, std::vector<MappedFailure>& failures) {
   std::map<std::string, Selection> parts;
   for (const ReportedForecast& part : topology.forecasts) {

@@ -34,5 +34,5 @@ struct SiteFailure {
 // "www.example.org", as the cards of its exporters call it. It is "the public name" unless they give exactly one.
 std::string PublicNameOf(const std::vector<Reporter>& reporters);
 
-// Returns nothing if all is well, or if only parts have failed.
+// Returns nothing if all sites are healthy, or if only parts have failed.
 std::vector<SiteFailure> SiteFailuresOf(const std::vector<Reporter>& reporters, const MachineDirectory& machines);

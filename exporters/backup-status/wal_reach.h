@@ -13,7 +13,7 @@ struct WalReach {
   bool is_exact = false;
   std::optional<double> until_pending = {};    // It stops before a segment that has yet to be checked.
   std::optional<double> until_unchecked = {};  // Also before an opaque one, or a last one that is not exact.
-  bool is_cut = false;                         // The archive goes on, but the recovery does not.
+  bool is_cut = false;                         // The archive has later segments, which the recovery cannot reach.
   std::string missing = {};                    // The file that it then lacks. Empty if it enters a dead end.
 };
 

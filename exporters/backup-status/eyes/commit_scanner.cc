@@ -59,7 +59,7 @@ void CommitScanner::ReadFirstHeader() {
   page_bytes_ = LittleEndian(start_, 36, 4);
   has_ended_ = (LittleEndian(start_, 0, 2) & 0xFE00) != 0xD000 || page_bytes_ < kSmallestPageBytes ||
                !std::has_single_bit(page_bytes_);
-  bytes_to_skip_ = AlignedRecordBytes(LittleEndian(start_, 16, 4));  // A record of the previous segment may go on here.
+  bytes_to_skip_ = AlignedRecordBytes(LittleEndian(start_, 16, 4));  // A record may continue from the last segment.
   position_ = kFirstPageHeaderBytes;
   start_.clear();
 }
